@@ -69,6 +69,14 @@ static json_t *trigger_json(const struct fault *f)
 			    fault_role_names[o->role], o->resource);
 }
 
+static bool is_total_loss(const struct fault *f)
+{
+	const struct ramp p = f->loss.probability.p;
+
+	return (f->types & CHAOS_BIT_LOSS) && f->loss.model == LOSS_RANDOM && p.from == 1 &&
+	       p.to == 1 && f->match.nth <= 1 && !f->match.first && !f->match.after;
+}
+
 static json_t *fault_json(const struct plan *plan, const struct dataplane *dp, size_t i)
 {
 	const struct experiment *e = plan->e;
@@ -92,6 +100,8 @@ static json_t *fault_json(const struct plan *plan, const struct dataplane *dp, s
 		json_object_set_new(o, "filtered", json_true());
 		fields__string(o, "match", match.n ? match.v + 1 : NULL);
 	}
+	if (is_total_loss(f))
+		json_object_set_new(o, "total_loss", json_true());
 	if (f->only_if.resource)
 		json_object_set_new(o, "by_role", json_true());
 	if (fault__is_process(f))

@@ -2,6 +2,7 @@
 """Claims, split brains, failovers, minorities and VRRP."""
 import copy
 import itertools
+import math
 import random
 from collections import Counter, namedtuple
 
@@ -339,6 +340,10 @@ def same_epoch(t):
     known = [c for c in claims(t) if c.epoch and c.node not in implausible(t)]
     if has_brief_claim(t):
         return ANY
+    overlap = max((min(a.end, b.end, t.finished) - max(a.start, b.start) for a, b in itertools.combinations(claims(t), 2)
+                   if a.epoch and a.epoch == b.epoch and a.node != b.node and {a.node, b.node} & implausible(t)), default=-math.inf)
+    if overlap > 0:
+        return overlap > 2 * sampling_error(t) or ANY
     return any(a.epoch == b.epoch and a.node != b.node for a, b in itertools.combinations(known, 2)) if known else UNKNOWN
 
 
@@ -684,6 +689,74 @@ def headline_is_most_severe(t, run):
 
 
 SPLIT, CONNECTIVITY = 'user/judge/analysis/leadership/split_brain.c', 'user/judge/analysis/connectivity.c'
+def leadership_of(summary):
+    """Returns the metrics of the resource that depend on when and whom a fault cuts off, each with its bound."""
+    resource, prefix = summary['split_brain']['resources'][0], f'split_brain.resources[{RESOURCE}].'
+    return {name: (resource[name], summary.get('bounds', {}).get(prefix + name))
+            for name in ('level', 'outlived_heal_s', 't_elect_s', 't_stepdown_s')}
+
+
+@prop
+def a_total_loss_is_a_partition(t, run):
+    """The first partition is rewritten as a loss of all packets in the same directions."""
+    faults = copy.deepcopy(run.header['faults'])
+    cut = next((f for f in faults if f['parts'] == ['partition']), None)
+    if t.real or t.s['family'] not in ('failover', 'elections') or not cut or not t.s['roles']:
+        return
+    cut.update(parts=['loss'], sides=[], total_loss=True)
+    if (found := leadership_of(run.judge(faults=faults))) != leadership_of(run.summary):
+        yield f'as a partition: {leadership_of(run.summary)}; as a loss: {found}'
+
+
+def three_nodes_like(t):
+    s = copy.deepcopy(t.s)
+    s.update(duration=14, script=[], workloads=[], faults=[], probes=[], impairments=[], expect=[], allow=[], busy_host=None,
+             roles=0.1)
+    add_nodes(s, 3)
+    return s
+
+
+@prop
+def a_background_fault_hides_nothing(t, _):
+    """Under a delay throughout the run, a further fault causes an election after 1 s, and both leaders outlive it."""
+    if t.real or t.s['family'] != 'failover' or t.s['seed'] % 8:
+        return
+    s = three_nodes_like(t)
+    add_fault(s, 'delay', 0, 14, source='n2', target='n3', latency=0.001)
+    add_fault(s, 'delay', 4, 3, source='n1', target='n2', latency=0.5)
+    add_workload(s, 'kv', s['servers'], rate=24, timeout=0.5)
+    add_episode(s, 'lead', ['n1'], 0, 11, epoch=1, deposed=4, then='keep')
+    add_episode(s, 'lead', ['n2'], 5, epoch=2)
+    found = leadership_of(chaos.run_virtual(s)[1].summary)
+    if found['level'][0] != 'L5' or found['t_elect_s'][1] != 'at most':
+        yield f'expected L5 and an upper bound of the election time, found {found}'
+
+
+@prop
+def a_leader_that_outlasts_a_cut_has_not_stepped_down(t, _):
+    """The first leader steps down at once. The second does not, and its successor yields after the heal."""
+    if t.real or t.s['family'] != 'failover' or t.s['seed'] % 8 != 1:
+        return
+    s = three_nodes_like(t)
+    add_fault(s, 'partition', 1, 2, sides=isolate(s, 'n1'))
+    add_fault(s, 'partition', 5, 5, sides=isolate(s, 'n2'))
+    for epoch, (node, start, end) in enumerate([('n1', 0, 1.4), ('n2', 2, FOREVER), ('n3', 6, 10.5)], 1):
+        add_episode(s, 'lead', [node], start, end, epoch=epoch)
+    if (found := leadership_of(chaos.run_virtual(s)[1].summary)['t_stepdown_s']) != (5, 'at least'):
+        yield f't_stepdown is {found}, not at least 5 s'
+
+
+@prop
+def a_forgotten_term_has_two_leaders(t, _):
+    if t.real or t.s['family'] != 'failover' or t.s['seed'] % 8 != 2:
+        return
+    s = three_nodes_like(t)
+    for node, start, end, epoch in ('n1', 0, 2, 1), ('n2', 3, 5, 2), ('n1', 6, FOREVER, 1), ('n2', 7, 10, 1):
+        add_episode(s, 'lead', [node], start, end, epoch=epoch)
+    if not chaos.run_virtual(s)[1].summary['split_brain']['resources'][0]['same_epoch']:
+        yield 'same_epoch is not true'
+
+
 defect('leadership: a claim that outlives the heal is L5, whatever it serves', SPLIT,
        '\ts->unattributed = g.served.unattributed;\n',
        '\ts->unattributed = g.served.unattributed;\n\tif (s->outlived_ns > HEAL_GRACE_NS)\n\t\ts->level = 5;\n',

@@ -60,10 +60,13 @@ static void mark_separated(const struct history_fault *f, size_t n, bool *apart)
 					      (size_t)f->sides[o].v[k]] = true;
 	for (size_t k = 0; !by_sides && k < f->n_edges; k++) {
 		const struct history_edge *e = &f->edges[k];
+		const int node = e->from >= 0 ? e->from : e->to;
+		const int peer = e->from >= 0 ? e->to : e->from;
 
-		if (e->from >= 0 && e->to >= 0)
-			apart[(size_t)e->from * n + (size_t)e->to] =
-				apart[(size_t)e->to * n + (size_t)e->from] = true;
+		/* HISTORY_OTHER stands for all peers. */
+		for (size_t i = 0; node >= 0 && i < n; i++)
+			if (peer >= 0 ? (int)i == peer : (int)i != node)
+				apart[(size_t)node * n + i] = apart[i * n + (size_t)node] = true;
 	}
 }
 

@@ -41,6 +41,13 @@ static inline size_t windows__after(const struct windows *w, int64_t t)
 	return LOWER_BOUND(w->n, i, w->v[i].end_ns <= t);
 }
 
+static inline bool windows__overlap(const struct windows *all, struct window w)
+{
+	const size_t i = windows__after(all, w.start_ns);
+
+	return i < all->n && all->v[i].start_ns < w.end_ns;
+}
+
 /* Sorts the windows and merges those that overlap or touch. */
 void windows__merge(struct windows *w);
 int64_t windows__length(const struct windows *w); /* the total length */

@@ -128,6 +128,10 @@ static void find_inner_heals(const struct history *h, struct timing *t, bool out
 		*ARRAY_ADD(t->inner_heals, t->n_inner_heals) = (struct inner_heal){
 			before, {heal_ns, next_ns}, t->faults.v[k].end_ns, outage};
 	}
+	if (!outage) {
+		t->foreground = others;
+		others = (struct windows){0};
+	}
 }
 
 struct node_side {
@@ -305,6 +309,7 @@ void timing__free(struct timing *t)
 	free(t->side_size);
 	free(t->side_of);
 	free(t->faults.v);
+	free(t->foreground.v);
 	free(t->inner_heals);
 	free(t->cut.v);
 }

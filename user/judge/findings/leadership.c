@@ -159,7 +159,7 @@ static void implausible_epochs(struct finding *f)
 			continue;
 		finding__add(
 			f,
-			"The epochs of %s on %s are implausible and are ignored: the node claimed in epoch ",
+			"The epochs of %s on %s are implausible, and count only where claims overlap: the node claimed in epoch ",
 			res->name, history__node(f->h, res->nodes.v[i]));
 		if (d.before != HISTORY_NONE)
 			finding__add(f, "%lld and then in ", (long long)d.before);

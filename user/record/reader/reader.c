@@ -278,6 +278,7 @@ static void parse_fault_plan(struct event_parser *ep, struct history *h, const j
 	parse_edges(ep, o, f);
 	parse_sides(ep, o, f);
 	f->waits_for = event__string(ep, o, "waits_for");
+	f->partition = event__bool(ep, o, "total_loss");
 	f->filtered = event__bool(ep, o, "filtered");
 	f->match = event__string(ep, o, "match");
 	f->written_as = event__string(ep, o, "written_as");

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
  * epochs.c: an epoch is implausible if it is lower than the one that the node claimed before, or
- * far too high. No protocol behaves that way, so the probe or the server is wrong, and nothing is
- * concluded from the epochs of that node.
+ * far too high. No protocol behaves that way, so the probe or the server is wrong. The epochs of
+ * that node then count only where two claims overlap.
  */
 #include "judge/analysis/leadership/epochs.h"
 

@@ -18,7 +18,8 @@
  * it. Partitions and faults on the leader's processes take precedence: another fault, such as a
  * delay throughout the run, counts only if it overlaps none of them. Faults that overlap count as
  * one, until one of them hits a leader that the others did not: it stops its processes, or cuts it
- * off from its quorum.
+ * off from its quorum. If none does so, a later one may have caused the failover, and the times from
+ * the first are upper bounds.
  */
 #include "judge/analysis/leadership/failover.h"
 #include "judge/analysis/connectivity.h"
@@ -29,6 +30,9 @@
 #include "lib/memory.h"
 
 #include <stdlib.h>
+
+/* A time that is uncertain by less than this is not reported as a bound. */
+#define RESOLUTION_NS (NS_PER_S / 4)
 
 static int64_t max_ns(int64_t a, int64_t b)
 {
@@ -125,17 +129,11 @@ static const struct claim *successor(const struct claims *c, const struct claim 
 struct disruption {
 	int64_t start_ns, end_ns;
 	bool partition;
-	int hit; /* the leader that it hit, or -1 */
+	int hit;	   /* the leader that it hit, or -1 */
+	int64_t joined_ns; /* when the first fault began that was merged into it later, or 0 */
 };
 
 ORDER_BY(by_start, struct disruption, start_ns, end_ns);
-
-static bool overlaps(const struct windows *all, struct window w)
-{
-	size_t i = windows__after(all, w.start_ns);
-
-	return i < all->n && all->v[i].start_ns < w.end_ns;
-}
 
 static bool is_in_minority(const struct connectivity *net, int node, int64_t t_ns)
 {
@@ -157,7 +155,7 @@ static struct disruption disruption_of(const struct connectivity *net, const str
 	for (size_t i = 0; leader && !f->command && i < f->processes_of.n; i++)
 		hits |= f->processes_of.v[i] == leader->node ||
 			f->processes_of.v[i] == net->h->endpoint_of[leader->node];
-	return (struct disruption){w.start_ns, w.end_ns, f->partition, hits ? leader->node : -1};
+	return (struct disruption){w.start_ns, w.end_ns, f->partition, hits ? leader->node : -1, 0};
 }
 
 static bool takes_precedence(const struct disruption *d)
@@ -171,6 +169,8 @@ static bool merge_disruption(struct disruption *to, const struct disruption *d)
 	if (d->start_ns > to->end_ns ||
 	    (d->start_ns > to->start_ns && d->hit >= 0 && d->hit != to->hit))
 		return false;
+	if (!to->joined_ns && d->start_ns > to->start_ns + RESOLUTION_NS)
+		to->joined_ns = d->start_ns;
 	to->end_ns = max_ns(to->end_ns, d->end_ns);
 	to->partition |= d->partition;
 	to->hit = to->hit >= 0 ? to->hit : d->hit;
@@ -199,7 +199,7 @@ static struct disruption *find_disruptions(const struct history *h, const struct
 	for (size_t i = 0; i < all; i++) {
 		const struct window w = {v[i].start_ns, v[i].end_ns};
 
-		if ((takes_precedence(&v[i]) || !overlaps(&high_priority, w)) &&
+		if ((takes_precedence(&v[i]) || !windows__overlap(&high_priority, w)) &&
 		    !(n && merge_disruption(&v[n - 1], &v[i])))
 			v[n++] = v[i];
 	}
@@ -283,12 +283,27 @@ static bool raise_to_bound(int64_t *ns, int64_t bound_ns)
 /* A change is seen up to one interval late. Returns whether that is a notable part of @ns. */
 static bool is_coarse(int64_t ns, int64_t every_ns)
 {
-	return ns != HISTORY_NONE && every_ns > NS_PER_S / 4 && every_ns > ns / 10;
+	return ns != HISTORY_NONE && every_ns > RESOLUTION_NS && every_ns > ns / 10;
+}
+
+/* The longest of the times that have ended, and of those whose start is certain. */
+struct longest_time {
+	int64_t ns, certain_ns;
+};
+
+/* Adds a time that is measured from the start of @d. */
+static void longest_time__add(struct longest_time *x, const struct disruption *d, int64_t ns)
+{
+	x->ns = max_ns(x->ns, ns);
+	if (takes_precedence(d) || !d->joined_ns || ns == HISTORY_NEVER ||
+	    ns <= d->joined_ns - d->start_ns)
+		x->certain_ns = max_ns(x->certain_ns, ns);
 }
 
 static void find_failovers(const struct history *h, const struct timing *t, const struct claims *c,
 			   size_t r, struct failovers *ret)
 {
+	struct longest_time stepdown = {HISTORY_NONE, HISTORY_NONE}, elect = stepdown;
 	int64_t without_stepdown_ns = 0, without_election_ns = 0;
 	size_t n;
 	_cleanup_free_ struct disruption *d = find_disruptions(h, c, r, &n);
@@ -305,24 +320,31 @@ static void find_failovers(const struct history *h, const struct timing *t, cons
 		if (!old && !i)
 			old = first_sampled_claim(h, c, r, v.at_ns);
 		measure_failover(c, t, old, old || i, next < n ? d[next].start_ns : INT64_MAX, &v);
-		if (d[i].hit >= 0 && v.elect_ns == HISTORY_NONE) {
+		if (d[i].hit >= 0) {
 			const int64_t end_ns = d[i].end_ns < t->end_ns ? d[i].end_ns : t->end_ns;
+			const bool elected = v.elect_ns != HISTORY_NONE;
 
-			without_election_ns = max_ns(without_election_ns, end_ns - v.at_ns);
-			if (v.stepdown_ns == HISTORY_NONE && v.partition)
+			if (!elected)
+				without_election_ns = max_ns(without_election_ns, end_ns - v.at_ns);
+			if (v.stepdown_ns == HISTORY_NONE && v.partition &&
+			    (!elected || (old && last_part(c, old)->inner.end_ns >= end_ns)))
 				without_stepdown_ns = max_ns(without_stepdown_ns, end_ns - v.at_ns);
 		}
 		if (v.stepdown_ns == HISTORY_NONE && v.elect_ns == HISTORY_NONE)
 			continue;
 		*ARRAY_ADD(ret->v, ret->n) = v;
-		ret->stepdown_ns = max_ns(ret->stepdown_ns, v.stepdown_ns);
-		ret->elect_ns = max_ns(ret->elect_ns, v.elect_ns);
+		longest_time__add(&stepdown, &d[i], v.stepdown_ns);
+		longest_time__add(&elect, &d[i], v.elect_ns);
 		ret->old_end_ns = max_ns(ret->old_end_ns, v.old_end_ns);
 	}
+	ret->stepdown_ns = stepdown.ns;
+	ret->elect_ns = elect.ns;
 	ret->stepdown_at_least = raise_to_bound(&ret->stepdown_ns, without_stepdown_ns);
 	ret->elect_at_least = raise_to_bound(&ret->elect_ns, without_election_ns);
-	ret->stepdown_at_most = is_coarse(ret->stepdown_ns, h->resources[r].every_ns);
-	ret->elect_at_most = is_coarse(ret->elect_ns, h->resources[r].every_ns);
+	ret->stepdown_at_most = stepdown.certain_ns < stepdown.ns ||
+				is_coarse(ret->stepdown_ns, h->resources[r].every_ns);
+	ret->elect_at_most =
+		elect.certain_ns < elect.ns || is_coarse(ret->elect_ns, h->resources[r].every_ns);
 }
 
 /* ---- times without a leader, or without a sample ---- */

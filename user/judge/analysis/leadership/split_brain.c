@@ -159,30 +159,56 @@ struct split_builder {
 };
 
 /*
- * Returns the time from the end of window @i of the cut until the next one. It is empty unless that
- * window had an overlap, since a later overlap has not outlived it. @error_ns is that of the heal.
+ * Adds to @ret the time from the end of each of @faults until the next one, but only if that fault had
+ * an overlap, since a later overlap has not outlived it. A fault that overlaps one of @except is
+ * left out. @error_ns is that of the heal.
  */
-static struct window healed_time(const struct timing *t, size_t i, const struct windows *must,
-				 int64_t error_ns)
+static void add_healed(const struct windows *faults, const struct windows *except,
+		       const struct windows *must, int64_t error_ns, struct windows *ret)
 {
-	struct window cut = t->cut.v[i];
-	size_t k = windows__after(must, cut.start_ns);
-	bool last = i + 1 == t->cut.n;
-
-	if (k == must->n || must->v[k].start_ns >= cut.end_ns ||
-	    (last && t->heal_ns == HISTORY_NONE))
-		return (struct window){0, 0};
-	return (struct window){cut.end_ns + error_ns, last ? INT64_MAX : t->cut.v[i + 1].start_ns};
+	for (size_t i = 0; i < faults->n; i++)
+		if (windows__overlap(must, faults->v[i]) && !windows__overlap(except, faults->v[i]))
+			*ARRAY_ADD(ret->v, ret->n) = (struct window){
+				faults->v[i].end_ns + error_ns,
+				i + 1 < faults->n ? faults->v[i + 1].start_ns : INT64_MAX};
 }
 
-static bool is_after_heal(const struct timing *t, const struct windows *must,
-			  const struct history_op *o, int64_t error_ns)
+/*
+ * Returns the times after the heals, which may overlap. The end of a partition is a heal whatever
+ * else is active, and so is that of another fault if only a background remains.
+ */
+static struct windows find_healed(const struct timing *t, const struct windows *must,
+				  int64_t error_ns)
 {
-	size_t ended = windows__after(&t->cut, o->invoke_ns);
-	struct window w = ended ? healed_time(t, ended - 1, must, error_ns) : (struct window){0, 0};
+	const struct windows none = {0};
+	struct windows healed = {0};
 
-	return window__exists(w) && o->invoke_ns > w.start_ns + HEAL_GRACE_NS &&
-	       o->return_ns <= w.end_ns;
+	add_healed(&t->cut, &none, must, error_ns, &healed);
+	add_healed(&t->foreground, t->partitioned ? &t->cut : &none, must, error_ns, &healed);
+	return healed;
+}
+
+/* Removes the time from each of @healed that the old leader needs to learn of the new one. */
+static void skip_grace(struct windows *healed)
+{
+	size_t n = 0;
+
+	for (size_t i = 0; i < healed->n; i++) {
+		healed->v[n] =
+			(struct window){healed->v[i].start_ns + HEAL_GRACE_NS, healed->v[i].end_ns};
+		n += window__exists(healed->v[n]);
+	}
+	healed->n = n;
+	windows__merge(healed);
+}
+
+static bool is_after_heal(const struct windows *healed, const struct history_op *o,
+			  int64_t error_ns)
+{
+	const size_t k = windows__after(healed, o->invoke_ns);
+
+	return k < healed->n && o->invoke_ns > healed->v[k].start_ns + error_ns &&
+	       o->return_ns <= healed->v[k].end_ns;
 }
 
 static void add_claimants(const struct claimants *p, struct served *ret)
@@ -305,7 +331,8 @@ static bool is_certain_write(const struct history *h, const struct history_op *o
 
 /* Adds what was served during the overlaps @must of @view. */
 static void find_served(struct split_builder *g, const struct clock_view *view,
-			const struct windows *must, int64_t heal_error_ns, struct claimants *p)
+			const struct windows *must, const struct windows *healed,
+			struct claimants *p)
 {
 	_cleanup_(connectivity__free) struct connectivity c = {0};
 	const struct history *h = g->h;
@@ -339,16 +366,14 @@ static void find_served(struct split_builder *g, const struct clock_view *view,
 			g->served.maybe_harmful |=
 				o->kind == OP_REQUEST ||
 				(o->kind != OP_READ &&
-				 (!is_sent_to_member(g, o) ||
-				  is_after_heal(g->t, must, o, heal_error_ns + error)));
+				 (!is_sent_to_member(g, o) || is_after_heal(healed, o, error)));
 		} else if (o->kind == OP_READ) {
 			claimant->stale = true;
 		} else if (o->kind == OP_REQUEST && !is_certain_write(h, o)) {
 			claimant->maybe_acked = true;
 		} else {
 			claimant->acked = true;
-			claimant->acked_after_heal |=
-				is_after_heal(g->t, must, o, heal_error_ns + error);
+			claimant->acked_after_heal |= is_after_heal(healed, o, error);
 		}
 	}
 	add_claimants(p, &g->served);
@@ -459,31 +484,39 @@ static void find_reused_term(const struct claim *const *v, size_t n, struct term
 		}
 }
 
-/* Determines whether two nodes were leader in the same epoch. */
+/*
+ * Determines whether two nodes were leader in the same epoch. A node whose epoch has decreased may
+ * have forgotten its term, which is how Raft gets two leaders in one. Or its epochs are no terms,
+ * so they prove nothing unless the claims also overlapped.
+ */
 static void check_epochs(const struct history *h, size_t resource, const struct claims *c,
 			 struct split_resource *s)
 {
 	_cleanup_free_ const struct claim **v = xcalloc(c->n + 1, sizeof(*v));
 	_cleanup_free_ struct term_span *scratch = xcalloc(c->n + 1, sizeof(*scratch));
-	bool implausible = false, overlapped;
-	size_t n = 0;
+	bool overlapped, implausible = false;
+	size_t n = 0, n_plausible = 0;
 
-	/* by node */
-	for (size_t i = 0; i < c->n; i++) {
-		struct epoch_anomaly d;
-
-		if (!i || c->v[i].node != c->v[i - 1].node)
-			implausible = epochs__implausible(h, resource, c->v[i].node, &d);
-		if (c->v[i].epoch != HISTORY_NONE && !implausible)
+	for (size_t i = 0; i < c->n; i++)
+		if (c->v[i].epoch >= 0)
 			v[n++] = &c->v[i];
-	}
 	overlapped = overlap_in_epoch(h, v, n, &(struct clock_view){.host = ALL_HOSTS}, scratch);
 	for (size_t i = 0; i < h->n_hosts && !overlapped; i++)
 		overlapped =
 			overlap_in_epoch(h, v, n, &(struct clock_view){.host = (int)i}, scratch);
+	/* The claims are sorted by node. */
+	for (int i = 0, node = -1; i < (int)n; i++) {
+		struct epoch_anomaly d;
+
+		if (v[i]->node != node)
+			implausible = epochs__implausible(h, resource, v[i]->node, &d);
+		node = v[i]->node;
+		if (!implausible)
+			v[n_plausible++] = v[i];
+	}
 	if (!overlapped && has_terms(h->resources[resource].system))
-		find_reused_term(v, n, scratch, s);
-	s->same_epoch = n ? overlapped || s->reused_epoch != HISTORY_NONE : -1;
+		find_reused_term(v, n_plausible, scratch, s);
+	s->same_epoch = overlapped || s->reused_epoch != HISTORY_NONE ? 1 : n_plausible ? 0 : -1;
 }
 
 ORDER_BY(by_start, struct span, w.start_ns);
@@ -615,7 +648,8 @@ static void add_certain(struct split_builder *g, const struct clock_view *view,
 	size_t n;
 	_cleanup_free_ struct span *spans =
 		spans_of(g->h, g->c, view, g->worst_case, g->t->end_ns, &n);
-	_cleanup_(cleanup_windows) struct windows w = overlap__sweep(spans, n, g->h->nodes.n);
+	_cleanup_(cleanup_windows) struct windows w = overlap__sweep(spans, n, g->h->nodes.n),
+						  healed = {0};
 	int64_t error = 0;
 
 	find_claimants(spans, n, &w, &p);
@@ -630,12 +664,17 @@ static void add_certain(struct split_builder *g, const struct clock_view *view,
 
 		error = e > error ? e : error;
 	}
-	find_served(g, view, &w, error, &p);
-	for (size_t i = 0; i + (g->t->heal_ns == HISTORY_NONE) < g->t->cut.n; i++) {
-		int64_t outlived = length_in(&w, healed_time(g->t, i, &w, error));
+	healed = find_healed(g->t, &w, error);
+	if (g->t->cut.n > (g->t->heal_ns == HISTORY_NONE) && s->outlived_ns < 0)
+		s->outlived_ns = 0;
+	for (size_t i = 0; i < healed.n; i++) {
+		const int64_t outlived = length_in(&w, healed.v[i]);
 
-		s->outlived_ns = outlived > s->outlived_ns ? outlived : s->outlived_ns;
+		if (outlived && outlived > s->outlived_ns)
+			s->outlived_ns = outlived;
 	}
+	skip_grace(&healed);
+	find_served(g, view, &w, &healed, &p);
 }
 
 /* Adds the overlaps that are certain on the reference clock or on the clock of any host. */
