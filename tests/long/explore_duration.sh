@@ -46,9 +46,10 @@ is "a later one ends early, also in a lab that is reused" true "$(trials steady 
 	diag "$(trials steady 'map({words, reused, ended_early})')"
 like "the result says so" 'trials? ended early' "$(cat "$tmp/output")"
 
-sed 's/^      - {name: set, \(.*\)}$/&\n      - {name: early, for: 1s, \1}/' "$tmp/steady.yaml" >"$tmp/early.yaml"
+sed 's/^      - {name: set, \(.*\)}$/&\n      - {name: early, for: 1s, \1}\n      - {name: suite, command: "true"}/' "$tmp/steady.yaml" >"$tmp/early.yaml"
 explore early --faults reset --trials 1
 like "a workload that no fault has met is named" 'Not tried: any fault during the workload .early.' "$(cat "$tmp/output")"
+like "and so is a command that has exited by then" 'Not tried: any fault during the workload .suite.' "$(cat "$tmp/output")"
 
 sed "s/--save ''/& --dir \${dir} --appendonly yes --appendfsync always/" "$tmp/steady.yaml" >"$tmp/durable.yaml"
 explore durable --faults kill --trials 2

@@ -33,6 +33,8 @@ YAML
 explore() { "$CHAOS" explore --out "$tmp/out" --jobs 2 "$@" "$tmp/x.yaml" >"$tmp/output" 2>"$tmp/err" </dev/null; }
 result() { jq -c "$1" "$tmp/out/vary.json"; }
 
+explore --vary seconds=1..3
+like "a range in which the fault is not always healed is refused" 'with seconds=3, fault .* ends together with the run' "$(cat "$tmp/err")"
 explore --vary hundreds=2..5 --trials 2
 is "a failure is found" 1 $? || diag "$(cat "$tmp/output" "$tmp/err")"
 like "the search is not complete" 'same command to continue' "$(cat "$tmp/output")"

@@ -456,7 +456,7 @@ static void test_result(void **state)
 			   "{\"node\": \"n2\", \"from_s\": 0, \"ended\": true}, {\"node\": \"n3\", "
 			   "\"from_s\": 5, \"ended\": false}]}]}}",
 			   0, NULL);
-	char reason[301] = "";
+	char reason[601] = "";
 	struct trial_result s;
 	json_t *j;
 
@@ -503,6 +503,12 @@ static void test_result(void **state)
 	/* They are one if the load is varied. */
 	trial_result__from_summary(summary, 1, false, &s);
 	assert_int_equal(s.verdict, RESULT_FAIL);
+	/* That may have failed a step, so that no fault has started. */
+	j = json_deep_copy(summary);
+	json_object_set_new(j, "faults", json_pack("[{s:s}]", "name", "cut"));
+	trial_result__from_summary(j, 1, false, &s);
+	assert_int_equal(s.verdict, RESULT_FAIL);
+	json_decref(j);
 	json_object_del(summary, "requests");
 	json_object_set_new(summary, "status", json_string("aborted"));
 	trial_result__from_summary(summary, 3, true, &s);
@@ -522,12 +528,12 @@ static void test_result(void **state)
 	trial_result__from_summary(summary, 1, true, &s);
 	assert_int_equal(s.verdict, RESULT_INVALID);
 	/* A long reason is truncated, here in the middle of a character. */
-	for (size_t i = 0; i < 300; i++)
+	for (size_t i = 0; i < 600; i++)
 		reason[i] = "\xe2\x82\xac"[i % 3];
 	json_object_set_new(summary, "status", json_string("failed"));
 	json_object_set_new(summary, "findings", json_pack("[s]", reason));
 	trial_result__from_summary(summary, 1, true, &s);
-	assert_int_equal(strlen(s.reason), 198);
+	assert_int_equal(strlen(s.reason), 510);
 	j = trial_result__to_json(&s);
 	assert_non_null(j);
 	json_decref(j);

@@ -100,6 +100,7 @@ static size_t count_untried(const struct strategy *s, const struct trial_fault *
 
 		for (size_t i = 0; i < s->n; i++)
 			tried |= s->v[i].trial.n == 1 && s->v[i].result.verdict != RESULT_RUNNING &&
+				 s->v[i].result.verdict != RESULT_INVALID &&
 				 s->v[i].origin != ORIGIN_CORPUS &&
 				 is_kind(&s->v[i].trial.v[0], &kinds[k]);
 		untried += !tried;

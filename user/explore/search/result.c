@@ -41,7 +41,7 @@ static bool is_aborted(const json_t *summary)
 }
 
 /* Write the reason why the trial is invalid and must be repeated, or "" if it is valid. */
-static void find_invalidity(const json_t *summary, char *ret, size_t size)
+static void find_invalidity(const json_t *summary, bool only_faults, char *ret, size_t size)
 {
 	const json_t *recorder = json_object_get(summary, "recorder"),
 		     *faults = json_object_get(summary, "faults"), *f;
@@ -65,7 +65,9 @@ static void find_invalidity(const json_t *summary, char *ret, size_t size)
 		snprintf(ret, size, "the host was overloaded: chaos could not record all events");
 	else if (is_aborted(summary))
 		return;
-	else if (json_array_size(faults) && !started)
+	/* Unless only the faults differ, a step that failed may be why none has started. */
+	else if (json_array_size(faults) && !started &&
+		 (only_faults || summary__verdict(summary) != VERDICT_FAIL))
 		snprintf(ret, size, "no fault started");
 	else if (late)
 		snprintf(ret, size, "a fault started after its window had ended");
@@ -339,7 +341,7 @@ void trial_result__from_summary(const json_t *summary, int status, bool only_fau
 	s.verdict = !strcmp(verdict, "pass")   ? RESULT_PASS
 		    : !strcmp(verdict, "fail") ? RESULT_FAIL
 					       : RESULT_UNKNOWN;
-	find_invalidity(summary, s.reason, sizeof(s.reason));
+	find_invalidity(summary, only_faults, s.reason, sizeof(s.reason));
 	if (*s.reason)
 		s.verdict = RESULT_INVALID;
 	else if (s.verdict == RESULT_UNKNOWN)

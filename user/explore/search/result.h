@@ -30,7 +30,7 @@ struct trial_result {
 	 * The first expectation that failed, with the measured value; safety violations take
 	 * precedence over availability. For an inconclusive trial, the reason.
 	 */
-	char reason[200];
+	char reason[512];
 	/*
 	 * Only availability suffered: responses were late or missing. An overloaded host can cause
 	 * that too, but it never makes a correct system lose a write.

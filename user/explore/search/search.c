@@ -46,10 +46,14 @@ static int find_servers(struct trials *t, struct error *err)
 	if (!summary)
 		return err__set(err, -ENOENT, "cannot read %s", path);
 	servers__find(t->e, summary, &t->servers);
+	t->command_end_ns = xcalloc(t->e->n_workloads + 1, sizeof(*t->command_end_ns));
 	/* A pod omits a record that is too large. The result then says that no port was tried. */
 	if (history__load(dir, &h, &ignored))
 		return 0;
 	graph = links__find(h, NULL);
+	for (size_t i = 0; i < h->n_workloads && i < t->e->n_workloads; i++)
+		if (h->workloads[i].command.exists)
+			t->command_end_ns[i] = h->workloads[i].command.exit_ns;
 	history__free(h);
 	servers__add_ports(&t->servers, json_object_get(graph, "links"));
 	return 0;
@@ -245,26 +249,39 @@ static int order_of(const struct search_finding *f)
 	return 2 * (f->stage == STAGE_FLAKY) + f->violation.availability;
 }
 
-/*
- * Add a sentence to @list for each workload that had ended before the first fault of every trial.
- */
-static void describe_missed_workloads(const struct trials *t, json_t *list)
+static void add_missed(json_t *list, const char *kind, const char *name, int64_t first_ns,
+		       const char *advice)
 {
+	json_array_append_new(
+		list,
+		json_sprintf(
+			"Not tried: any fault during the %s `%s`, which ends before the faults begin at %g s. %s to test it.",
+			kind, name, (double)first_ns / NS_PER_S, advice));
+}
+
+/* Add a sentence to @list for each workload or probe that ends before the first fault of every trial. */
+static void describe_missed(const struct trials *t, json_t *list)
+{
+	const struct experiment *e = t->e;
 	int64_t first_ns = INT64_MAX;
 
 	for (const struct trial_entry *x = t->log.v; x < t->log.v + t->log.n; x++)
 		if (x->trial.n && x->warmup_ns + x->trial.v[0].wait_ns < first_ns)
 			first_ns = x->warmup_ns + x->trial.v[0].wait_ns;
-	for (size_t i = 0; i < t->e->n_workloads && first_ns != INT64_MAX; i++) {
-		const struct workload *w = &t->e->workloads[i];
+	if (first_ns == INT64_MAX)
+		return;
+	for (size_t i = 0; i < e->n_workloads; i++) {
+		const struct workload *w = &e->workloads[i];
 
 		if (w->for_ns && w->at_ns + w->for_ns <= first_ns)
-			json_array_append_new(
-				list,
-				json_sprintf(
-					"Not tried: any fault during the workload `%s`, which ends before the faults begin at %g s. Remove its `for` to test it.",
-					w->name, (double)first_ns / NS_PER_S));
+			add_missed(list, "workload", w->name, first_ns, "Remove its `for`");
+		else if (t->command_end_ns[i] && t->command_end_ns[i] <= first_ns)
+			add_missed(list, "workload", w->name, first_ns,
+				   "Run its command in a loop");
 	}
+	for (const struct probe_spec *p = e->probes; p < e->probes + e->n_probes; p++)
+		if (p->health.for_ns > 0 && p->health.at_ns + p->health.for_ns <= first_ns)
+			add_missed(list, "probe", p->resource, first_ns, "Remove its `for`");
 }
 
 /* Write the minimal files and explore.html. @ret is search_result.report. */
@@ -276,7 +293,7 @@ static int write_result(const struct trials *t, const struct search_findings *fo
 	size_t n;
 	int r;
 
-	describe_missed_workloads(t, json_object_get(report, "classes"));
+	describe_missed(t, json_object_get(report, "classes"));
 	json_object_update_new(report, json_pack("{s:[],s:[]}", "found", "unconfirmed"));
 	for (int order = 0; order < 4; order++)
 		for (size_t i = 0; i < found->n; i++) {

@@ -106,6 +106,7 @@ void trials__close(struct trials *t)
 	pool__free(t->pool);
 	trial_log__close(&t->log);
 	servers__reset(&t->servers);
+	free(t->command_end_ns);
 }
 
 /* Return true if @e has parts that are scheduled, or expectations that may need its whole duration. */

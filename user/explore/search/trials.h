@@ -11,6 +11,7 @@ struct trials {
 	const struct experiment *e;
 	const struct explore_options *o;
 	const struct search_ui *ui;
+	int64_t *command_end_ns; /* by workload: when its command ended in the control run, or 0 */
 	struct trial_servers servers;
 	struct trial_log log; /* trial 0 is the control run, without faults */
 	struct pool *pool;

@@ -448,7 +448,8 @@ static void add_mixed(json_t *result)
 		describe_values(point, &t);
 		text__add(&t, ", which");
 		describe_runs(point, &t);
-		text__add(&t, ": %s.", json__text(point, "reason", "?"));
+		text__add(&t, ": %s", json__text(point, "reason", "?"));
+		text__add(&t, "%s", t.v[t.n - 1] == '.' ? "" : ".");
 		add_finding(result, &t);
 	}
 }
@@ -466,7 +467,8 @@ static void add_unknown(json_t *result)
 			     "points are");
 		text__add(&t, " inconclusive, which is neither a pass nor a failure. At ");
 		describe_values(point, &t);
-		text__add(&t, ": %s.", json__text(point, "reason", "?"));
+		text__add(&t, ": %s", json__text(point, "reason", "?"));
+		text__add(&t, "%s", t.v[t.n - 1] == '.' ? "" : ".");
 		add_finding(result, &t);
 		return;
 	}

@@ -96,11 +96,21 @@ static int load(const struct vary_options *vary, struct grid_point p, uint64_t s
 	return 0;
 }
 
+/* Return a fault of @e whose `for` ends together with the run, or NULL. */
+static const struct fault *ends_with_run(const struct experiment *e)
+{
+	for (const struct fault *f = e->faults; f < e->faults + e->n_faults; f++)
+		if (f->for_ns > 0 && !f->every_ns && f->at_ns + f->for_ns == e->duration_ns)
+			return f;
+	return NULL;
+}
+
 /* Load the corners of the grid. */
 static int check_corners(const struct vary_options *vary, struct corners *ret, struct error *err)
 {
 	struct corners c = {.hash = HASH_INIT, .only_faults = true};
-	_cleanup_free_ char *first = NULL;
+	_cleanup_free_ char *first = NULL, *unhealed = NULL;
+	bool any_healed = false;
 
 	for (size_t i = 0; i < 1u << vary->n_axes; i++) {
 		const struct grid_point p = {
@@ -114,10 +124,22 @@ static int check_corners(const struct vary_options *vary, struct corners *ret, s
 		r = variant__generate(e->resolved, &(struct variant){0}, &plain, err);
 		if (r)
 			return r;
+		if (ends_with_run(e) && !unhealed) {
+			_cleanup_free_ char *values = axes__describe(vary->axes, vary->n_axes, p);
+
+			unhealed = xasprintf("with %s, fault `%s`", values, ends_with_run(e)->name);
+		}
+		any_healed |= !ends_with_run(e);
 		first = first ?: xstrdup(plain);
 		c.only_faults &= !strcmp(first, plain);
 		c.hash = hash__update(c.hash, e->resolved, strlen(e->resolved));
 	}
+	/* A run without a heal has no recovery that could fail, so it would look like a threshold. */
+	if (unhealed && any_healed)
+		return err__set(
+			err, -EINVAL,
+			"%s ends together with the run, so no recovery is judged; expected a longer `duration`, or a range that leaves time after the fault",
+			unhealed);
 	for (const struct axis *a = vary->axes; a < vary->axes + vary->n_axes; a++)
 		for (size_t i = 0; i < a->n; i++)
 			c.hash = hash__update(c.hash, a->v[i].text, strlen(a->v[i].text));
