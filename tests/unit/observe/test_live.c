@@ -160,7 +160,7 @@ static void test_command_epochs(void **state)
 					      .leader_re = (char *)"leader",
 					      .epoch_re = (char *)"term=(.*)"},
 		       1, &st);
-		assert_string_equal(st.role, "none");
+		assert_string_equal(st.role, "follower");
 		assert_int_equal(st.epoch, -1);
 	}
 }
@@ -287,7 +287,7 @@ static void test_tcp(void **state)
 				      .epoch_re = (char *)"[0-9]+$"},
 	       3, &st);
 	fake__end(&open_end);
-	assert_string_equal(st.role, "none");
+	assert_string_equal(st.role, "follower");
 	assert_int_equal(st.epoch, 9);
 	assert_int_equal(st.errors, 0);
 }
@@ -310,7 +310,7 @@ static void test_http(void **state)
 	custom(c, 3, &st);
 	assert_int_equal(1, f.accepted); /* the connection is reused */
 	fake__end(&f);
-	assert_string_equal(st.role, "none");
+	assert_string_equal(st.role, "follower");
 	assert_int_equal(st.epoch, 12);
 	f = (struct fake){.serve = fake__flood,
 			  .response = TEXT("HTTP/1.1 200 OK\r\n\r\nx leader")};
@@ -353,7 +353,7 @@ static void test_role_change(void **state)
 	assert_int_equal(1, json_array_size(all));
 	change = json_array_get(all, 0);
 	assert_string_equal("leader", str(change, "from"));
-	assert_string_equal("none", str(change, "to"));
+	assert_string_equal("follower", str(change, "to"));
 	assert_true(json_is_null(json_object_get(change, "epoch")));
 	json_decref(all);
 }

@@ -355,6 +355,8 @@ static void custom_query(void *state, int64_t deadline_ns, struct sample *s)
 	if (s->role == PROBE_NONE && p->system->kind == EXCHANGE_HTTP &&
 	    hides_role(p->http.status, p->response))
 		return sample__error(s, "HTTP status %ld", p->http.status);
+	if (s->role == PROBE_NONE && !p->follower)
+		s->role = PROBE_FOLLOWER;
 	s->claim = s->role == PROBE_LEADER;
 	/* An HTTP status is not an epoch. */
 	s->epoch = custom__epoch(p->epoch, p->system->kind == EXCHANGE_HTTP
