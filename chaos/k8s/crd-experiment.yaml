@@ -639,7 +639,7 @@ spec:
                       follower:
                         minLength: 1
                         type: string
-                        description: Regular expression that matches the response of a follower.
+                        description: "Regular expression that matches the response of a follower. By default, any that is not of a leader or a candidate."
                       epoch:
                         minLength: 1
                         type: string

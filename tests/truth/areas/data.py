@@ -1,9 +1,12 @@
 # SPDX-License-Identifier: GPL-2.0-only
 """Writes, reads and replicas."""
+import copy
 import math
+import random
 from collections import Counter, defaultdict
 from types import SimpleNamespace
 
+import chaos
 from compare import (ANY, NEVER, OTHERS, UNKNOWN, Expected, at_least, at_most, between, defect, finding, is_number, metric,
                      metrics, one_of, prop)
 from scenario import add_episode, add_fault, add_nodes, add_workload, family, isolate, uniform
@@ -416,9 +419,24 @@ def replicas_equal(t):
     # After the clients have stopped, only the final reads show it.
     step = POLLING if max(heals(t)) + high > t.s['duration'] - SAMPLING else SAMPLING
     # They give only an upper bound.
-    late = at_most(between(low, t.finished)) if step == POLLING else None
+    late = at_most(between(low, t.finished)) if step == POLLING or t.slack > 0.05 else None
     exact = between(0 if low < step + t.real * 0.3 else low - slack, high + step + t.real * 0.2 + slack)
     return one_of(exact, late) if late else exact
+
+
+@prop
+def a_silent_replica_has_not_converged(t, _):
+    """A replica is cut off, and both reject reads from then until 0.7 s after the heal."""
+    if t.real or t.s['family'] != 'replication' or t.s['seed'] % 8:
+        return
+    s = copy.deepcopy(t.s)
+    s.update(script=[], workloads=[], faults=[], probes=[], impairments=[], expect=[], allow=[], busy_host=None)
+    add_store(random.Random(s['seed']), s, 2)
+    add_fault(s, 'partition', 1, 2, sides=isolate(s, 'n1'))
+    add_episode(s, 'errors', s['servers'], 2, 3.7, api='kv', op='read', status=503)
+    summary = chaos.run_virtual(s)[1].summary
+    if summary['bounds'].get('availability.replicas_equal_s') != 'at most':
+        yield f"replicas_equal is exactly {summary['availability']['replicas_equal_s']} s"
 
 
 @finding('reads.staleness')

@@ -65,7 +65,14 @@ static void an_epoch_that_goes_back(void **state)
 	claims(&e, "n2", 1000, 5);
 	expect(findings_about(&e, about_epochs, &same_epoch), 1,
 	       "node claimed in epoch 7 and then in 5 at +1");
-	/* it overlaps, and is not taken for two leaders of one epoch */
+	/* A node that has forgotten its term leads together with another. */
+	assert_int_equal(same_epoch, 1);
+	/* Without an overlap, the epochs may be no terms at all. */
+	start(&e);
+	claims(&e, "n1", 0, 7);
+	claims(&e, "n1", 1000, 5);
+	claims(&e, "n2", 2000, 5);
+	expect(findings_about(&e, about_epochs, &same_epoch), 1, "implausible");
 	assert_int_equal(same_epoch, 0);
 }
 

@@ -80,6 +80,7 @@ static void check_key(enum checker c, const struct check_op *ops, const size_t *
 	checker__run(c, key.ops, key.n, l, &f);
 	ret->keys++;
 	ret->violations += f.count;
+	ret->at_least |= f.at_least || f.verdict == CHECK_INCONCLUSIVE;
 	ret->keys_invalid += f.count > 0;
 	if (f.verdict == CHECK_INCONCLUSIVE) {
 		if (!ret->keys_inconclusive++ || f.decided_ns < ret->decided_ns)

@@ -137,7 +137,8 @@ struct check_names {
 
 struct check_result {
 	enum check_verdict verdict;
-	int64_t violations; /* number found; a search stops at the first one of a key */
+	int64_t violations; /* number found */
+	bool at_least;	    /* there may be more: a search stops at the first one of a key */
 	size_t keys;	    /* number of keys with operations */
 	size_t keys_invalid, keys_inconclusive;
 	const char *reason; /* why it is inconclusive, or NULL; static */

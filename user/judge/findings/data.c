@@ -215,7 +215,8 @@ static void check_failed(struct finding *f)
 {
 	if (check_is(f, "fail"))
 		finding__add(
-			f, "Check %s failed (%s): %s", json__text(f->element, "name", ""),
+			f, "Check %s failed (%s%s): %s", json__text(f->element, "name", ""),
+			json_object_get(f->element, "stopped_early") ? "at least " : "",
 			as_plural(finding__count(f, ".violations"), "violation", "violations").v,
 			json__text(f->element, "words", ""));
 }

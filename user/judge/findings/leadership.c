@@ -157,10 +157,9 @@ static void implausible_epochs(struct finding *f)
 
 		if (!epochs__implausible(f->h, f->index, res->nodes.v[i], &d))
 			continue;
-		finding__add(
-			f,
-			"The epochs of %s on %s are implausible, and count only where claims overlap: the node claimed in epoch ",
-			res->name, history__node(f->h, res->nodes.v[i]));
+		finding__add(f,
+			     "The epochs of %s on %s are implausible: the node claimed in epoch ",
+			     res->name, history__node(f->h, res->nodes.v[i]));
 		if (d.before != HISTORY_NONE)
 			finding__add(f, "%lld and then in ", (long long)d.before);
 		finding__add(f, "%lld at %s", (long long)d.now, as_time(d.t_ns).v);

@@ -111,6 +111,15 @@ static struct metric_value lost_by_side(const struct metric_at *at)
 	return count_lost(at->a->writes.lost_by_side[at->i], at->a->writes.missing_by_side[at->i]);
 }
 
+static struct metric_value check_violations(const struct metric_at *at)
+{
+	struct metric_value v = count(json__integer(at->json, "violations", HISTORY_NONE));
+
+	if (v.kind == VALUE_EXACT && json_is_true(json_object_get(at->json, "stopped_early")))
+		v.kind = VALUE_AT_LEAST;
+	return v;
+}
+
 static struct metric_value lost_messages(const struct metric_at *at)
 {
 	const struct messages *m =
@@ -1119,7 +1128,9 @@ const struct metric metric_table[] = {
 	 .needs = {&need_workloads}},
 	{.path = "checks[name].violations",
 	 .list = &checks,
-	 .help = "Violations that the check found.",
+	 .get = check_violations,
+	 .help = "Violations that the check found. The search for a linearization, as for a lock, stops at the first one of a key, which gives a lower bound.",
+	 .if_at_least = "the check stops at the first violation",
 	 .needs = {&need_workloads, &need_check_result},
 	 .worse = WORSE_HIGHER,
 	 .why_no_phase = "a check needs the whole history",

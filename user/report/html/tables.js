@@ -40,7 +40,7 @@
 			return null;
 		return card('Consistency checks', el('div', { class: 'checks' }, all.map(c => el('div', { class: 'check ' + c.verdict },
 			el('header', {}, pill(c.verdict, CHECK_LABELS[c.verdict] || c.verdict), el('b', {}, c.name), el('span', { class: 'muted' }, c.check +
-				(c.violations > 0 ? ', ' + R.plural(c.violations, 'violation') : ''))),
+				(c.violations > 0 ? ', ' + (c.stopped_early ? 'at least ' : '') + R.plural(c.violations, 'violation') : ''))),
 			c.words ? el('p', {}, c.words) : null,
 			(c.witness || []).length ? [el('p', { class: 'muted' }, term('counterexample', 'Counterexample'), ':'),
 				el('ol', { class: 'witness' }, c.witness.map(o => el('li', {}, sentence(o, c.witness.some(x => x.key > 0)))))] : null))));

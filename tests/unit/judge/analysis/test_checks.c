@@ -237,6 +237,9 @@ static void lock_held_twice(void **state)
 	assert_int_equal(2, json_array_size(json_object_get(s, "checks")));
 	assert_string_equal("lock", json_string_value(at(s, "checks.0.check")));
 	assert_string_at(s, "checks.0.verdict", "fail");
+	/* The search has stopped at the first violation, whereas all tokens were compared. */
+	assert_non_null(json_object_get(at(s, "bounds"), "checks[w].violations"));
+	assert_null(json_object_get(at(s, "bounds"), "checks[w-tokens].violations"));
 	assert_check(
 		s, 1, "w-tokens", "fail", 1,
 		"token 5 was granted to client 2 on node n2 at 12.001 s after 5 had been granted to "

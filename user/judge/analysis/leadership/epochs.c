@@ -2,7 +2,7 @@
 /*
  * epochs.c: an epoch is implausible if it is lower than the one that the node claimed before, or
  * far too high. No protocol behaves that way, so the probe or the server is wrong. The epochs of
- * that node then count only where two claims overlap.
+ * that node are then ignored, except that a lower one counts where two claims overlap.
  */
 #include "judge/analysis/leadership/epochs.h"
 

@@ -494,28 +494,26 @@ static void check_epochs(const struct history *h, size_t resource, const struct 
 {
 	_cleanup_free_ const struct claim **v = xcalloc(c->n + 1, sizeof(*v));
 	_cleanup_free_ struct term_span *scratch = xcalloc(c->n + 1, sizeof(*scratch));
+	_cleanup_free_ const struct claim **plausible = xcalloc(c->n + 1, sizeof(*plausible));
 	bool overlapped, implausible = false;
 	size_t n = 0, n_plausible = 0;
+	struct epoch_anomaly d;
 
-	for (size_t i = 0; i < c->n; i++)
-		if (c->v[i].epoch >= 0)
-			v[n++] = &c->v[i];
+	/* The claims are sorted by node. */
+	for (const struct claim *x = c->v; x && x < c->v + c->n; x++) {
+		if (x == c->v || x->node != x[-1].node)
+			implausible = epochs__implausible(h, resource, x->node, &d);
+		if (x->epoch >= 0 && (!implausible || d.now < d.before))
+			v[n++] = x;
+		if (x->epoch >= 0 && !implausible)
+			plausible[n_plausible++] = x;
+	}
 	overlapped = overlap_in_epoch(h, v, n, &(struct clock_view){.host = ALL_HOSTS}, scratch);
 	for (size_t i = 0; i < h->n_hosts && !overlapped; i++)
 		overlapped =
 			overlap_in_epoch(h, v, n, &(struct clock_view){.host = (int)i}, scratch);
-	/* The claims are sorted by node. */
-	for (int i = 0, node = -1; i < (int)n; i++) {
-		struct epoch_anomaly d;
-
-		if (v[i]->node != node)
-			implausible = epochs__implausible(h, resource, v[i]->node, &d);
-		node = v[i]->node;
-		if (!implausible)
-			v[n_plausible++] = v[i];
-	}
 	if (!overlapped && has_terms(h->resources[resource].system))
-		find_reused_term(v, n_plausible, scratch, s);
+		find_reused_term(plausible, n_plausible, scratch, s);
 	s->same_epoch = overlapped || s->reused_epoch != HISTORY_NONE ? 1 : n_plausible ? 0 : -1;
 }
 

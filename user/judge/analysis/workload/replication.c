@@ -26,6 +26,8 @@
 #include "lib/memory.h"
 
 #define RESOLUTION_NS NS_PER_S
+/* A replica that responds is sampled more often than this. */
+#define SILENCE_NS (250 * NS_PER_MS)
 
 /* What one read or sample shows of a replica. */
 struct observation {
@@ -410,6 +412,9 @@ static struct bounded_time convergence_of(const struct estimate *e)
 		return (struct bounded_time){e->lower, .at_least = true};
 	/* The final reads are far apart, and the replica may have converged at any time between two. */
 	if (e->upper - e->lower > RESOLUTION_NS || (e->best && e->best == e->by_final_ns))
+		return (struct bounded_time){e->upper, .at_most = true};
+	/* A replica that was not seen to lag may have been silent after the heal. */
+	if (e->upper - e->best > SILENCE_NS)
 		return (struct bounded_time){e->upper, .at_most = true};
 	return (struct bounded_time){.ns = e->best};
 }

@@ -46,4 +46,5 @@ void key_result__add_all(struct key_result *f, int64_t at_ns, size_t n)
 	for (size_t i = 0; i < n; i++)
 		all[i] = i;
 	key_result__add(f, at_ns, all, n);
+	f->at_least = true;
 }

@@ -13,6 +13,7 @@
 struct key_result {
 	enum check_verdict verdict;
 	int64_t count;	    /* number of violations */
+	bool at_least;	    /* the checker has stopped at the first one */
 	const char *reason; /* why the verdict is CHECK_INCONCLUSIVE */
 	int64_t decided_ns; /* in that case, there is no violation up to this time */
 	uint64_t steps;	    /* spent by searches */

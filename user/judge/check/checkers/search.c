@@ -414,6 +414,7 @@ static void violation(struct search *s, size_t op, struct key_result *ret)
 		if (s->ops[i].invoke_ns <= s->ops[op].complete_ns)
 			core[n++] = i;
 	key_result__add(ret, s->ops[op].complete_ns, core, n);
+	ret->at_least = true;
 }
 
 /* At equal times, invocations come before completions, because the operations are concurrent. */
