@@ -15,6 +15,7 @@
 
 #include <math.h>
 #include <string.h>
+#include <sys/param.h>
 
 /* Responses are slower if their median exceeds twice that of the baseline by this much. */
 #define SLOWER_NS (100 * NS_PER_MS)
@@ -41,9 +42,12 @@ struct link_episode {
 	struct window w;
 	int64_t fault_start_ns;
 	int64_t end_ns;
+	const json_t *control; /* the summary of the run without faults */
 	/* requests */
 	struct hist baseline, ok, failed; /* latencies */
 	size_t requests, failed_before, pending, ok_at_end;
+	size_t early;		      /* the requests that were sent soon enough to be pending */
+	size_t before, waited_before; /* those of the baseline that could wait long, and that did */
 	bool degraded_at_end; /* a request failed, or was slow, in the final interval or after it */
 	int64_t timeout_ns;   /* the longest wait that the service itself ended during the fault */
 	int64_t until_ns;     /* when the last pending request completed */
@@ -54,11 +58,22 @@ static bool is_delay(const struct history_fault *f)
 	return f->types.n && !strcmp(f->types.v[0], "delay");
 }
 
+/* A request that is pending at the heal has waited for two thirds of the fault, and most for longer. */
+static int64_t long_wait(const struct link_episode *x)
+{
+	return MIN(window__length(x->w) * 2 / 3, x->fault_start_ns / 2);
+}
+
 static void count_request(struct link_episode *x, const struct history_op *o)
 {
 	const int64_t latency = o->return_ns - o->invoke_ns;
 	const bool ok = o->outcome == OP_OK;
+	const bool early = o->invoke_ns - x->w.start_ns < window__length(x->w) / 3;
 
+	if (o->invoke_ns + long_wait(x) <= x->fault_start_ns) {
+		x->before++;
+		x->waited_before += latency >= long_wait(x);
+	}
 	if (ok && o->return_ns > x->end_ns - FINAL_INTERVAL_NS && o->return_ns <= x->end_ns)
 		x->ok_at_end++;
 	if (o->return_ns > x->end_ns - FINAL_INTERVAL_NS && !x->degraded_at_end)
@@ -70,14 +85,14 @@ static void count_request(struct link_episode *x, const struct history_op *o)
 	    (o->invoke_ns < x->w.start_ns && o->return_ns <= x->w.end_ns))
 		return;
 	x->requests++;
+	x->early += early;
 	/*
 	 * Only requests from the first third of the fault count as pending. For a later one, the
 	 * service's own timeout may not have expired yet. Nor has it if another request showed a longer one.
 	 * Under a delay, each call returns, and a request may just make many.
 	 */
 	if (!(ok && is_delay(x->h->faults)) && o->return_ns > x->w.end_ns &&
-	    x->w.end_ns - o->invoke_ns > x->timeout_ns + SLOWER_NS &&
-	    o->invoke_ns - x->w.start_ns < (x->w.end_ns - x->w.start_ns) / 3) {
+	    x->w.end_ns - o->invoke_ns > x->timeout_ns + SLOWER_NS && early) {
 		x->pending++;
 		x->until_ns = o->return_ns > x->until_ns ? o->return_ns : x->until_ns;
 	} else if (ok) {
@@ -118,6 +133,14 @@ static double count_above(const struct hist *h, int64_t ns)
 				    hist__quantile(h, ((double)i + 0.5) / (double)h->n) <= ns));
 }
 
+/* Returns whether @k of @n is a greater share than @k0 of @n0, by three standard errors. */
+static bool is_more(double k, double n, double k0, double n0)
+{
+	const double pooled = (k + k0) / (n + n0);
+
+	return k / n - k0 / n0 > 3 * sqrt(pooled * (1 - pooled) * (1 / n + 1 / n0));
+}
+
 /*
  * Returns the fraction of the responses that the fault has made slow, or 0. A link may serve only some
  * requests. Below the median, their share must exceed that of the baseline by three standard errors,
@@ -129,33 +152,50 @@ static double slow_fraction(const struct link_episode *x)
 	const double n = (double)x->ok.n, n_before = (double)x->baseline.n;
 	const double slow = count_above(&x->ok, slow_ns),
 		     slow_before = count_above(&x->baseline, slow_ns);
-	double pooled;
 
 	if (!n || !n_before)
 		return 0;
-	pooled = (slow + slow_before) / (n + n_before);
-	return median(&x->ok) > slow_ns ||
-			       slow / n - slow_before / n_before >
-				       3 * sqrt(pooled * (1 - pooled) * (1 / n + 1 / n_before))
-		       ? slow / n
-		       : 0;
+	return median(&x->ok) > slow_ns || is_more(slow, n, slow_before, n_before) ? slow / n : 0;
+}
+
+/* A link may serve few requests, so one is enough, unless the service makes some wait by itself. */
+static bool hangs(const struct link_episode *x)
+{
+	const json_t *times = json_object_get(json_object_get(x->control, "latency"), "service_ms");
+
+	if (!x->pending)
+		return false;
+	if (x->pending > 1 && 2 * x->pending > x->early)
+		return true;
+	if (x->waited_before)
+		return is_more((double)x->pending, (double)x->early, (double)x->waited_before,
+			       (double)x->before);
+	return json__number(times, "max", 0) * NS_PER_MS < (double)long_wait(x) ||
+	       (x->pending > 1 && x->pending * 10 > x->early);
+}
+
+/* Likewise, one error is enough if the service has none without a fault. */
+static bool has_errors(const struct link_episode *x)
+{
+	const double before = (double)x->failed_before / (double)(x->baseline.n + x->failed_before);
+
+	if (!before && !json__number(json_object_get(x->control, "requests"), "failed", 0))
+		return x->failed.n;
+	return x->failed.n > 1 && (double)x->failed.n > (before + 0.02) * (double)x->requests;
 }
 
 static enum link_impact classify(struct link_episode *x)
 {
 	const double expected =
 		(double)x->baseline.n * FINAL_INTERVAL_NS / (double)x->fault_start_ns;
-	const double baseline_error_rate =
-		(double)x->failed_before / (double)(x->baseline.n + x->failed_before);
 
 	if (!x->requests || !x->baseline.n)
 		return IMPACT_UNKNOWN;
 	if ((double)x->ok_at_end < expected / 2 && x->degraded_at_end)
 		return IMPACT_NO_RECOVERY;
-	if (x->pending * 50 > x->requests)
+	if (hangs(x))
 		return IMPACT_HANGS;
-	if (x->failed.n > 1 &&
-	    (double)x->failed.n > (baseline_error_rate + 0.02) * (double)x->requests)
+	if (has_errors(x))
 		return IMPACT_ERRORS;
 	return slow_fraction(x) ? IMPACT_SLOWER : IMPACT_NONE;
 }
@@ -164,7 +204,8 @@ static enum link_impact classify(struct link_episode *x)
 static void narrow_to_worst(struct link_episode *x)
 {
 	for (size_t i = 0; x->h->n_workloads > 1 && i < x->h->n_workloads; i++) {
-		struct link_episode own = {x->h, (int)i, x->w, x->fault_start_ns, x->end_ns};
+		struct link_episode own = {x->h,      (int)i,	 x->w, x->fault_start_ns,
+					   x->end_ns, x->control};
 		enum link_impact impact;
 
 		read_requests(&own);
@@ -422,7 +463,8 @@ json_t *link__not_tested(const char *fault, const char *reason)
 json_t *link__judge(const struct history *h, const json_t *summary, const json_t *control)
 {
 	const struct history_fault *f = &h->faults[0];
-	struct link_episode x = {.h = h, .workload = -1, .end_ns = h->duration_ns};
+	struct link_episode x = {
+		.h = h, .workload = -1, .end_ns = h->duration_ns, .control = control};
 	json_t *o, *killed;
 
 	if (!f->actual.n)
