@@ -69,12 +69,18 @@ static json_t *trigger_json(const struct fault *f)
 			    fault_role_names[o->role], o->resource);
 }
 
+static bool is_certain(struct ramp probability)
+{
+	return probability.from == 1 && probability.to == 1;
+}
+
 static bool is_total_loss(const struct fault *f)
 {
-	const struct ramp p = f->loss.probability.p;
-
-	return (f->types & CHAOS_BIT_LOSS) && f->loss.model == LOSS_RANDOM && p.from == 1 &&
-	       p.to == 1 && f->match.nth <= 1 && !f->match.first && !f->match.after;
+	if (f->match.nth > 1 || f->match.first || f->match.after)
+		return false;
+	return ((f->types & CHAOS_BIT_LOSS) && f->loss.model == LOSS_RANDOM &&
+		is_certain(f->loss.probability.p)) ||
+	       ((f->types & CHAOS_BIT_REJECT) && is_certain(f->reject.probability.p));
 }
 
 static json_t *fault_json(const struct plan *plan, const struct dataplane *dp, size_t i)

@@ -3,13 +3,15 @@
 Gaps, outages, slowdowns and goodput. Most functions return the lowest and the highest value that the truth allows, from
 which both the metric and its finding follow.
 """
+import copy
 import math
 from bisect import bisect_right
 from itertools import pairwise
 from statistics import fmean as mean
 
+import chaos
 from areas.requests import downtime, last_requests_succeed, failed, has_backlog, is_down_for_good, failures_are_unambiguous, refusals, served
-from compare import ANY, NEVER, UNKNOWN, at_least, at_most, between, defect, finding, metric, near, one_of
+from compare import ANY, NEVER, UNKNOWN, at_least, at_most, between, defect, finding, metric, near, one_of, prop
 from scenario import FOREVER, add_episode, add_fault, add_nodes, add_workload, family, isolate, nodes, uniform
 from truth import active, fact, fault_windows, merge, operations
 
@@ -286,10 +288,17 @@ def _(t):
     return bool(t.faults) or exceeds([(longest(gaps(t, most).values()) or [0])[0] + (2 * most - 1) * margin(t) for most in (0, 1)], 2)
 
 
+@fact
+def workloads_by_side(t):
+    """Returns the updates of each workload on each side that has several."""
+    return [own for ops in sides(t).values() for w in t.workloads()
+            if (own := [o for o in ops if o[0].workload == w['name']]) and own != ops]
+
+
 def tails(t, most, shift):
     """Returns (at least, at most) or NEVER for each side and heal, if that is `shift` later. At most is None if it was cut short."""
     declined, cuts, found = set(map(id, refusals(t)[not most])), merge(partition_windows(t)), []
-    for ops in sides(t).values():
+    for ops, pooled in [(ops, True) for ops in sides(t).values()] + [(ops, False) for ops in workloads_by_side(t)]:
         clients = Clients(t, ops, most)
         for heal, until in zip((b + shift for _, b in cuts), [a for a, _ in cuts[1:]] + [math.inf]):
             after = sorted((o for o in ops if heal <= o[-1].ended < until), key=lambda o: o[-1].ended)
@@ -299,7 +308,7 @@ def tails(t, most, shift):
             elif not back and until - heal >= 1 and (unserved := clients.unserved(heal, until)) and unserved[1]:
                 end = clients.waiting(heal, until)[-1][1]
                 found.append(NEVER if until == math.inf and unserved[0] >= 5 else (clients.earliest_return(heal, end), None))
-            found += [(clients.earliest_return(heal, x), x - heal) for x in back]
+            found += [(low := clients.earliest_return(heal, x), x - heal if pooled else low) for x in back]
     return found
 
 
@@ -325,7 +334,7 @@ def replicas_are_known(t):
     certain, possible = (set(map(id, some)) for some in refusals(t))
     cuts = merge(partition_windows(t))
     for (_, heal), (until, _) in pairwise(cuts + [(math.inf, None)]):
-        for ops in sides(t).values():
+        for ops in [*sides(t).values(), *workloads_by_side(t)]:
             after = [o for o in ops if heal <= o[-1].ended < until]
             if not any(map(served, after)) and any(id(o) in possible and id(o) not in certain for o in after):
                 return False
@@ -489,6 +498,51 @@ for path, name, function, limit in (('outage_s', 'outage', outage, 10), ('interr
                                    lambda t, function=function: unless_stalled(t, within(function(t))))
     finding('availability.' + name)(lambda t, function=function, limit=limit:
                                     ANY if has_stalled(t) else exceeds(function(t), limit))
+
+
+def one_server(t, duration):
+    s = copy.deepcopy(t.s)
+    s.update(duration=duration, script=[], workloads=[], faults=[], probes=[], impairments=[], expect=[], allow=[], busy_host=None)
+    add_nodes(s, 1, 1)
+    return s
+
+
+@prop
+def an_early_fault_hides_no_slowdown(t, _):
+    if t.s['family'] != 'degraded' or t.s['seed'] % 16:
+        return
+    s = one_server(t, 25)
+    add_workload(s, 'http', ['c1'], 'n1', rate=20)
+    add_fault(s, 'delay', 0.1, 0.5, source='c1', target='n1', latency=0.002)
+    add_episode(s, 'slow', ['n1'], 8, seconds=0.7)
+    if (found := chaos.run_virtual(s)[1].summary['availability']['slow_s']) is None or found < 14:
+        yield f'the service was slow for 17 s; found {found}'
+
+
+@prop
+def a_steady_slow_tail_is_no_slowdown(t, _):
+    """Some requests are slow throughout the run. When the load has ended, only such ones are left."""
+    if t.s['family'] != 'degraded' or t.s['seed'] % 16 != 1:
+        return
+    s = one_server(t, 15)
+    add_workload(s, 'http', ['c1'], 'n1', rate=40, timeout=10)
+    add_episode(s, 'slow', ['n1'], seconds=4, ratio=0.1)
+    if found := chaos.run_virtual(s)[1].summary['availability']['slow_s']:
+        yield f'a slowdown of {found} s'
+
+
+@prop
+def a_workload_is_not_healed_by_another(t, _):
+    if t.s['family'] != 'degraded' or t.s['seed'] % 16 != 2:
+        return
+    s = one_server(t, 12)
+    add_nodes(s, 2, 1)
+    for server in s['servers']:
+        add_workload(s, 'http', ['c1'], server, rate=10, timeout=0.5)
+    add_fault(s, 'partition', 2, 2, sides=isolate(s, 'n1'))
+    add_episode(s, 'errors', ['n1'], 2, 9)
+    if (found := chaos.run_virtual(s)[1].summary['availability']['heal_tail_s']) < 4.8:
+        yield f'a server failed until 5 s after the heal; found {found}'
 
 
 @finding('server.exited')

@@ -718,18 +718,26 @@ def three_nodes_like(t):
 
 @prop
 def a_background_fault_hides_nothing(t, _):
-    """Under a delay throughout the run, a further fault causes an election after 1 s, and both leaders outlive it."""
+    """
+    Under a delay or a partition of two followers, a further fault causes an election after 1 s, and both leaders outlive it.
+    Unless the first fault is on from the start, it may have been the cause.
+    """
     if t.real or t.s['family'] != 'failover' or t.s['seed'] % 8:
         return
     s = three_nodes_like(t)
-    add_fault(s, 'delay', 0, 14, source='n2', target='n3', latency=0.001)
+    start = [0, 2, 2][t.s['seed'] // 8 % 3]
+    if t.s['seed'] // 8 % 3 == 2:
+        add_fault(s, 'partition', start, 4, sides=[['n2'], ['n3']])
+    else:
+        add_fault(s, 'delay', start, 14 - start, source='n2', target='n3', latency=0.001)
     add_fault(s, 'delay', 4, 3, source='n1', target='n2', latency=0.5)
     add_workload(s, 'kv', s['servers'], rate=24, timeout=0.5)
     add_episode(s, 'lead', ['n1'], 0, 11, epoch=1, deposed=4, then='keep')
     add_episode(s, 'lead', ['n2'], 5, epoch=2)
     found = leadership_of(chaos.run_virtual(s)[1].summary)
-    if found['level'][0] != 'L5' or found['t_elect_s'][1] != 'at most':
-        yield f'expected L5 and an upper bound of the election time, found {found}'
+    elect, bound = found['t_elect_s']
+    if found['level'][0] != 'L5' or (bound != 'at most' if start else bound or elect > 1.3):
+        yield f'with the first fault at {start} s: {found}'
 
 
 @prop

@@ -1309,7 +1309,7 @@ const struct metric metric_table[] = {
 	 .field = OF(availability.heal_tail_ns),
 	 .at_least = OF(availability.still_failing),
 	 .at_most = OF(availability.heal_tail_at_most),
-	 .help = "Longest time from the end of a partition, or without one of any fault, until operations succeeded on every side and the old leader had stepped down.",
+	 .help = "Longest time from the end of a partition, or without one of any fault, until the operations of each workload succeeded on every side and the old leader had stepped down.",
 	 .if_absent = "no fault ended, or nothing succeeded after it",
 	 .worse = WORSE_HIGHER,
 	 .why_no_phase = FROM_FAULT},
@@ -1329,7 +1329,7 @@ const struct metric metric_table[] = {
 	 .field = OF(availability.first_ack_all_ns),
 	 .at_least = OF(availability.still_failing),
 	 .at_most = OF(availability.first_ack_at_most),
-	 .help = "Longest time from the end of a partition, or without one of any fault, until an operation had succeeded on every side, or a side with only replicas refused writes as they do.",
+	 .help = "Longest time from the end of a partition, or without one of any fault, until an operation of each workload had succeeded on every side, or a side with only replicas refused writes as they do.",
 	 .needs = {&need_workloads},
 	 .if_absent = "no write or request followed a heal",
 	 .worse = WORSE_HIGHER,
@@ -1592,6 +1592,7 @@ const struct metric metric_table[] = {
 	 .at_most = OF(recovery.time.at_most),
 	 .is_finite = has_recovered,
 	 .help = "Longest time from a heal until a workload's goodput was back at 90 % of its baseline and stayed there. "
+		 "Faults that overlap are healed together, unless one lies within another. "
 		 "It is a lower bound if the next fault began first, at least 1 s after the heal, and an upper bound if requests are too rare. "
 		 "It is `never` if goodput was still lower at the end of the run, at least 5 s after the heal.",
 	 .needs = {&need_faults, &need_workloads},

@@ -112,7 +112,7 @@ struct history_fault {
 	const char *name;
 	const char *mechanism;	    /* may be NULL */
 	struct history_names types; /* "partition", "loss" ... */
-	bool partition;		    /* or a loss of 100 %, which has no sides */
+	bool partition;		    /* or a loss or a reject of 100 %, which has no sides */
 	bool command;		    /* an operator's action, which runs in @processes_of */
 	bool filtered;		    /* it affects only the packets that its `match` selects */
 	struct windows windows;	    /* as planned */

@@ -15,11 +15,11 @@
  *
  * Each pulse of a fault counts as a fault. A pulse that begins while there is no leader extends the
  * previous pulse's failover, unless that pulse belonged to another fault and the leader outlasted
- * it. Partitions and faults on the leader's processes take precedence: another fault, such as a
- * delay throughout the run, counts only if it overlaps none of them. Faults that overlap count as
- * one, until one of them hits a leader that the others did not: it stops its processes, or cuts it
- * off from its quorum. If none does so, a later one may have caused the failover, and the times from
- * the first are upper bounds.
+ * it. A fault hits the leader if it stops its processes, or cuts it off from its quorum. It then takes
+ * precedence over other faults than partitions. A fault that is on from the start, such as the delay
+ * of a WAN, yields to any later one. Other faults that overlap count as one, until one of them hits
+ * a leader that the others did not. If none does so, a later one may have caused the failover, and
+ * the times from the first are upper bounds.
  */
 #include "judge/analysis/leadership/failover.h"
 #include "judge/analysis/connectivity.h"
@@ -158,15 +158,15 @@ static struct disruption disruption_of(const struct connectivity *net, const str
 	return (struct disruption){w.start_ns, w.end_ns, f->partition, hits ? leader->node : -1, 0};
 }
 
-static bool takes_precedence(const struct disruption *d)
+static bool is_background(const struct disruption *d)
 {
-	return d->partition || d->hit >= 0;
+	return !d->partition && d->hit < 0 && d->start_ns <= RESOLUTION_NS;
 }
 
 /* Adds @d to the earlier disruption @to, unless it starts a failover of its own. */
 static bool merge_disruption(struct disruption *to, const struct disruption *d)
 {
-	if (d->start_ns > to->end_ns ||
+	if (d->start_ns > to->end_ns || (is_background(to) && d->start_ns > RESOLUTION_NS) ||
 	    (d->start_ns > to->start_ns && d->hit >= 0 && d->hit != to->hit))
 		return false;
 	if (!to->joined_ns && d->start_ns > to->start_ns + RESOLUTION_NS)
@@ -182,7 +182,7 @@ static struct disruption *find_disruptions(const struct history *h, const struct
 					   size_t r, size_t *ret_n)
 {
 	_cleanup_(connectivity__free) struct connectivity net = {0};
-	_cleanup_(cleanup_windows) struct windows high_priority = {0};
+	_cleanup_(cleanup_windows) struct windows hits = {0}, partitions = {0};
 	struct disruption *v = NULL;
 	size_t all = 0, n = 0;
 
@@ -190,17 +190,22 @@ static struct disruption *find_disruptions(const struct history *h, const struct
 	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++)
 		for (size_t k = 0; k < f->actual.n; k++) {
 			*ARRAY_ADD(v, all) = disruption_of(&net, c, f, f->actual.v[k]);
-			if (takes_precedence(&v[all - 1]))
-				*ARRAY_ADD(high_priority.v, high_priority.n) = f->actual.v[k];
+			if (v[all - 1].hit >= 0)
+				*ARRAY_ADD(hits.v, hits.n) = f->actual.v[k];
+			if (f->partition)
+				*ARRAY_ADD(partitions.v, partitions.n) = f->actual.v[k];
 		}
-	windows__merge(&high_priority);
+	windows__merge(&hits);
+	windows__merge(&partitions);
 	if (all)
 		qsort(v, all, sizeof(*v), by_start);
 	for (size_t i = 0; i < all; i++) {
 		const struct window w = {v[i].start_ns, v[i].end_ns};
+		const bool yields =
+			(!v[i].partition && v[i].hit < 0 && windows__overlap(&hits, w)) ||
+			(is_background(&v[i]) && windows__overlap(&partitions, w));
 
-		if ((takes_precedence(&v[i]) || !windows__overlap(&high_priority, w)) &&
-		    !(n && merge_disruption(&v[n - 1], &v[i])))
+		if (!yields && !(n && merge_disruption(&v[n - 1], &v[i])))
 			v[n++] = v[i];
 	}
 	*ret_n = n;
@@ -295,8 +300,7 @@ struct longest_time {
 static void longest_time__add(struct longest_time *x, const struct disruption *d, int64_t ns)
 {
 	x->ns = max_ns(x->ns, ns);
-	if (takes_precedence(d) || !d->joined_ns || ns == HISTORY_NEVER ||
-	    ns <= d->joined_ns - d->start_ns)
+	if (d->hit >= 0 || !d->joined_ns || ns == HISTORY_NEVER || ns <= d->joined_ns - d->start_ns)
 		x->certain_ns = max_ns(x->certain_ns, ns);
 }
 

@@ -9,7 +9,7 @@
  *                   (demand.h)
  *   heal tail       the longer of two times after the worst heal: until the possible end of the claim
  *                   that existed at the cut, and until the first acknowledgement on the slowest
- *                   side. A side that only has replicas counts until they refuse writes instead of
+ *                   side, or of a workload that certainly took longer there. A side that only has replicas counts until they refuse writes instead of
  *                   failing. If the requests of a side fail until the end, it is "never", or a
  *                   lower bound (recovery.h)
  */
@@ -138,7 +138,7 @@ void availability__gaps(const struct history *h, const struct timing *t, const s
 
 /* ---- after the heal ---- */
 
-/* What one side saw after one heal. */
+/* What one side, or one of its workloads, saw after one heal. */
 struct side_tail {
 	int64_t back_ns; /* its first success, or when it began to refuse writes after failures */
 	bool served, failing, refusing;
@@ -164,38 +164,52 @@ static void add_unfinished(const struct demand *d, struct window w, bool last, s
 	tails->never |= last && window__length(u.certain) >= RECOVERY_NEVER_NS;
 }
 
-/* Follows the operations from *@at on through @w. */
+static void side_tail__add(struct side_tail *s, const struct history_op *o,
+			   enum request_result result)
+{
+	if (s->served)
+		return;
+	s->served = result == REQUEST_SUCCEEDED;
+	s->refusing = result == REQUEST_REPLICA_REFUSED;
+	if (s->served || (s->failing && s->refusing))
+		s->back_ns = o->return_ns;
+	s->failing = request__has_failed(result);
+}
+
+/* Follows the operations from *@at on through @w. The series are those of add_gaps(). */
 static void add_tails(const struct history *h, const struct timing *t, const struct outcomes *x,
 		      const struct demands *demands, struct window w, size_t *at,
 		      struct tails *tails)
 {
-	_cleanup_free_ struct side_tail *sides = xcalloc(t->n_sides + 1, sizeof(*sides));
+	const size_t n = h->n_workloads + 1;
+	_cleanup_free_ struct side_tail *v = xcalloc(t->n_sides * n + 1, sizeof(*v));
 
 	for (; *at < h->n_ops; ++*at) {
 		const struct history_op o = history__op(h, *at);
-		const enum request_result result = x->result[*at];
-		struct side_tail *s = &sides[t->side_of[o.node]];
+		struct side_tail *all = &v[(size_t)t->side_of[o.node] * n];
 
 		if (o.return_ns >= w.end_ns)
 			break;
-		if (!demands__side_has(demands, &o) || o.return_ns < w.start_ns || s->served)
+		if (!demands__side_has(demands, &o) || o.return_ns < w.start_ns)
 			continue;
-		s->served = result == REQUEST_SUCCEEDED;
-		s->refusing = result == REQUEST_REPLICA_REFUSED;
-		if (s->served || (s->failing && s->refusing))
-			s->back_ns = o.return_ns;
-		s->failing = request__has_failed(result);
+		side_tail__add(all, &o, x->result[*at]);
+		side_tail__add(&all[o.workload + 1], &o, x->result[*at]);
 	}
-	for (size_t i = 0; i < t->n_sides; i++) {
-		const struct demand *d = demands__of_side(demands, i, ALL_WORKLOADS);
-		const struct window tail = {w.start_ns, sides[i].back_ns};
+	for (size_t i = 0; i < t->n_sides * n; i++) {
+		const int workload = (int)(i % n) + ALL_WORKLOADS;
+		const struct demand *d = demands__of_side(demands, i / n, workload);
+		const struct window tail = {w.start_ns, v[i].back_ns};
+		int64_t min_ns;
 
-		if (!sides[i].served && !sides[i].refusing) {
+		if (!v[i].served && !v[i].refusing) {
 			add_unfinished(d, w, w.end_ns == HISTORY_T_MAX, tails);
 		} else if (tail.end_ns) {
-			tails->ns = max_ns(tails->ns, window__length(tail));
-			tails->min_ns = max_ns(tails->min_ns,
-					       window__length(tail) - demand__last_idle(d, tail));
+			min_ns = window__length(tail) - demand__last_idle(d, tail);
+			/* A sparse workload would make a coarse bound of what the others have measured. */
+			tails->ns =
+				max_ns(tails->ns,
+				       workload == ALL_WORKLOADS ? window__length(tail) : min_ns);
+			tails->min_ns = max_ns(tails->min_ns, min_ns);
 		}
 	}
 }

@@ -334,11 +334,13 @@ static void measure_end(const struct history *h, const struct timing *t,
  *
  * The run is divided into buckets of at least one second and at least ten responses. A bucket also
  * ends when no response arrives for three times its minimum length, which is an outage. The
- * baseline is the fastest bucket before the first fault, or in the whole run if it has no fault. A
+ * baseline is the fastest bucket before the first fault or, if there is none, outside of the faults. A
  * bucket is slow if it is ten times and at least 100 ms above the baseline; anything less is normal
  * on a busy host. All of these times are median service times of successful attempts. The reads and
  * the writes of a workload are evaluated separately, because only writes may wait for a disk. The
  * test cases of a suite are left out, because their durations are not comparable.
+ *
+ * After the end of the load, only slow requests are left. They count unless a later one was faster.
  *
  * Too few responses for a bucket still show a slowdown if it is unambiguous: at least three in a
  * row, over at least 2 s, each ten times and a second above the baseline. For that purpose, three
@@ -377,6 +379,8 @@ struct slow_series {
 	struct slow_bucket *v;
 	size_t n;
 	int64_t baseline_ns; /* INT64_MAX if there is none */
+	int64_t load_end_ns;
+	int64_t last_due_ns; /* of the requests that succeeded by then */
 	struct slow_streak streak;
 	bool last; /* marks the end of the array */
 };
@@ -418,8 +422,13 @@ static void init_series(const struct history *h, const struct timing *t, struct 
 
 	for (size_t i = 0; i < h->n_ops; i++) {
 		const struct history_op o = history__op(h, i);
+		struct slow_series *x = &c[request__series(&o)];
 
-		n[request__series(&o)]++;
+		if (!n[x - c]++)
+			x->load_end_ns = timing__load_end(h, t, (size_t)o.workload);
+		if (o.outcome == OP_OK && o.return_ns <= x->load_end_ns &&
+		    o.scheduled_ns > x->last_due_ns)
+			x->last_due_ns = o.scheduled_ns;
 	}
 	for (size_t w = 0; w < n_series; w++) {
 		if (!n[w])
@@ -460,9 +469,13 @@ static void find_slow(struct slow_series *c, int workload, const struct windows 
 	int64_t baseline = INT64_MAX, from = HISTORY_NONE, slowest = 0;
 	int64_t quartile = INT64_MAX;
 
+	if (c->n && c->v[0].to_ns > first_fault)
+		first_fault = INT64_MAX;
 	for (size_t i = 0; i < c->n && c->v[i].to_ns <= first_fault; i++) {
 		const struct slow_bucket *p = &c->v[i];
 
+		if (windows__overlap(faults, (struct window){p->from_ns, p->to_ns}))
+			continue;
 		baseline = p->median_ns < baseline ? p->median_ns : baseline;
 		quartile = p->upper_quartile_ns < quartile ? p->upper_quartile_ns : quartile;
 	}
@@ -493,9 +506,12 @@ static void find_slow(struct slow_series *c, int workload, const struct windows 
 	}
 }
 
-static bool is_sample(const struct history *h, const struct timing *t, const struct history_op *o)
+static bool is_sample(const struct history *h, const struct timing *t, const struct slow_series *c,
+		      const struct history_op *o)
 {
+	c += request__series(o);
 	return o->outcome == OP_OK && o->return_ns >= 0 && o->return_ns <= t->end_ns &&
+	       (o->return_ns <= c->load_end_ns || o->scheduled_ns >= c->last_due_ns) &&
 	       !h->workloads[o->workload].command.tests;
 }
 
@@ -536,7 +552,8 @@ static void find_streaks(const struct history *h, const struct timing *t, struct
 		const struct history_op o = history__op(h, i);
 		struct slow_series *x = &c[request__series(&o)];
 
-		if (x->baseline_ns == INT64_MAX && o.return_ns < first_fault && is_sample(h, t, &o))
+		if (x->baseline_ns == INT64_MAX && o.return_ns < first_fault &&
+		    is_sample(h, t, c, &o))
 			hist__add(x->hist, o.service_ns);
 	}
 	for (struct slow_series *x = c; !x->last; x++)
@@ -545,7 +562,7 @@ static void find_streaks(const struct history *h, const struct timing *t, struct
 	for (size_t i = 0; i < h->n_ops; i++) {
 		const struct history_op o = history__op(h, i);
 
-		if (is_sample(h, t, &o))
+		if (is_sample(h, t, c, &o))
 			add_to_streak(&c[request__series(&o)], &t->faults, &o, s);
 	}
 	for (size_t w = 0; !c[w].last; w++) {
@@ -573,7 +590,7 @@ static void find_slowdowns(const struct history *h, const struct timing *t, stru
 				close_bucket(&c[w], first_fault);
 		if (o.return_ns >= first_fault)
 			first_fault = INT64_MAX;
-		if (is_sample(h, t, &o))
+		if (is_sample(h, t, c, &o))
 			add_sample(&c[request__series(&o)], &o);
 	}
 	for (size_t w = 0; w < n; w++) {
