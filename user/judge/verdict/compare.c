@@ -569,6 +569,40 @@ static void compare_never(const struct compare_row *row, const double *a, size_t
 			 "the value is `never` in only some runs of one group");
 }
 
+static size_t index_of(const double *v, double x)
+{
+	size_t i = 0;
+
+	while (v[i] != x)
+		i++;
+	return i;
+}
+
+/*
+ * If the latencies of the groups do not overlap, compares their two closest runs as single runs.
+ * Otherwise further runs that are even worse would hide a change, by widening the spread.
+ */
+static void compare_closest(const struct compare_row *row, const struct compare_side *before,
+			    const double *a, const struct compare_side *after, const double *b,
+			    struct comparison *c)
+{
+	const bool up = c->after > c->before;
+	struct comparison pair = {.before = a[up ? before->n - 1 : 0],
+				  .after = b[up ? 0 : after->n - 1],
+				  .call = "unknown"};
+	const char *call = direction(row->metric, c->after - c->before);
+
+	if (!row->metric->quantile || !strcmp(c->call, call) || (pair.after > pair.before) != up)
+		return;
+	compare_single(row, before->h[index_of(row->v, pair.before)],
+		       after->h[index_of(row->v + before->n, pair.after)], &pair);
+	if (strcmp(pair.call, call) != 0)
+		return;
+	c->call = call;
+	c->noise = pair.noise;
+	*c->reason = '\0';
+}
+
 static size_t count_verdict(const struct compare_side *s, enum verdict v)
 {
 	size_t n = 0;
@@ -639,6 +673,7 @@ static struct comparison compare_row(const struct compare_row *row,
 		compare_single(row, before->h[0], after->h[0], &c);
 	} else {
 		compare_groups(row, a, n, b, m, &c);
+		compare_closest(row, before, a, after, b, &c);
 	}
 	check_evidence(row, before, after, &c);
 	return c;
@@ -685,25 +720,73 @@ static bool has_closed_loop(const struct history *h)
 	return false;
 }
 
+/* Means over the runs of one side. */
+struct failures {
+	double requests, failed;
+	double weighted; /* the failed ones and those that they displaced (outcomes__weight()) */
+};
+
+static struct failures count_failures(const struct compare_side *s)
+{
+	const double share = 1 / (double)s->n;
+	struct failures f = {0};
+
+	for (size_t run = 0; run < s->n; run++) {
+		_cleanup_(outcomes__free) struct outcomes x = {0};
+		const struct history *h = s->h[run];
+		struct timing t = {0};
+
+		timing__compute(h, &t);
+		outcomes__compute(h, &t, &x);
+		for (size_t i = 0; i < h->n_ops; i++) {
+			const struct history_op o = history__op(h, i);
+
+			f.requests += share;
+			if (!request__has_failed(x.result[i]))
+				continue;
+			f.failed += share;
+			f.weighted += share * outcomes__weight(&x, &o);
+		}
+		timing__free(&t);
+	}
+	return f;
+}
+
+/* Returns whether the requests that timeouts displaced on @side can move the percentile. */
+static bool may_move_percentile(const struct compare_row *row, bool side, const struct failures *f)
+{
+	const double error_rate =
+		json__number(row->phases[side], "error_rate", f->failed / f->requests);
+
+	return error_rate * (f->weighted / f->failed - 1) >= (1 - row->metric->quantile) / 4;
+}
+
 /*
  * A closed loop sends more requests if they fail fast than if they hang, so the same outage has more
- * failures. If the timeouts changed the other way, the statistics of requests say nothing.
+ * failures. A change in favor of the side with more timeouts is withdrawn if that can explain it.
  */
-static void check_closed_loop(const struct compare_rows *rows, const struct history *h,
-			      struct comparison *c)
+static void check_closed_loop(const struct compare_rows *rows, const struct compare_side *before,
+			      const struct compare_side *after, struct comparison *c)
 {
 	const json_t *at = json_object_get(rows->index, "requests.timed_out");
 	const struct comparison timeouts = at ? c[json_integer_value(at)] : (struct comparison){0};
+	const bool hangs_after = timeouts.after > timeouts.before;
+	struct failures hanging, other;
 
-	if (!has_closed_loop(h) ||
+	if (!has_closed_loop(before->h[0]) ||
 	    !(fmax(timeouts.before, timeouts.after) > 2 * fmin(timeouts.before, timeouts.after)))
 		return;
+	hanging = count_failures(hangs_after ? after : before);
+	other = count_failures(hangs_after ? before : after);
 	for (size_t i = 0; i < rows->n; i++) {
 		const struct metric *m = rows->v[i].metric;
+		const bool explained =
+			m->quantile ? may_move_percentile(&rows->v[i], hangs_after, &hanging)
+				    : m->samples == SAMPLES_FAILED_REQUESTS &&
+					      other.weighted <= 2 * hanging.weighted;
 
-		if ((!m->quantile && m->samples != SAMPLES_FAILED_REQUESTS) ||
-		    strcmp(c[i].call,
-			   timeouts.after < timeouts.before ? "regression" : "improvement") != 0)
+		if (!explained ||
+		    strcmp(c[i].call, hangs_after ? "improvement" : "regression") != 0)
 			continue;
 		c[i].call = "unknown";
 		snprintf(
@@ -897,7 +980,7 @@ json_t *compare__runs(const struct compare_side *before, const struct compare_si
 	for (size_t i = 0; i < rows.n; i++)
 		c[i] = compare_row(&rows.v[i], before, after);
 	check_latencies(&rows, c);
-	check_closed_loop(&rows, before->h[0], c);
+	check_closed_loop(&rows, before, after, c);
 	add_expectations(worse, before, after);
 	add_expectations(better, after, before);
 	for (size_t i = 0; i < rows.n; i++) {
@@ -909,8 +992,8 @@ json_t *compare__runs(const struct compare_side *before, const struct compare_si
 			json_array_append_new(
 				warnings,
 				json_sprintf(
-					"%s rose from %.3g ms to %.0f ms, but there are too few samples to call it a regression",
-					rows.v[i].path, c[i].before, c[i].after));
+					"%s rose from %.3g ms to %.0f ms, but that is inconclusive: %s",
+					rows.v[i].path, c[i].before, c[i].after, c[i].reason));
 		json_array_append_new(numbers, row_json(&rows.v[i], before, after, &c[i]));
 	}
 	warn(warnings, before, after);

@@ -269,6 +269,67 @@ static void failing_fast_is_no_regression(void **state)
 	assert_outcome(c, "requests.error_rate", "unknown", "closed loop");
 }
 
+/* A closed loop with responses after @ms. One request may time out, and every @nth may fail. */
+static void add_thinking_loop(struct compared_runs *r, int ms, bool timeout, int nth)
+{
+	struct ev_record e;
+
+	ev__run(&e,
+		(struct ev_run){
+			.faults = "",
+			.resources = "",
+			.workloads =
+				"{\"name\":\"web\",\"system\":\"http\",\"check\":\"none\",\"nodes\":[\"n1\"],\"clients\":1,\"mode\":\"closed\"}"});
+	for (long long i = 0, at = 0, return_ms; at < 30000; i++, at = return_ms + 100) {
+		const bool hangs = timeout && i == 50;
+
+		return_ms = at + (hangs ? 300 : ms);
+		ev__line(&e,
+			 "{\"t_ns\":%1$lld,\"type\":\"op\",\"workload\":\"web\",\"client\":0,"
+			 "\"node\":\"n1\",\"op\":\"request\",\"intended_ns\":%2$lld,"
+			 "\"invoke_ns\":%2$lld,\"return_ns\":%1$lld,\"outcome\":\"%3$s\"}",
+			 return_ms * 1000000, at * 1000000,
+			 hangs		       ? "fail\",\"cause\":\"timeout"
+			 : nth && i % nth == 0 ? "fail\",\"cause\":\"error_response"
+					       : "ok");
+	}
+	ev__end(&e, 30000, "complete", 0);
+	r->h[r->n] = ev__history(&e);
+	r->s[r->n] = judge__summary(r->h[r->n]);
+	r->n++;
+}
+
+static void one_timeout_hides_no_regression(void **state)
+{
+	_cleanup_(cleanup_runs) struct compared_runs good = {0}, slow = {0}, failing = {0};
+	_cleanup_json_ json_t *c = NULL, *d = NULL;
+
+	(void)state;
+	add_thinking_loop(&good, 5, true, 0);
+	add_thinking_loop(&slow, 90, false, 0);
+	add_thinking_loop(&failing, 5, false, 3);
+	c = compare(&good, &slow);
+	assert_outcome(c, "latency.intended_ms.p50", "regression", NULL);
+	d = compare(&good, &failing);
+	assert_outcome(d, "requests.error_rate", "regression", NULL);
+}
+
+static void a_worse_run_hides_no_regression(void **state)
+{
+	_cleanup_(cleanup_runs) struct compared_runs a = {0}, b = {0};
+	static const int ms[] = {100, 400, 110, 120};
+
+	(void)state;
+	for (size_t i = 0; i < ARRAY_SIZE(ms); i++) {
+		_cleanup_json_ json_t *c = NULL;
+
+		add(&a, 5, 0);
+		add(&b, ms[i], 0);
+		c = compare(&a, &b);
+		assert_outcome(c, "latency.intended_ms.p50", "regression", NULL);
+	}
+}
+
 static void several_runs(void **state)
 {
 	_cleanup_(cleanup_runs) struct compared_runs a = {0}, b = {0}, few = {0};
@@ -400,6 +461,8 @@ int main(void)
 		cmocka_unit_test(rise_in_one_phase),
 		cmocka_unit_test(errors_and_small_changes),
 		cmocka_unit_test(failing_fast_is_no_regression),
+		cmocka_unit_test(one_timeout_hides_no_regression),
+		cmocka_unit_test(a_worse_run_hides_no_regression),
 		cmocka_unit_test(several_runs),
 		cmocka_unit_test(changed_expectations),
 		cmocka_unit_test(bounds_never_and_unknown_runs),
