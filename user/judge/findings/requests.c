@@ -629,6 +629,10 @@ static void failed_outside_faults(struct finding *f)
 		     : e->when.end_ns <= t->first_fault_ns
 			     ? "before the first fault"
 			     : "not counting the failures that a fault of this run explains");
+	if (f->h->workloads[e->workload].closed)
+		finding__add(
+			f,
+			" (in a closed loop, a slow failure also counts for the requests that its client could not send meanwhile)");
 	describe_firewall_drops(f, e->when);
 }
 
