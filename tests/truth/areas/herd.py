@@ -1,10 +1,13 @@
 # SPDX-License-Identifier: GPL-2.0-only
 """Thundering herds, and what only looks like one."""
 import cmath
+import copy
 import math
+import random
 from collections import Counter
 
-from compare import ANY, OTHERS, UNKNOWN, between, defect, finding, metric, metrics, near, one_of
+import chaos
+from compare import ANY, OTHERS, UNKNOWN, between, defect, finding, metric, metrics, near, one_of, prop
 from scenario import add_episode, add_fault, add_nodes, add_workload, family, isolate, uniform
 from truth import active, fact, fault_windows, operations
 
@@ -317,15 +320,47 @@ def one_burst(t):
     return 'after the heal' if max(bins(t, t.workloads()[0]['name'], 'heal', 'reconnected')) > 3.5 * baseline_rate else ANY
 
 
+def with_harmless_addition(s, rng):
+    """Returns the scenario with a delay of 1 ms, or with a light workload that does not retry, at any time."""
+    s = copy.deepcopy(s)
+    at = rng.choice([0, uniform(rng, 0, s['duration'] - 1), uniform(rng, 0, s['duration'] - 1)])
+    length = uniform(rng, 0.5, rng.choice([min(3, s['duration'] - at), s['duration'] - at]))
+    if rng.random() < 0.6:
+        return s, add_fault(s, 'delay', at, length, source='c1', target='n1', latency=0.001)
+    return s, add_workload(s, 'http', ['c1'], 'n1', clients=5, rate=1, **{'at': at, 'for': length})
+
+
+@prop
+def harmless_additions_neither_hide_nor_invent_a_herd(t, run):
+    """An addition may take the baseline away, so the kind may become unknown, but not that of an open loop's storm."""
+    if t.real or t.s['seed'] % 2 == 0 or t.s['family'] not in ('overload', 'crowd') or not phases(t) or not t.workloads():
+        return
+    s, added = with_harmless_addition(t.s, random.Random(t.s['seed']))
+    herd = chaos.run_virtual(s)[1].summary['herd']
+    found = {e['kind'] for e in herd['evidence']}
+    is_open = all(w['mode'] == 'open' for w in t.workloads())
+    for kind, happened in zip(('retry storm', 'reconnect flood'), kinds(t)):
+        if happened and kind not in found and (herd['kind'] == 'none' or is_open and kind == 'retry storm'):
+            yield f"the {kind} is hidden by {added}: the kind is {herd['kind']}"
+        if happened is False and kind in found:
+            yield f'a {kind} is invented by {added}'
+
+
 HERD = 'user/judge/analysis/herd/'
 defect('herd: a server that hangs is metastable', HERD + 'metastable.c', 'if (find_bottleneck(h, x, m))',
        'if (find_bottleneck(h, x, m) || (m->overload.service = "n1"))', family='overload', caught_by='herd.metastable')
-defect('herd: a server that returns 500 is metastable', HERD + 'metastable.c', 'fails_fast(h, x, m->workload))\n\t\treturn;',
-       'fails_fast(h, x, m->workload))\n\t\tm->metastable = !!(m->overload.service = "n1");', family='overload',
+defect('herd: a server that returns 500 is metastable', HERD + 'metastable.c', 'fails_fast(h, w, m->workload))\n\t\treturn;',
+       'fails_fast(h, w, m->workload))\n\t\treturn (void)(m->metastable = !!(m->overload.service = "n1"));', family='overload',
        caught_by='herd.metastable')
-defect('herd: a new connection after a failure is a retry', HERD + 'retries.c', 'return fmax(base * growth, sent);',
-       'return before->of[BINS_SYN] + 0 * base * growth * sent;', family='crowd', caught_by='herd.kind')
+defect('herd: a new connection after a failure is a retry', HERD + 'retries.c',
+       'return fmax(base * own->growth + own->added, own->direct);',
+       'return before->of[BINS_SYN] + 0 * base * own->growth;',
+       HERD + 'retries.c', 'syn < RECORDED_STORM * own.all', 'syn < 0 * own.all', family='crowd', caught_by='herd.kind')
 defect('herd: the first attempts of a workload are a flood', HERD + 'connections.c', '(int64_t)fmax(0, rest);',
        'c->all.v[i] + 0 * (int64_t)rest;', family='crowd', caught_by='herd.kind')
 defect('herd: the timeout of a workload is a period of the system', HERD + 'classify.c', '(generated)\n\t\treturn PERIOD_GENERATOR;',
        '(generated)\n\t\treturn PERIOD_RETRIES;', family='crowd', caught_by='finding herd.synchrony')
+defect('herd: only the last fault is examined', HERD + 'episodes.c',
+       'for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++) {\n\t\tconst size_t n',
+       'for (const struct history_fault *f = h->faults + h->n_faults - !!h->n_faults; f < h->faults + h->n_faults; f++) {\n\t\tconst size_t n',
+       family='overload', caught_by='harmless_additions')

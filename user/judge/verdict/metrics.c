@@ -508,22 +508,22 @@ static struct metric_value herd_window(const struct metric_at *at, struct window
 
 static struct metric_value baseline_window(const struct metric_at *at)
 {
-	return herd_window(at, at->a->herd.baseline);
+	return herd_window(at, at->a->herd.run.baseline);
 }
 
 static struct metric_value fault_window(const struct metric_at *at)
 {
-	return herd_window(at, at->a->herd.fault);
+	return herd_window(at, at->a->herd.run.fault);
 }
 
 static struct metric_value recovery_window(const struct metric_at *at)
 {
-	return herd_window(at, at->a->herd.recovery);
+	return herd_window(at, at->a->herd.run.recovery);
 }
 
 static struct metric_value heal_window(const struct metric_at *at)
 {
-	return herd_window(at, at->a->herd.heal);
+	return herd_window(at, at->a->herd.run.heal);
 }
 
 /* ---- faults ---- */

@@ -314,6 +314,57 @@ static void an_intermediary_retries(void **state)
 		any_contains(at(s, "herd.evidence"), "words", "n3:80 got 30 new connections/s"));
 }
 
+#define TWO_FAULTS \
+	"{\"name\":\"cut\",\"parts\":[\"partition\"]},{\"name\":\"lag\",\"parts\":[\"delay\"]}"
+
+static int short_storm(int i)
+{
+	return i >= 100 && i < 120 ? 6 : 2;
+}
+
+static int short_flood(int i)
+{
+	return i == 121 ? 150 : i % 2;
+}
+
+static int storm_served(int i)
+{
+	return i >= 100 && i < 120 ? 0 : short_storm(i);
+}
+
+static int flood_served(int i)
+{
+	return i >= 100 && i < 120 ? 0 : short_flood(i);
+}
+
+/* The clients are not chaos's own. A partition lasts from 10 to 12 s. */
+static void a_harmless_fault_changes_no_kind(void **state)
+{
+	static const struct {
+		int64_t from_ms, to_ms;
+	} lags[] = {{0, 29000},	    {500, 1000},    {6000, 9000},   {8000, 11000}, {10500, 11500},
+		    {11000, 13000}, {12050, 14000}, {17000, 19000}, {26000, 28000}};
+
+	(void)state;
+	for (size_t i = 0; i < 2 * ARRAY_SIZE(lags); i++) {
+		const bool flood = i % 2;
+		struct ev_record e;
+		_cleanup_json_ json_t *s = NULL;
+
+		ev__run(&e, (struct ev_run){.faults = TWO_FAULTS, .workloads = HTTP});
+		ev__armed(&e, "cut", 10000);
+		ev__cleared(&e, "cut", 12000, 5);
+		ev__armed(&e, "lag", lags[i / 2].from_ms);
+		ev__cleared(&e, "lag", lags[i / 2].to_ms, 5);
+		bins(&e, (struct herd_series){"n2", "n3", 80, 100, 300,
+					      flood ? short_flood : short_storm,
+					      .first_bytes = flood ? flood_served : storm_served});
+		s = ev__until(&e, 30000, "end");
+		assert_string_at(s, "herd.kind", flood ? "reconnect flood" : "retry storm");
+		assert_int_equal(json_array_size(at(s, "herd.evidence")), 1);
+	}
+}
+
 static int in_the_fault(int i)
 {
 	return i >= 100 && i < 200 ? 3 : 0;
@@ -377,6 +428,12 @@ static int stopped(int i)
 	return i < 100;
 }
 
+/* From the heal on, each request takes longer than the timeout. */
+static int slowed(int i)
+{
+	return i >= 200 && i < 212 ? 0 : doubled(i);
+}
+
 static int too_late(int i)
 {
 	return i < 100 ? 0 : 2;
@@ -401,6 +458,8 @@ static void a_metastable_failure(void **state)
 		{doubled, ",\"cause\":\"timeout\"", 1},
 		{stopped, ",\"cause\":\"timeout\"", -1}, /* it hangs */
 		{tripled, ",\"cause\":\"timeout\"", -1}, /* it is slow */
+		{slowed, ",\"cause\":\"timeout\"", -1},	 /* and has too few workers */
+		{slowed, NULL, -1},
 		{tripled, ",\"cause\":\"error_response\"", 0},
 		{doubled, NULL, 1},
 		{stopped, NULL, -1},
@@ -413,11 +472,14 @@ static void a_metastable_failure(void **state)
 		_cleanup_json_ json_t *expected = json_maybe(cases[i].metastable);
 
 		start_with_partition(&e, NULL);
-		bins(&e, (struct herd_series){
-				 "n1", "n2", 80, 100, 300, tripled, .first_us = queueing_us,
-				 .bytes = tripled, .data = tripled, .responses = cases[i].responses,
-				 .rst = cases[i].responses == doubled ? too_late : NULL,
-				 .first_bytes = cases[i].responses});
+		bins(&e, (struct herd_series){"n1", "n2", 80, 100, 300, tripled,
+					      .first_us = queueing_us, .bytes = tripled,
+					      .data = tripled, .responses = cases[i].responses,
+					      .rst = cases[i].responses == doubled ||
+								     cases[i].responses == slowed
+							     ? too_late
+							     : NULL,
+					      .first_bytes = cases[i].responses});
 		if (cases[i].cause)
 			retried(&e, true, cases[i].cause);
 		s = cases[i].cause ? ev__summary(&e) : ev__until(&e, 30000, "end");
@@ -527,6 +589,7 @@ int main(void)
 		cmocka_unit_test(more_connections_need_not_be_retries),
 		cmocka_unit_test(a_few_retries_are_not_a_storm),
 		cmocka_unit_test(an_intermediary_retries),
+		cmocka_unit_test(a_harmless_fault_changes_no_kind),
 		cmocka_unit_test(a_metastable_failure),
 		cmocka_unit_test(vanished_load_is_not_metastable),
 		cmocka_unit_test(a_repeating_fault_is_not_a_retry_period),

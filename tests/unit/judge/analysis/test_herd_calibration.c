@@ -83,7 +83,8 @@ static struct policy_result run(enum policy policy, uint64_t seed)
 	o = (struct policy_result){
 		.v = {x.v[0].amplification, x.v[0].heal.peak_per_s / x.v[0].baseline.per_s,
 		      x.v[0].heal.fano,
-		      synchrony__r(&a, (struct window){cut.start_ns, x.heal.end_ns}, 3 * NS_PER_S),
+		      synchrony__r(&a, (struct window){cut.start_ns, x.run.heal.end_ns},
+				   3 * NS_PER_S),
 		      seconds(x.v[0].settled_ns)},
 		.kind = x.kind,
 		.period_s = seconds(x.v[0].synchrony.period_ns),

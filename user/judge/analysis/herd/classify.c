@@ -127,18 +127,24 @@ static void sort_evidence(struct herd *x)
 
 void herd__classify(const struct history *h, const struct timing *t, struct herd *x)
 {
-	bool recorded = false;
+	bool recorded = false, exposed = !x->run.active.n;
 
 	metastable__find(h, x);
 	stampede__find(h, t, x);
 	connections__find(h, t, x);
-	retries__find(h, x);
+	retries__find(h, t, x);
 	sort_evidence(x);
 	find_periodic(h, x);
-	for (size_t i = 0; i < x->n; i++)
-		recorded |= herd_metric__name(h, &x->v[i]) != NULL;
+	for (size_t i = 0; i < x->n; i++) {
+		const struct herd_metric *m = &x->v[i];
+
+		recorded |= herd_metric__name(h, m) != NULL;
+		exposed |= herd_metric__name(h, m) && m->windows->active.n;
+	}
 	if (x->kind != HERD_NONE)
 		x->kind_unknown = NULL;
 	else if (!recorded)
 		x->kind_unknown = "neither a workload nor traffic to a service was recorded";
+	else if (!exposed)
+		x->kind_unknown = "no workload ran during a fault, and no traffic was recorded";
 }

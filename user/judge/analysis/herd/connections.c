@@ -8,7 +8,7 @@
  * A burst has 20 connections in one bin, 3 times the baseline, and 5 standard deviations more than
  * Poisson arrivals at the baseline rate.
  *
- *   reconnect flood   a burst after the heal, at a service whose requests failed during the fault,
+ *   reconnect flood   a burst after any heal, at a service whose requests failed during the fault,
  *                     that also stands out from the attempts during the fault; or a burst within
  *                     5 s after many established connections closed at once. Bursts that also occur
  *                     without a fault, such as those of a periodic job, do not count
@@ -30,7 +30,6 @@
 #define SHORT_NS (2 * NS_PER_S)
 #define BURST_MIN 20
 #define BINS_MAX 1000000
-#define FAN_OUT_MAX 4 /* connections that one attempt of a workload is assumed to cause */
 
 /* Counts in bins of equal width, from run time 0. */
 struct bin_counts {
@@ -132,6 +131,7 @@ struct connections {
 	struct bin_counts all;
 	struct bin_counts herd; /* those that the load generator does not explain */
 	double baseline;	/* the mean of @all */
+	struct window calm;	/* before the first fault that affected them */
 };
 
 static void connections__free(struct connections *c)
@@ -167,6 +167,7 @@ static void collect_service(const struct history *h, const struct herd *x,
 			    const struct bin_counts *first_attempts, struct connections *c)
 {
 	_cleanup_(bin_counts__free) struct bin_counts own = bin_counts__like(first_attempts);
+	struct window baseline = x->run.baseline;
 	double fan_out = 1;
 
 	c->all = of_service(h, c->m, BINS_SYN, &own);
@@ -175,9 +176,11 @@ static void collect_service(const struct history *h, const struct herd *x,
 		if (herd_metric__reaches(h, &x->v[k], c->m))
 			for (size_t i = 0; i < own.n; i++)
 				own.v[i] += first_attempts[x->v[k].workload].v[i];
-	if (sum_in(&own, x->baseline) >= BURST_MIN)
-		fan_out = sum_in(&c->all, x->baseline) / sum_in(&own, x->baseline);
-	fan_out = fmin(FAN_OUT_MAX, fmax(1, fan_out));
+	for (size_t i = 0; i < x->episodes.n && sum_in(&own, baseline) < BURST_MIN; i++)
+		baseline = x->episodes.v[i].baseline;
+	if (sum_in(&own, baseline) >= BURST_MIN)
+		fan_out = sum_in(&c->all, baseline) / sum_in(&own, baseline);
+	fan_out = fmin(HERD_FAN_OUT_MAX, fmax(1, fan_out));
 	for (size_t i = 0; i < own.n; i++) {
 		/* A SYN may fall into the bin next to that of its attempt. */
 		double near = fmax((double)own.v[i - (i > 0)], (double)own.v[i + (i + 1 < own.n)]);
@@ -211,59 +214,142 @@ static bool is_burst(const struct connections *c, double n)
 }
 
 /* Returns whether bursts like the one in @w occur before it, and at least twice without it. */
-static bool recurs(const struct connections *c, const struct herd *x, struct window w, double peak)
+static bool recurs(const struct connections *c, struct window w, double peak)
 {
-	int64_t start = w.start_ns < x->baseline.end_ns ? w.start_ns : x->baseline.end_ns;
+	int64_t start = w.start_ns < c->calm.end_ns ? w.start_ns : c->calm.end_ns;
 	double height = c->baseline + 2 * (peak - c->baseline) / 3;
-	int before = bursts_in(&c->herd, (struct window){x->baseline.start_ns, start}, height);
+	int before = bursts_in(&c->herd, (struct window){c->calm.start_ns, start}, height);
 
 	return before &&
 	       before + bursts_in(&c->herd, (struct window){w.end_ns, HISTORY_T_MAX}, height) >= 2;
 }
 
-/* Ends the sentence @t with the peak in @w, and adds it as evidence. */
+/* Ends the sentence @t with the peak in @w and the @usual rate, and adds it as evidence. */
 static void add_peak(const struct history *h, struct herd *x, const struct connections *c,
-		     struct window w, enum herd_sign sign, struct text *t)
+		     struct window w, double usual, enum herd_sign sign, struct text *t)
 {
 	const struct herd_metric *m = c->m;
 	double peak = peak_in(&c->all, w) * NS_PER_S / (double)c->all.width_ns;
 
 	text__add(t, "%s %s peaked at %s/s", m->service ? "connections to" : "connections of",
 		  herd_metric__name(h, m), as_rate(peak).v);
-	if (m->baseline.per_s > 0)
-		text__add(t, ", %.1f times the baseline of %s/s", peak / m->baseline.per_s,
-			  as_rate(m->baseline.per_s).v);
-	else if (m->baseline.per_s == 0)
+	if (usual > 0)
+		text__add(t, ", %.1f times the baseline of %s/s", peak / usual, as_rate(usual).v);
+	else if (usual == 0)
 		text__add(t, ", with none in the baseline");
-	herd__add_evidence(x, sign, peak, m->baseline.per_s, t);
+	herd__add_evidence(x, sign, peak, usual, t);
 }
 
 static bool failed_in_fault(const struct history *h, const struct herd *x,
-			    const struct herd_metric *m)
+			    const struct herd_metric *m, const struct episode *e)
 {
-	struct service_rates before = service__rates(h, m->bins, x->baseline);
-	struct service_rates fault = service__rates(h, m->bins, x->fault);
+	struct service_rates before, fault;
 
-	return !m->service || service__is_failing(&fault, &before);
+	if (!m->service)
+		return herd_metric__health(h, x, m, e, &e->active) != HEALTH_SERVED ||
+		       attempts__count(&x->workloads[m->workload].attempts, &e->active).failed >=
+			       BURST_MIN;
+	before = service__rates(h, m->bins, e->baseline);
+	fault = service__rates_in(h, m->bins, &e->active);
+	return service__is_failing(&fault, &before);
 }
 
-static void check_heal(const struct history *h, struct herd *x, const struct connections *c)
+static struct window find_calm(const struct history *h, const struct herd *x,
+			       const struct herd_metric *m)
 {
-	double peak = peak_in(&c->herd, x->heal);
-	enum herd_sign sign = SIGN_RECONNECTS;
+	struct window calm = {0, x->run.end.end_ns};
+
+	for (const struct episode *e = x->episodes.v; e < x->episodes.v + x->episodes.n; e++)
+		if (failed_in_fault(h, x, m, e) && !herd_metric__is_bystander(h, x, m, e)) {
+			calm.end_ns = e->active.v[0].start_ns;
+			break;
+		}
+	return episodes__steady_part(calm);
+}
+
+/* Returns the heal of @e until requests fail under another fault, which has its own heal. */
+static struct window own_heal(const struct history *h, const struct herd *x,
+			      const struct herd_metric *m, const struct episode *e)
+{
+	for (struct window rest = e->heal, part; window__exists(rest);
+	     rest.start_ns = part.end_ns) {
+		bool faulty;
+
+		part = episodes__stretch(h, rest, &faulty);
+		if (faulty &&
+		    herd_metric__health(h, x, m, e, &(struct windows){&part, 1}) == HEALTH_FAILING)
+			return (struct window){e->heal.start_ns, part.start_ns};
+	}
+	return e->heal;
+}
+
+/* A burst after the heal of an episode. */
+struct burst {
+	enum herd_sign sign; /* HERD_SIGNS if there is none */
+	const struct episode *episode;
+	struct window heal;
+	double usual_per_s;
+};
+
+/* @c is a copy, because each episode has its own baseline. */
+static struct burst find_burst(const struct history *h, const struct timing *t, struct herd *x,
+			       struct connections c, const struct episode *e)
+{
+	struct burst b = {HERD_SIGNS, e};
+	struct window fault = e->active.v[0], baseline = e->baseline;
+	double peak;
+
+	if (!c.m->service) {
+		const struct window span = x->workloads[c.m->workload].attempts.span;
+
+		fault = window__intersect(fault, span);
+		if (fault.start_ns > e->active.v[0].end_ns || fault.start_ns >= span.end_ns)
+			return b;
+		baseline = episodes__baseline(h, t, (struct window){span.start_ns, fault.start_ns},
+					      false);
+	}
+	c.baseline = mean_in(&c.all, baseline);
+	if (!is_burst(&c, peak_in(&c.herd, e->heal)) || herd_metric__is_bystander(h, x, c.m, e))
+		return b;
+	b.heal = own_heal(h, x, c.m, e);
+	b.usual_per_s =
+		window__exists(baseline) ? c.baseline * NS_PER_S / (double)c.all.width_ns : -1;
+	peak = peak_in(&c.herd, b.heal);
+	if (!is_burst(&c, peak) || !exceeds(peak, mean_in(&c.herd, fault), 1.5, 4) ||
+	    recurs(&c, b.heal, peak))
+		return b;
+	b.sign = SIGN_BURST;
+	if (!failed_in_fault(h, x, c.m, e))
+		return b;
+	if (window__length(baseline) < HERD_BASELINE_MIN_NS)
+		x->kind_unknown = HERD_NO_BASELINE;
+	else
+		b.sign = SIGN_RECONNECTS;
+	return b;
+}
+
+/* Reports the first heal with a flood, or else the first with a burst. */
+static void check_heals(const struct history *h, const struct timing *timing, struct herd *x,
+			const struct connections *c)
+{
+	struct burst best = {HERD_SIGNS};
 	struct text t = {0};
 
-	if (!is_burst(c, peak) || !exceeds(peak, mean_in(&c->herd, x->fault), 1.5, 4) ||
-	    recurs(c, x, x->heal, peak))
-		return;
-	if (!failed_in_fault(h, x, c->m)) {
-		sign = SIGN_BURST;
-	} else if (window__length(x->baseline) < HERD_BASELINE_MIN_NS) {
-		sign = SIGN_BURST;
-		x->kind_unknown = HERD_NO_BASELINE;
+	for (size_t i = 0; i < x->episodes.n && best.sign != SIGN_RECONNECTS; i++) {
+		const struct burst b = find_burst(h, timing, x, *c, &x->episodes.v[i]);
+
+		if (b.sign < best.sign)
+			best = b;
 	}
+	if (!best.episode)
+		return;
 	text__add(&t, "after the heal ");
-	add_peak(h, x, c, x->heal, sign, &t);
+	if (x->episodes.n > 1) {
+		text__add(&t, "of ");
+		herd__name_episode(x, best.episode, &t);
+		text__add(&t, ", ");
+	}
+	add_peak(h, x, c, best.heal, best.usual_per_s, best.sign, &t);
 }
 
 /*
@@ -287,11 +373,11 @@ static void check_mass_close(const struct history *h, struct herd *x, const stru
 	after = (struct window){at, at + AFTER_CLOSE_NS};
 	peak = peak_in(&c->herd, after);
 	if (sum_in(&c->all, before) >= most || !is_burst(c, peak) ||
-	    !exceeds(peak, mean_in(&c->herd, after), 1.5, 4) || recurs(c, x, after, peak))
+	    !exceeds(peak, mean_in(&c->herd, after), 1.5, 4) || recurs(c, after, peak))
 		return;
 	text__add(&t, "%.0f connections closed at once at %s, and within 5 s ", most,
 		  as_time(at).v);
-	add_peak(h, x, c, after, SIGN_RECONNECTS, &t);
+	add_peak(h, x, c, after, c->m->baseline.per_s, SIGN_RECONNECTS, &t);
 }
 
 /* ---- connection storm ---- */
@@ -362,7 +448,7 @@ static void check_queue(const struct history *h, struct herd *x, const struct co
 		text__add(&t, "; ");
 		add_peak(h, x, c,
 			 (struct window){storm->t_ns - NS_PER_S, storm->t_ns + c->all.width_ns},
-			 SIGN_SURGE_FILLS_QUEUE, &t);
+			 c->m->baseline.per_s, SIGN_SURGE_FILLS_QUEUE, &t);
 		return;
 	}
 	if (!c)
@@ -415,8 +501,9 @@ void connections__find(const struct history *h, const struct timing *t, struct h
 			collect_workload(h, first_attempts, &c);
 		else
 			continue;
-		c.baseline = mean_in(&c.all, x->baseline);
-		check_heal(h, x, &c);
+		c.baseline = mean_in(&c.all, c.m->windows->baseline);
+		c.calm = find_calm(h, x, c.m);
+		check_heals(h, t, x, &c);
 		if (!c.m->service)
 			continue;
 		check_mass_close(h, x, &c);

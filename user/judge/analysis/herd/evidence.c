@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "judge/analysis/herd/evidence.h"
+#include "judge/analysis/format.h"
+#include "judge/analysis/intervals.h"
 #include "lib/array.h"
+#include "lib/cleanup.h"
 
 #include <stdlib.h>
 
@@ -42,4 +45,62 @@ enum service_reach herd_metric__reaches(const struct history *h, const struct he
 					const struct herd_metric *s)
 {
 	return w->reach && s->service ? w->reach[h->bins[s->bins.first].server + 1] : REACH_NONE;
+}
+
+enum herd_health herd_metric__health(const struct history *h, const struct herd *x,
+				     const struct herd_metric *m, const struct episode *e,
+				     const struct windows *in)
+{
+	_cleanup_(cleanup_windows) struct windows inner = {0};
+	struct service_rates before, now;
+
+	if (!m->service) {
+		const struct attempt_counts c =
+			attempts__count(&x->workloads[m->workload].attempts, in);
+
+		if (2 * c.failed > c.sent)
+			return HEALTH_FAILING;
+		return 10 * c.failed < c.sent ? HEALTH_SERVED : HEALTH_UNKNOWN;
+	}
+	/* The bins at the edges also have packets from the adjacent faults. */
+	for (size_t i = 0; i < in->n; i++) {
+		const int64_t half_ns = h->bins[m->bins.first].bin_ns / 2;
+		const struct window w = {in->v[i].start_ns + half_ns, in->v[i].end_ns - half_ns};
+
+		if (window__exists(w))
+			*ARRAY_ADD(inner.v, inner.n) = w;
+	}
+	before = service__rates(h, m->bins, e->baseline);
+	now = service__rates_in(h, m->bins, &inner);
+	if (!service__is_failing(&now, &before))
+		return now.responses > 0 ? HEALTH_SERVED : HEALTH_UNKNOWN;
+	/* Some services never respond. */
+	if (!before.responses && !now.of[BINS_DROPPED])
+		return HEALTH_UNKNOWN;
+	/* A few dropped packets are no outage. */
+	return 2 * now.responses < now.requests || 2 * now.responses < before.responses ||
+			       !now.responses
+		       ? HEALTH_FAILING
+		       : HEALTH_UNKNOWN;
+}
+
+bool herd_metric__is_bystander(const struct history *h, const struct herd *x,
+			       const struct herd_metric *m, const struct episode *e)
+{
+	struct window lead = e->lead;
+
+	return (window__exists(lead) &&
+		herd_metric__health(h, x, m, e, &(struct windows){&lead, 1}) == HEALTH_FAILING) ||
+	       (e->alone.n && herd_metric__health(h, x, m, e, &e->alone) == HEALTH_SERVED);
+}
+
+void herd__name_episode(const struct herd *x, const struct episode *e, struct text *t)
+{
+	if (x->episodes.n == 1)
+		text__add(t, "the fault");
+	else if (e->active.n < e->fault->actual.n)
+		text__add(t, "fault %s from %s", e->fault->name,
+			  as_time(e->active.v[0].start_ns).v);
+	else
+		text__add(t, "fault %s", e->fault->name);
 }

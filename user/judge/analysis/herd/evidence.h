@@ -18,4 +18,19 @@ const char *herd_metric__name(const struct history *h, const struct herd_metric 
 enum service_reach herd_metric__reaches(const struct history *h, const struct herd_metric *w,
 					const struct herd_metric *s);
 
+enum herd_health { HEALTH_UNKNOWN, HEALTH_SERVED, HEALTH_FAILING };
+
+/* Returns how the requests of @m fared in @in, which is compared with the baseline of @e. */
+enum herd_health herd_metric__health(const struct history *h, const struct herd *x,
+				     const struct herd_metric *m, const struct episode *e,
+				     const struct windows *in);
+/*
+ * Returns whether what happened to @m during @e is due to other faults: it began within an outage,
+ * or requests were served whenever it was the only fault.
+ */
+bool herd_metric__is_bystander(const struct history *h, const struct herd *x,
+			       const struct herd_metric *m, const struct episode *e);
+/* Adds "the fault" to @t, or if the run has several, which one @e is. */
+void herd__name_episode(const struct herd *x, const struct episode *e, struct text *t);
+
 #endif

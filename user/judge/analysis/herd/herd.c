@@ -3,13 +3,15 @@
  * herd.c: detects many clients acting at the same time. For each service it uses the connection
  * attempts and bytes that the kernel counted, and for each workload the attempts of its clients.
  * Only the planned duration of the run is analyzed: after it the clients start no new operations,
- * which must not be mistaken for a drop in load. Nor is a workload that starts or ends by its
- * schedule a change in load, so the windows cover only the time in which all of them run.
+ * which must not be mistaken for a drop in load. For the same reason, each workload is measured
+ * only while it runs.
  *
- * The windows are:
+ * The kind of a herd is decided for each window of each fault (episodes.c). The numbers summarize
+ * all of them, in these windows:
  *
  *   baseline  until the first fault (or the end of a run without one), minus its first fifth (at
- *             most 2 s), in which all clients connect
+ *             most 2 s), in which all clients connect; for services, a part of that time in which
+ *             no workload starts or ends
  *   fault     from the first fault until the last one is cleared; its rates leave out the times
  *             between the faults
  *   recovery  from then to the end
@@ -52,7 +54,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define START_NS (2 * NS_PER_S)
 #define BINS_MAX 2000000 /* per run; longer runs get wider bins */
 #define SETTLED_NS (500 * NS_PER_MS)
 #define SETTLED_CONSECUTIVE 5
@@ -67,45 +68,56 @@ static int64_t min_ns(int64_t a, int64_t b)
 	return a < b ? a : b;
 }
 
-static void find_windows(const struct history *h, const struct timing *t, struct herd *x)
+/* Finds the windows of the faults within @span. The baseline is left to the caller. */
+static void find_windows(const struct timing *t, struct window span, struct herd_windows *x)
 {
-	int64_t first = t->first_fault_ns, clear = t->last_clear_ns, end = t->end_ns, half, fifth;
-	int64_t start = 0;
+	const int64_t end = span.end_ns;
+	int64_t clear = HISTORY_NONE, fifth;
 
-	if (h->duration_ns > 0)
-		end = min_ns(end, h->duration_ns);
-	for (size_t i = 0; i < h->n_workloads; i++) {
-		const struct window active = timing__active(h, t, i);
-
-		if (!window__exists(active))
-			continue;
-		start = active.start_ns > start ? active.start_ns : start;
-		end = min_ns(end, active.end_ns);
-	}
-	if (first == HISTORY_NONE || first > end)
-		first = end;
-	first = first > 0 ? first : 0;
-	start = min_ns(start, first);
-	x->baseline = (struct window){start + min_ns((first - start) / 5, START_NS), first};
 	x->fault = x->recovery = x->heal = x->end = (struct window){end, end};
-	x->fault.start_ns = first;
-	if (clear == HISTORY_NONE || clear > end || clear < first)
+	for (size_t i = 0; i < t->faults.n; i++) {
+		const struct window w = window__intersect(t->faults.v[i], span);
+
+		if (t->faults.v[i].end_ns < span.start_ns || w.start_ns > end)
+			continue;
+		x->fault.start_ns = min_ns(x->fault.start_ns, w.start_ns);
+		clear = i + 1 < t->faults.n ? t->faults.v[i].end_ns : t->last_clear_ns;
+		if (window__exists(w))
+			*ARRAY_ADD(x->active.v, x->active.n) = w;
+	}
+	if (clear == HISTORY_NONE || clear > end)
 		return;
-	half = (clear - first) / 2;
-	x->fault.end_ns = x->recovery.start_ns = x->heal.start_ns = clear;
-	x->heal.end_ns = min_ns(end, clear + (half > HERD_HEAL_NS ? half : HERD_HEAL_NS));
+	x->fault.end_ns = x->recovery.start_ns = clear;
+	x->heal = episodes__heal(x->fault, end);
 	fifth = (end - clear) / 5;
 	x->end.start_ns = end - min_ns(end - clear, fifth > HERD_HEAL_NS ? fifth : HERD_HEAL_NS);
 }
 
-static void find_active(const struct timing *t, struct herd *x)
+static void divide_run(const struct history *h, const struct timing *t, struct herd *x)
 {
-	for (size_t i = 0; i < t->faults.n; i++) {
-		const struct window w = window__intersect(t->faults.v[i], x->fault);
+	const struct window run = {0, h->duration_ns > 0 ? min_ns(t->end_ns, h->duration_ns)
+							 : t->end_ns};
+	int64_t first, loaded_ns = INT64_MAX;
 
-		if (window__exists(w))
-			*ARRAY_ADD(x->active.v, x->active.n) = w;
+	find_windows(t, run, &x->run);
+	first = x->run.fault.start_ns;
+	episodes__find(h, t, run.end_ns, &x->episodes);
+	x->n_workloads = h->n_workloads;
+	x->workloads = xcalloc(h->n_workloads + 1, sizeof(*x->workloads));
+	for (size_t i = 0; i < h->n_workloads; i++) {
+		const struct window span = window__intersect(timing__active(h, t, i), run);
+		struct herd_windows *w = &x->workloads[i].windows;
+
+		find_windows(t, span, w);
+		w->baseline =
+			episodes__steady_part((struct window){span.start_ns, w->fault.start_ns});
+		attempts__index(h, (int)i, span, &x->workloads[i].attempts);
+		if (span.start_ns <= first && first <= span.end_ns)
+			loaded_ns = min_ns(loaded_ns, span.start_ns);
 	}
+	/* The idle time before the workloads start says nothing about their load. */
+	x->run.baseline = episodes__baseline(
+		h, t, (struct window){loaded_ns <= first ? loaded_ns : 0, first}, true);
 }
 
 static double ratio(double a, double b)
@@ -145,7 +157,7 @@ struct herd_rate herd__rate(const struct arrivals *a, struct window w, int64_t w
 	return r;
 }
 
-static double per_s_in_faults(const struct arrivals *a, const struct herd *x)
+static double per_s_in_faults(const struct arrivals *a, const struct herd_windows *x)
 {
 	double n = 0;
 
@@ -172,7 +184,7 @@ static int by_length(const void *a, const void *b)
  * a retry period.
  */
 static struct windows fault_periods(const struct history *h, const struct timing *t,
-				    const struct herd *x)
+				    const struct herd_windows *x)
 {
 	int64_t last = window__exists(x->heal) ? x->heal.end_ns : t->end_ns;
 	struct windows w = {0};
@@ -196,8 +208,9 @@ static struct windows fault_periods(const struct history *h, const struct timing
 	return w;
 }
 
-static void find_synchrony(const struct history *h, const struct timing *t, const struct herd *x,
-			   const struct arrivals *a, struct synchrony *ret)
+static void find_synchrony(const struct history *h, const struct timing *t,
+			   const struct herd_windows *x, const struct arrivals *a,
+			   struct synchrony *ret)
 {
 	_cleanup_(cleanup_windows) struct windows w = fault_periods(h, t, x);
 	struct synchrony best = {HISTORY_NONE, -1, -1};
@@ -242,12 +255,15 @@ static int64_t settling_time(const struct arrivals *a, struct window w, double p
 }
 
 /* Computes the numbers that need only arrivals. With @events, also searches for a period. */
-static void measure(const struct history *h, const struct timing *t, const struct herd *x,
-		    const struct arrivals *a, bool events, struct herd_metric *m)
+static void measure(const struct history *h, const struct timing *t, const struct arrivals *a,
+		    bool events, struct herd_metric *m)
 {
+	const struct herd_windows *x = m->windows;
 	int64_t width = a->bin_ns > HERD_BIN_NS ? a->bin_ns : HERD_BIN_NS;
 	struct window later = {x->fault.start_ns, t->end_ns};
 
+	if (m->workload >= 0)
+		later = window__intersect(later, timing__active(h, t, (size_t)m->workload));
 	if (t->end_ns / width > BINS_MAX)
 		width = t->end_ns / BINS_MAX;
 	m->baseline = herd__rate(a, x->baseline, width);
@@ -282,6 +298,7 @@ static struct herd_metric *add_metric(struct herd *x)
 
 	*m = (struct herd_metric){
 		.workload = -1,
+		.windows = &x->run,
 		.attempts_per_op = -1,
 		.offered = {-1, -1, -1, -1},
 		.goodput = {-1, -1, -1, -1},
@@ -316,7 +333,7 @@ static void nodes_syn(const struct history *h, const struct timing *t, struct he
 		a.bin_ns = v->bin_ns > a.bin_ns ? v->bin_ns : a.bin_ns;
 	}
 	arrivals__sort(&a);
-	measure(h, t, x, &a, true, m);
+	measure(h, t, &a, true, m);
 }
 
 /* ---- services ---- */
@@ -357,9 +374,9 @@ static void service_metric(const struct history *h, const struct timing *t,
 	m->has_requests = c == BINS_BYTES;
 	m->bins = *s;
 	m->service = bins__service_name(h, &h->bins[s->first]);
-	m->first_byte_ns =
-		service__rates(h, *s, (struct window){x->fault.start_ns, t->end_ns}).first_byte_ns;
-	measure(h, t, x, &a, c != BINS_BYTES, m);
+	m->first_byte_ns = service__rates(h, *s, (struct window){x->run.fault.start_ns, t->end_ns})
+				   .first_byte_ns;
+	measure(h, t, &a, c != BINS_BYTES, m);
 }
 
 static void all_services(const struct history *h, const struct timing *t, struct herd *x)
@@ -419,7 +436,8 @@ static bool succeeded(const struct time_source *m, size_t i, int64_t *ret)
 }
 
 /* Operations that were never sent are excluded. */
-static void measure_retries(const struct history *h, const struct herd *x, struct herd_metric *m)
+static void measure_retries(const struct history *h, const struct herd_windows *x,
+			    struct herd_metric *m)
 {
 	struct window baseline = x->baseline;
 	const struct windows in = x->active.n ? x->active : (struct windows){&baseline, 1};
@@ -444,7 +462,7 @@ static void measure_retries(const struct history *h, const struct herd *x, struc
 			(int64_t)fmin(fmax(0, until_last_ns / (attempts - ops)), HISTORY_T_MAX);
 }
 
-static struct herd_load rates(const struct arrivals *a, const struct herd *x)
+static struct herd_load rates(const struct arrivals *a, const struct herd_windows *x)
 {
 	return (struct herd_load){
 		.baseline = arrivals__per_s(a, x->baseline),
@@ -454,7 +472,8 @@ static struct herd_load rates(const struct arrivals *a, const struct herd *x)
 	};
 }
 
-static void measure_ops(const struct history *h, int w, const struct herd *x, struct herd_metric *m)
+static void measure_ops(const struct history *h, int w, const struct herd_windows *x,
+			struct herd_metric *m)
 {
 	_cleanup_(arrivals__free) struct arrivals offered = {0}, good = {0};
 	struct time_source ops = {.n = h->n_ops, .at = was_scheduled, .h = h, .workload = w};
@@ -488,13 +507,14 @@ static void add_workload(const struct history *h, const struct timing *t, const 
 	m = add_metric(x);
 	m->metric = "attempts";
 	m->workload = w;
+	m->windows = &x->workloads[w].windows;
 	m->reach = service__reach(h, w);
-	measure_retries(h, x, m);
-	measure_ops(h, w, x, m);
+	measure_retries(h, m->windows, m);
+	measure_ops(h, w, m->windows, m);
 	m->recovery_time = r->by_workload[w];
 	arrivals__collect(&all, &attempts);
-	m->load = rates(&attempts, x);
-	measure(h, t, x, &attempts, true, m);
+	m->load = rates(&attempts, m->windows);
+	measure(h, t, &attempts, true, m);
 	all.at = connected;
 	arrivals__collect(&all, &connects);
 	m->connects = connects.n && total(&connects) == total(&attempts);
@@ -504,14 +524,14 @@ static void add_workload(const struct history *h, const struct timing *t, const 
 	m->metric = "connections";
 	m->connects = true;
 	m->workload = w;
-	measure(h, t, x, &connects, true, m);
+	m->windows = &x->workloads[w].windows;
+	measure(h, t, &connects, true, m);
 }
 
 void herd__compute(const struct history *h, const struct timing *t, const struct recovery *r,
 		   struct herd *ret)
 {
-	find_windows(h, t, ret);
-	find_active(t, ret);
+	divide_run(h, t, ret);
 	nodes_syn(h, t, ret);
 	all_services(h, t, ret);
 	for (size_t w = 0; w < h->n_workloads; w++)
@@ -521,7 +541,13 @@ void herd__compute(const struct history *h, const struct timing *t, const struct
 
 void herd__free(struct herd *x)
 {
-	free(x->active.v);
+	free(x->run.active.v);
+	episodes__free(&x->episodes);
+	for (size_t i = 0; i < x->n_workloads; i++) {
+		free(x->workloads[i].windows.active.v);
+		attempts__free(&x->workloads[i].attempts);
+	}
+	free(x->workloads);
 	for (size_t i = 0; i < x->n; i++) {
 		free(x->v[i].service);
 		free(x->v[i].reach);

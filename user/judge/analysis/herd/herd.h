@@ -4,6 +4,8 @@
 #define CHAOS_ANALYSIS_HERD_H
 
 #include "judge/analysis/arrivals.h"
+#include "judge/analysis/herd/attempts.h"
+#include "judge/analysis/herd/episodes.h"
 #include "judge/analysis/herd/service.h"
 #include "judge/analysis/herd/synchrony.h"
 #include "judge/analysis/timing.h"
@@ -18,12 +20,9 @@
 
 /* Bin width for peaks and Fano factors. If the record has wider bins, those are used. */
 #define HERD_BIN_NS 100000000LL
-/* A herd after the heal must appear within this time, and a recovery must last this long. */
-#define HERD_HEAL_NS 5000000000LL
-/* A shorter baseline is not representative. */
-#define HERD_BASELINE_MIN_NS 1000000000LL
-#define HERD_NO_BASELINE \
-	"the load before the first fault was too short or too unsteady to compare with"
+/* The connections that one attempt of a workload is assumed to cause at most. */
+#define HERD_FAN_OUT_MAX 4
+#define HERD_NO_BASELINE "the load before a fault was too short or too unsteady to compare with"
 
 enum herd_kind { HERD_NONE, HERD_STAMPEDE, HERD_FLOOD, HERD_CONNECTIONS, HERD_RETRIES };
 
@@ -64,6 +63,13 @@ struct herd_overload {
 	double responses_per_s;
 };
 
+/* The phases of the run, or of the time in which a workload runs. Each may be empty. */
+struct herd_windows {
+	struct window baseline, fault, recovery, heal;
+	struct windows active; /* the parts of @fault in which a fault was active */
+	struct window end;     /* the last fifth of the recovery, and at least 5 s of it */
+};
+
 struct herd_metric {
 	const char *metric;
 	char *service;	   /* "web:80", or NULL */
@@ -71,6 +77,7 @@ struct herd_metric {
 	bool connects;	   /* counts connection attempts */
 	bool has_requests; /* set in exactly one metric of each service */
 	struct service_bins bins; /* of a service */
+	const struct herd_windows *windows;
 	struct herd_rate baseline, fault, recovery, heal, later;
 	/* pbr is the peak-to-baseline ratio. All four are -1 if unknown. */
 	double pbr, fault_pbr, recovery_pbr, amplification;
@@ -99,10 +106,16 @@ struct herd_evidence {
 	char *text;
 };
 
+struct herd_workload {
+	struct herd_windows windows;
+	struct attempts attempts;
+};
+
 struct herd {
-	struct window baseline, fault, recovery, heal; /* empty if the run has no such window */
-	struct windows active; /* the parts of @fault in which a fault was active */
-	struct window end;     /* the last fifth of the recovery, and at least 5 s of it */
+	struct herd_windows run;
+	struct herd_workload *workloads; /* as in the history */
+	size_t n_workloads;
+	struct episodes episodes;
 	struct herd_metric *v;
 	size_t n;
 	enum herd_kind kind;

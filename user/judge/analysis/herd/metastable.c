@@ -10,6 +10,9 @@
  *   - a service sends 1.1 times as many responses as before, so it works and has the capacity
  *   - it sends fewer responses than there are attempts, so its queue does not drain; a server that
  *     is merely slow responds to all of them
+ *   - it would respond in time without that queue. Either its time to first byte is below the
+ *     timeout, because the queue is in front of it, or its responses never paused for most of a
+ *     timeout, except until a heal. They do when each request suddenly takes that long
  *
  * There is no metastable failure if goodput recovered, if the load fell, or if requests fail
  * without waiting in a queue. Everything else is unknown.
@@ -21,7 +24,9 @@
 #include "judge/analysis/herd/metastable.h"
 #include "judge/analysis/herd/evidence.h"
 #include "judge/analysis/intervals.h"
+#include "lib/cleanup.h"
 #include "lib/clock.h"
+#include "lib/memory.h"
 
 #include <math.h>
 
@@ -32,6 +37,11 @@
 #define TOO_SHORT "the run ended less than 5 s after the heal"
 #define NOT_OVERLOADED \
 	"the service did not recover, but it was not seen to work at its capacity: it may hang or be slow"
+#define MAY_BE_SLOW \
+	"the service did not recover and works at its capacity, but it may be too slow for the timeout even without the additional attempts"
+/* It stands in for the timeout of clients other than chaos's own. */
+#define ASSUMED_TIMEOUT_NS NS_PER_S
+#define BINS_MAX 1000000
 
 static void set_unknown(struct herd_metric *m, const char *reason)
 {
@@ -40,7 +50,7 @@ static void set_unknown(struct herd_metric *m, const char *reason)
 }
 
 /* Returns the rate in x->end below which @baseline has not returned; it may be negative. */
-static double recovered_per_s(const struct herd *x, double baseline)
+static double recovered_per_s(const struct herd_windows *x, double baseline)
 {
 	double s = (double)window__length(x->end) / NS_PER_S;
 
@@ -54,7 +64,7 @@ static bool is_capacity(double responses, double load)
 }
 
 /* Returns whether nearly all attempts that failed at the end did so without waiting. */
-static bool fails_fast(const struct history *h, const struct herd *x, int workload)
+static bool fails_fast(const struct history *h, const struct herd_windows *x, int workload)
 {
 	double baseline_ns = 0, n = 0, failed = 0, slow = 0;
 	struct history_op a;
@@ -76,74 +86,178 @@ static bool fails_fast(const struct history *h, const struct herd *x, int worklo
 	return failed > 0 && 10 * slow < failed;
 }
 
-/* Sets the overload of workload @w if one of its services is at its capacity, and all work. */
+/* Returns the part of @pause after the last heal in it. */
+static struct window after_heals(const struct herd *x, struct window pause, int64_t slack_ns)
+{
+	for (const struct episode *e = x->episodes.v; e < x->episodes.v + x->episodes.n; e++)
+		if (window__exists(e->heal) && e->heal.start_ns > pause.start_ns &&
+		    e->heal.start_ns <= pause.end_ns + slack_ns)
+			pause.start_ns = e->heal.start_ns;
+	return pause;
+}
+
+/* Returns whether the service of @s sent no response for @limit_ns within @w. */
+static bool has_paused(const struct history *h, const struct herd *x, const struct herd_metric *s,
+		       struct window w, int64_t limit_ns)
+{
+	const int64_t bin_ns = h->bins[s->bins.first].bin_ns;
+	const int64_t width_ns = w.end_ns / bin_ns < BINS_MAX ? bin_ns : w.end_ns / BINS_MAX;
+	const size_t n = (size_t)(w.end_ns / width_ns);
+	_cleanup_free_ int64_t *sent = xcalloc(n + 1, sizeof(*sent));
+	_cleanup_free_ int64_t *repeated = xcalloc(n + 1, sizeof(*repeated));
+	int64_t since_ns = w.start_ns;
+
+	for (size_t i = s->bins.first; i < s->bins.last; i++) {
+		bins__add(&h->bins[i], BINS_FIRST_BYTE_N, width_ns, sent, n);
+		bins__add(&h->bins[i], BINS_REPLY_DATA_PACKETS, width_ns, sent, n);
+		bins__add(&h->bins[i], BINS_REPLY_RETRANSMITS, width_ns, repeated, n);
+	}
+	for (size_t i = (size_t)(w.start_ns / width_ns); i < n; i++) {
+		const struct window pause = {since_ns, (int64_t)i * width_ns};
+
+		if (sent[i] <= repeated[i])
+			continue;
+		if (window__length(pause) >= limit_ns &&
+		    window__length(after_heals(x, pause, width_ns)) >= limit_ns)
+			return true;
+		since_ns = pause.end_ns + width_ns;
+	}
+	return false;
+}
+
+/* Returns whether @s may need more than @timeout_ns even for a request that does not wait. */
+static bool may_be_slow(const struct history *h, const struct herd *x, const struct herd_metric *s,
+			const struct herd_windows *w, int64_t timeout_ns)
+{
+	const int64_t first_byte_ns = service__rates(h, s->bins, w->end).first_byte_ns;
+
+	if (timeout_ns > 0 && first_byte_ns != HISTORY_NONE && first_byte_ns < timeout_ns)
+		return false;
+	/* Bins and the gaps between requests make the pause look shorter than the service time. */
+	return has_paused(h, x, s, (struct window){w->fault.start_ns, w->end.end_ns},
+			  (timeout_ns > 0 ? timeout_ns : ASSUMED_TIMEOUT_NS) / 10 * 7);
+}
+
+/* Returns the operations per second that workloads added to @s by starting or ending. */
+static double scheduled_change(const struct history *h, const struct herd *x,
+			       const struct herd_metric *s, const struct herd_windows *w)
+{
+	struct window baseline = w->baseline, end = w->end;
+	double change = 0;
+
+	for (const struct herd_metric *m = x->v; m < x->v + x->n; m++) {
+		const struct attempts *a;
+
+		if (!herd_metric__reaches(h, m, s))
+			continue;
+		a = &x->workloads[m->workload].attempts;
+		if (a->span.start_ns > baseline.start_ns || a->span.end_ns < end.end_ns)
+			change += attempts__count(a, &(struct windows){&end, 1}).ops * NS_PER_S /
+					  (double)window__length(end) -
+				  attempts__count(a, &(struct windows){&baseline, 1}).ops *
+					  NS_PER_S / fmax(1, (double)window__length(baseline));
+	}
+	return change;
+}
+
+/*
+ * Sets the overload of workload @w if one of its services is at its capacity, and all work.
+ * Otherwise it sets the reason why that is unknown.
+ */
 static bool find_bottleneck(const struct history *h, const struct herd *x, struct herd_metric *w)
 {
 	struct herd_overload found = {0};
+	const char *reason = NOT_OVERLOADED;
 
 	for (size_t i = 0; i < x->n; i++) {
 		const struct herd_metric *s = &x->v[i];
-		struct service_rates before, end;
+		double usual, responses;
 
 		if (!s->has_requests || !herd_metric__reaches(h, w, s))
 			continue;
-		before = service__rates(h, s->bins, x->baseline);
-		end = service__rates(h, s->bins, x->end);
+		usual = service__rates(h, s->bins, w->windows->baseline).responses;
+		responses = service__rates(h, s->bins, w->windows->end).responses;
 		/* This excludes health checks and the like. */
-		if (before.responses < 0.1 * w->goodput.baseline)
+		if (usual < 0.1 * w->goodput.baseline)
 			continue;
-		if (end.responses < 0.5 * before.responses)
+		usual = fmax(usual + scheduled_change(h, x, s, w->windows),
+			     fmin(usual, w->goodput.baseline));
+		if (responses < 0.5 * usual) {
+			set_unknown(w, NOT_OVERLOADED);
 			return false;
-		if (is_capacity(end.responses / before.responses, w->load.end / w->load.baseline))
-			found = (struct herd_overload){s->service, end.responses};
+		}
+		if (!is_capacity(responses / usual, w->load.end / w->load.baseline))
+			continue;
+		if (may_be_slow(h, x, s, w->windows, h->workloads[w->workload].timeout_ns))
+			reason = MAY_BE_SLOW;
+		else
+			found = (struct herd_overload){s->service, responses};
 	}
 	w->overload = found;
+	if (!found.service)
+		set_unknown(w, reason);
 	return found.service;
+}
+
+/* Returns whether nearly all attempts of a workload succeeded at its end. */
+static bool is_served(const struct herd *x, const struct herd_metric *m)
+{
+	struct window end = m->windows->end;
+	const struct attempt_counts c =
+		attempts__count(&x->workloads[m->workload].attempts, &(struct windows){&end, 1});
+
+	return 10 * c.failed < c.sent;
 }
 
 static void check_workload(const struct history *h, const struct herd *x, struct herd_metric *m)
 {
-	double need = recovered_per_s(x, m->goodput.baseline);
+	const struct herd_windows *w = m->windows;
+	double need = recovered_per_s(w, m->goodput.baseline);
 	/* The mean at the end is low if the recovery came late. */
 	bool just_recovered = !m->recovery_time.at_least &&
-			      m->recovery_time.ns >= x->end.start_ns - x->recovery.start_ns &&
-			      m->recovery_time.ns < window__length(x->recovery);
+			      m->recovery_time.ns >= w->end.start_ns - w->recovery.start_ns &&
+			      m->recovery_time.ns < window__length(w->recovery);
 
+	if (!window__exists(w->recovery))
+		return set_unknown(m, "the workload did not run during and after a fault");
 	m->metastable = 0;
+	if (!window__exists(w->baseline) && is_served(x, m))
+		return;
 	if (need <= 0 || m->load.baseline <= 0)
 		return set_unknown(m, TOO_FEW);
 	if (m->goodput.end >= need || just_recovered)
 		return;
-	if (window__length(x->recovery) < HERD_HEAL_NS)
+	if (window__length(w->recovery) < HERD_HEAL_NS)
 		return set_unknown(m, TOO_SHORT);
-	if (m->load.end < 0.9 * m->load.baseline || fails_fast(h, x, m->workload))
+	if (m->load.end < 0.9 * m->load.baseline || fails_fast(h, w, m->workload))
 		return;
 	if (find_bottleneck(h, x, m))
 		m->metastable = 1;
-	else
-		set_unknown(m, NOT_OVERLOADED);
 }
 
 /* Leaves the result unknown without a reason if the service is too quiet to matter. */
 static void check_service(const struct history *h, const struct herd *x, struct herd_metric *m)
 {
-	struct service_rates before = service__rates(h, m->bins, x->baseline);
-	struct service_rates end = service__rates(h, m->bins, x->end);
+	struct service_rates before = service__rates(h, m->bins, x->run.baseline);
+	struct service_rates end = service__rates(h, m->bins, x->run.end);
 	double attempts = end.of[BINS_SYN], responses = end.of[BINS_FIRST_BYTE_N];
-	double need = recovered_per_s(x, before.responses);
+	double need = recovered_per_s(&x->run, before.responses), usual;
 
 	m->load = (struct herd_load){before.requests, -1, -1, end.requests};
 	if (need <= 0)
 		return;
 	m->metastable = 0;
-	if (attempts < AMPLIFIED * before.requests ||
+	usual = before.requests + fmax(0, scheduled_change(h, x, m, &x->run));
+	if (attempts < AMPLIFIED * usual ||
 	    (responses > 0.95 * attempts && !service__is_failing(&end, &before)))
 		return;
-	if (window__length(x->recovery) < HERD_HEAL_NS) {
+	if (window__length(x->run.recovery) < HERD_HEAL_NS) {
 		set_unknown(m, TOO_SHORT);
 	} else if (responses - end.of[BINS_RST] < need && before.first_byte_ns != HISTORY_NONE &&
 		   end.first_byte_ns > 2 * before.first_byte_ns &&
-		   is_capacity(responses / before.requests, attempts / before.requests)) {
+		   is_capacity(responses / usual, attempts / usual)) {
+		if (may_be_slow(h, x, m, &x->run, 0))
+			return set_unknown(m, MAY_BE_SLOW);
 		m->metastable = 1;
 		m->overload = (struct herd_overload){m->service, responses};
 	} else {
@@ -159,7 +273,8 @@ static bool is_decided(const struct history *h, const struct herd *x, const stru
 
 		if (herd_metric__reaches(h, w, m) &&
 		    (w->metastable == 1 ||
-		     (!w->metastable && w->goodput.end >= recovered_per_s(x, w->goodput.baseline))))
+		     (!w->metastable &&
+		      w->goodput.end >= recovered_per_s(w->windows, w->goodput.baseline))))
 			return true;
 	}
 	return false;
@@ -170,7 +285,7 @@ void metastable__find(const struct history *h, struct herd *x)
 	const char *unknown = NULL;
 
 	x->metastable = -1;
-	if (!window__exists(x->recovery)) {
+	if (!window__exists(x->run.recovery)) {
 		x->metastable_unknown = "no fault ended before the end of the run";
 		for (size_t i = 0; i < x->n; i++)
 			set_unknown(&x->v[i], x->metastable_unknown);
@@ -185,7 +300,10 @@ void metastable__find(const struct history *h, struct herd *x)
 		if (m->service && m->connects && !is_decided(h, x, m))
 			check_service(h, x, m);
 		x->metastable = m->metastable > x->metastable ? m->metastable : x->metastable;
-		unknown = unknown ?: m->metastable_unknown;
+		/* A workload knows more than the traffic shows, unless it has stopped. */
+		if (m->metastable_unknown && (!unknown || m->reach) &&
+		    window__exists(m->windows->recovery))
+			unknown = m->metastable_unknown;
 	}
 	if (x->metastable == 1 || (!x->metastable && !unknown))
 		return;

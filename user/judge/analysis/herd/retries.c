@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * retries.c: a retry storm is load that retries add during the fault.
+ * retries.c: a retry storm is load that retries add during a fault. One episode suffices.
  *
  * A workload records its retries. It needs 1.2 attempts per operation and 1.2 times the attempts of
- * the baseline; the usual retry budget of 10 % stays below that. Of several faults, one suffices, so
- * that a long and harmless one does not dilute it.
+ * the baseline; the usual retry budget of 10 % stays below that.
  *
  * For other clients, only their traffic is known. Each new connection is an attempt, but a client
  * that lost a persistent connection opens one for each request without ever retrying. So the
@@ -19,7 +18,8 @@
  *   - more than one attempt for each request of the workloads, which cache misses or a failover
  *     would explain too
  *
- * With only the first, the kind of herd is unknown.
+ * With only the first, the kind of herd is unknown. So it is if the attempts grew that much only
+ * after those of the workloads are subtracted, because the record does not say which port they use.
  */
 #include "judge/analysis/herd/retries.h"
 #include "judge/analysis/format.h"
@@ -35,84 +35,76 @@
 #define INFERRED_STORM 1.5
 #define MAIN_CLIENT 0.9
 #define ATTEMPTS_MIN 20
-#define FAULTS_MAX 16 /* each costs a pass over all operations */
 /* A lower rate of new connections is normal among the members of a cluster. */
 #define STORM_PER_S 10
+
+#define ALREADY_FAILING \
+	"the load rose during a fault, but requests were already failing when it began"
 
 static double seconds(struct window w)
 {
 	return (double)window__length(w) / NS_PER_S;
 }
 
-static void check_workload(const struct history *h, struct herd *x, const struct herd_metric *m)
+/* Returns the baseline of a workload for the first window of @e in which it runs. */
+static struct window own_baseline(const struct history *h, const struct timing *t,
+				  struct window span, const struct episode *e)
 {
-	struct text t = {0};
+	const struct window first = e->active.v[windows__after(&e->active, span.start_ns)];
 
-	if (m->attempts_per_op < RECORDED_STORM ||
-	    m->load.fault * (double)windows__length(&x->active) / NS_PER_S < ATTEMPTS_MIN)
-		return;
+	return episodes__baseline(h, t, (struct window){span.start_ns, first.start_ns}, false);
+}
+
+/* Returns whether requests were failing before @e, so that its retries may have another cause. */
+static bool began_in_outage(const struct history *h, const struct herd *x,
+			    const struct herd_metric *m, const struct episode *e)
+{
+	/* Later attempts may have been in flight when the fault began. */
+	const int64_t timeout_ns = m->service ? 0 : h->workloads[m->workload].timeout_ns;
+	const int64_t end_ns = e->active.v[0].start_ns - (timeout_ns > 0 ? timeout_ns : 0);
+	struct window before = {end_ns - NS_PER_S, end_ns};
+
+	return herd_metric__health(h, x, m, e, &(struct windows){&before, 1}) == HEALTH_FAILING;
+}
+
+/* Returns whether there was a storm. */
+static bool check_workload(const struct history *h, const struct timing *timing, struct herd *x,
+			   const struct herd_metric *m, const struct episode *e)
+{
+	const struct attempts *a = &x->workloads[m->workload].attempts;
+	const struct attempt_counts c = attempts__count(a, &e->active);
+	struct attempt_counts before;
+	struct window baseline;
+	struct text t = {0};
+	double per_s, usual;
+
+	if (c.sent < ATTEMPTS_MIN || !c.ops || c.their_attempts < RECORDED_STORM * c.ops ||
+	    herd_metric__is_bystander(h, x, m, e))
+		return false;
+	baseline = own_baseline(h, timing, a->span, e);
+	before = attempts__count(a, &(struct windows){&baseline, 1});
+	per_s = c.sent / c.seconds;
+	usual = before.sent ? before.sent / before.seconds : -1;
 	/* Clients of a closed loop that retry send fewer operations, so the load may even fall. */
 	if (h->workloads[m->workload].closed &&
-	    (m->amplification < 0 || window__length(x->baseline) < HERD_BASELINE_MIN_NS)) {
+	    (usual < 0 || window__length(baseline) < HERD_BASELINE_MIN_NS)) {
 		x->kind_unknown = HERD_NO_BASELINE;
-		return;
+		return false;
 	}
-	if (m->amplification >= 0 && m->amplification < RECORDED_STORM)
-		return;
-	text__add(&t, "clients of %s sent %.1f attempts per operation during the fault",
-		  herd_metric__name(h, m), m->attempts_per_op);
-	if (m->amplification >= 0)
-		text__add(&t, ": %s/s, %.1f times the %s/s before the fault",
-			  as_rate(m->fault.per_s).v, m->amplification,
-			  as_rate(m->baseline.per_s).v);
-	herd__add_evidence(x, SIGN_RETRIES, m->fault.per_s, m->baseline.per_s, &t);
-}
-
-/* The attempts of a workload in some windows, and the operations that made them. */
-struct attempt_counts {
-	double attempts, ops;
-};
-
-static struct attempt_counts count_attempts(const struct history *h, int workload,
-					    const struct windows *in)
-{
-	struct attempt_counts c = {0};
-
-	for (size_t i = 0; i < h->n_ops; i++) {
-		const struct history_op o = history__op(h, i);
-		const size_t k = windows__after(in, o.scheduled_ns);
-
-		if (o.workload == workload && k < in->n && in->v[k].start_ns <= o.scheduled_ns) {
-			c.attempts += o.attempts;
-			c.ops += o.attempts > 0;
-		}
+	if (per_s < RECORDED_STORM * usual)
+		return false;
+	if (began_in_outage(h, x, m, e)) {
+		x->kind_unknown = ALREADY_FAILING;
+		return false;
 	}
-	return c;
-}
-
-/* In an open loop, the attempts per operation are the factor by which the load has grown. */
-static void check_each_fault(const struct history *h, struct herd *x, const struct herd_metric *m)
-{
-	struct attempt_counts before;
-
-	if (h->n_faults < 2 || h->n_faults > FAULTS_MAX || h->workloads[m->workload].closed ||
-	    m->attempts_per_op <= 1)
-		return;
-	before = count_attempts(h, m->workload, &(struct windows){&x->baseline, 1});
-	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++) {
-		const struct attempt_counts c = count_attempts(h, m->workload, &f->actual);
-		struct text t = {0};
-
-		if (c.attempts < ATTEMPTS_MIN || !before.ops ||
-		    c.attempts / c.ops < INFERRED_STORM * before.attempts / before.ops)
-			continue;
-		text__add(&t, "clients of %s sent %.1f attempts per operation during fault %s",
-			  herd_metric__name(h, m), c.attempts / c.ops, f->name);
-		return herd__add_evidence(x, SIGN_RETRIES,
-					  c.attempts * NS_PER_S /
-						  (double)windows__length(&f->actual),
-					  m->baseline.per_s, &t);
-	}
+	text__add(&t, "clients of %s sent %.1f attempts per operation during ",
+		  herd_metric__name(h, m), c.their_attempts / c.ops);
+	herd__name_episode(x, e, &t);
+	if (usual > 0)
+		text__add(&t, ": %s/s, %.1f times the %s/s before the fault", as_rate(per_s).v,
+			  per_s / usual, as_rate(usual).v);
+	herd__add_evidence(x, SIGN_RETRIES, per_s, usual, &t);
+	return true;
 }
 
 /* Returns whether two counts differ by more than half, and by more than chance explains. */
@@ -121,43 +113,78 @@ static bool differ(double a, double b)
 	return fmax(a, b) > 1.5 * fmin(a, b) && fabs(a - b) > 3 * sqrt(a + b);
 }
 
-static bool has_steady_baseline(const struct history *h, const struct herd *x,
+static bool has_steady_baseline(const struct history *h, const struct episode *e,
 				const struct herd_metric *m)
 {
-	int64_t middle = x->baseline.start_ns + window__length(x->baseline) / 2;
+	int64_t middle = e->baseline.start_ns + window__length(e->baseline) / 2;
 	struct service_rates a =
-		service__rates(h, m->bins, (struct window){x->baseline.start_ns, middle});
+		service__rates(h, m->bins, (struct window){e->baseline.start_ns, middle});
 	struct service_rates b =
-		service__rates(h, m->bins, (struct window){middle, x->baseline.end_ns});
-	double half = seconds(x->baseline) / 2;
+		service__rates(h, m->bins, (struct window){middle, e->baseline.end_ns});
+	double half = seconds(e->baseline) / 2;
 
-	return window__length(x->baseline) >= HERD_BASELINE_MIN_NS &&
+	return window__length(e->baseline) >= HERD_BASELINE_MIN_NS &&
 	       (a.requests + b.requests) * half >= 10 &&
 	       !differ(a.requests * half, b.requests * half) &&
 	       !differ(a.of[BINS_SYN] * half, b.of[BINS_SYN] * half);
 }
 
+/* The attempts per second of the workloads that reach a service during an episode. */
+struct own_load {
+	double direct, all;
+	double growth;		      /* the highest since the baseline, of those that ran in it */
+	double added, added_upstream; /* by those that did not; the latter through other nodes */
+	double removed;		      /* by those that have ended since */
+};
+
+static struct own_load find_own_load(const struct history *h, const struct herd *x,
+				     const struct herd_metric *m, const struct episode *e)
+{
+	struct window baseline = e->baseline;
+	struct own_load own = {.growth = 1};
+
+	for (const struct herd_metric *w = x->v; w < x->v + x->n; w++) {
+		const enum service_reach reach = herd_metric__reaches(h, w, m);
+		double before, now;
+
+		if (!reach)
+			continue;
+		before = attempts__per_s(&x->workloads[w->workload].attempts,
+					 &(struct windows){&baseline, 1});
+		now = attempts__per_s(&x->workloads[w->workload].attempts, &e->active);
+		own.all += now;
+		own.direct += reach == REACH_DIRECT ? now : 0;
+		if (before > 0) {
+			own.growth = fmax(own.growth, now / before);
+			own.removed += now > 0 ? 0 : before;
+		} else {
+			own.added += now;
+			own.added_upstream += reach == REACH_DIRECT ? 0 : now;
+		}
+	}
+	return own;
+}
+
 /* Returns the requests per second that the service would have got during the fault anyway. */
 static double expected_requests(const struct history *h, const struct herd *x,
-				const struct herd_metric *m, const struct service_rates *before)
+				const struct herd_metric *m, const struct episode *e,
+				const struct service_rates *before, const struct own_load *own)
 {
-	struct window tail = {x->baseline.end_ns - window__length(x->baseline) / 3,
-			      x->baseline.end_ns};
+	struct window tail = {e->baseline.end_ns - window__length(e->baseline) / 3,
+			      e->baseline.end_ns};
 	double base = fmax(before->requests, service__rates(h, m->bins, tail).requests);
-	double growth = 1, sent = 0;
+	/* A later fault must not decide whether the end of the run is long after this heal. */
+	struct window end = {x->run.end.end_ns - HERD_HEAL_NS, x->run.end.end_ns};
+	const struct window heal = episodes__heal(e->active.v[e->active.n - 1], end.end_ns);
 
 	/* Load that is still served long after the heal rose for a reason of its own. */
-	if (x->metastable != 1 && x->end.start_ns >= x->heal.end_ns)
-		base = fmax(base, service__rates(h, m->bins, x->end).responses);
-	for (size_t i = 0; i < x->n; i++) {
-		enum service_reach reach = herd_metric__reaches(h, &x->v[i], m);
+	if (x->metastable != 1 && end.start_ns >= heal.end_ns) {
+		const struct episode at_end = {.active = {&end, 1}, .baseline = e->baseline};
 
-		if (reach)
-			growth = fmax(growth, x->v[i].amplification);
-		if (reach == REACH_DIRECT)
-			sent += x->v[i].load.fault;
+		base = fmax(base, service__rates(h, m->bins, end).responses -
+					  find_own_load(h, x, m, &at_end).added);
 	}
-	return fmax(base * growth, sent);
+	return fmax(base * own->growth + own->added, own->direct);
 }
 
 /*
@@ -174,16 +201,19 @@ static bool may_have_sped_up(const struct service_rates *before, const struct se
 	       before->requests * (double)before->first_byte_ns / NS_PER_S > 0.25;
 }
 
-static bool load_only_moved(const struct history *h, const struct herd *x,
+static bool load_only_moved(const struct history *h, const struct episode *e,
 			    const struct herd_metric *m)
 {
-	return service__responses_to_clients(h, m->bins, x->fault) <
-	       RECORDED_STORM * service__responses_to_clients(h, m->bins, x->baseline);
+	struct window baseline = e->baseline;
+
+	return service__responses_to_clients(h, m->bins, &e->active) <
+	       RECORDED_STORM *
+		       service__responses_to_clients(h, m->bins, &(struct windows){&baseline, 1});
 }
 
 /* Returns the node that opened nearly all of the @per_s connections of the fault, or HISTORY_OTHER. */
-static int main_client(const struct history *h, const struct herd *x, const struct herd_metric *m,
-		       double per_s)
+static int main_client(const struct history *h, const struct episode *e,
+		       const struct herd_metric *m, double per_s)
 {
 	_cleanup_free_ double *by_node = xcalloc(h->nodes.n + 1, sizeof(*by_node));
 
@@ -191,74 +221,109 @@ static int main_client(const struct history *h, const struct herd *x, const stru
 		const struct service_bins one = {i, i + 1};
 		const int client = h->bins[i].client;
 
-		by_node[client + 1] += service__rates(h, one, x->fault).of[BINS_SYN];
+		by_node[client + 1] += service__rates_in(h, one, &e->active).of[BINS_SYN];
 		if (by_node[client + 1] > MAIN_CLIENT * per_s)
 			return client;
 	}
 	return HISTORY_OTHER;
 }
 
-/* Returns the attempts per second of the workloads that reach @m, directly or not. */
-static double upstream_load(const struct history *h, const struct herd *x,
-			    const struct herd_metric *m)
+/* Returns the lowest rate of a storm of @s seconds, in which only @others of @expected retry. */
+static double least_storm(double expected, double others, double s)
 {
-	double sum = 0;
-
-	for (size_t i = 0; i < x->n; i++)
-		if (herd_metric__reaches(h, &x->v[i], m))
-			sum += x->v[i].load.fault;
-	return sum;
+	return fmax(fmax(STORM_PER_S, ATTEMPTS_MIN / s),
+		    expected + fmax((INFERRED_STORM - 1) * others, 4 * sqrt(expected / s)));
 }
 
-static void check_service(const struct history *h, struct herd *x, const struct herd_metric *m)
+/* Returns SIGN_RETRIES, SIGN_MORE_CONNECTIONS, or HERD_SIGNS if there is neither. */
+static enum herd_sign service_sign(const struct history *h, struct herd *x,
+				   const struct herd_metric *m, const struct episode *e)
 {
-	struct service_rates before = service__rates(h, m->bins, x->baseline);
-	struct service_rates fault = service__rates(h, m->bins, x->fault);
-	double expected = expected_requests(h, x, m, &before), s = seconds(x->fault);
-	double least = fmax(fmax(STORM_PER_S, ATTEMPTS_MIN / s),
-			    fmax(INFERRED_STORM * expected, expected + 4 * sqrt(expected / s)));
-	bool failing = service__is_failing(&fault, &before);
-	const char *why_unknown = NULL;
-	struct text t = {0};
-	int client;
+	const struct service_rates fault = service__rates_in(h, m->bins, &e->active);
+	const double s = (double)windows__length(&e->active) / NS_PER_S, syn = fault.of[BINS_SYN];
+	struct service_rates before;
+	double expected, least, rest;
+	struct own_load own;
+	bool failing;
 
-	if (fault.requests < least || (!failing && load_only_moved(h, x, m)))
-		return;
-	if (fault.of[BINS_SYN] < least) {
+	if (s <= 0 || fault.requests < least_storm(0, 0, s) ||
+	    herd_metric__is_bystander(h, x, m, e))
+		return HERD_SIGNS;
+	before = service__rates(h, m->bins, e->baseline);
+	own = find_own_load(h, x, m, e);
+	expected = expected_requests(h, x, m, e, &before, &own);
+	least = least_storm(expected, expected, s);
+	rest = fmax(own.direct, expected - own.removed);
+	failing = service__is_failing(&fault, &before);
+	if (fault.requests < least) {
+		if (failing && syn >= least_storm(rest, rest - own.direct, s) &&
+		    syn >= rest + STORM_PER_S)
+			x->kind_unknown =
+				"a service got more connections during a fault, but the workloads make too much of its load to tell whether other clients retried";
+		return HERD_SIGNS;
+	}
+	if (!failing && load_only_moved(h, e, m))
+		return HERD_SIGNS;
+	if (syn < least) {
 		if (!service__has_peers(h, m->bins))
 			x->kind_unknown =
 				"a service got more requests during the fault, but its traffic does not show whether they were retries";
-		return;
+		return HERD_SIGNS;
 	}
-	if (!has_steady_baseline(h, x, m))
-		why_unknown = HERD_NO_BASELINE;
-	else if (!failing || may_have_sped_up(&before, &fault) ||
-		 fault.of[BINS_SYN] < RECORDED_STORM * upstream_load(h, x, m))
-		why_unknown =
+	if (!has_steady_baseline(h, e, m))
+		x->kind_unknown = HERD_NO_BASELINE;
+	else if (began_in_outage(h, x, m, e))
+		x->kind_unknown = ALREADY_FAILING;
+	else if (!failing || may_have_sped_up(&before, &fault) || syn < RECORDED_STORM * own.all ||
+		 syn < least + HERD_FAN_OUT_MAX * own.added_upstream)
+		x->kind_unknown =
 			"a service got more connections during the fault, but its traffic does not show whether they were retries";
-	client = main_client(h, x, m, fault.of[BINS_SYN]);
-	text__add(&t, "%s got %s new connections/s%s%s during the fault", m->service,
-		  as_rate(fault.of[BINS_SYN]).v, client == HISTORY_OTHER ? "" : " from ",
-		  client == HISTORY_OTHER ? "" : history__node(h, client));
-	if (window__exists(x->baseline))
-		text__add(&t, ", and %s requests/s before it", as_rate(before.requests).v);
-	x->kind_unknown = why_unknown ?: x->kind_unknown;
-	herd__add_evidence(x, why_unknown ? SIGN_MORE_CONNECTIONS : SIGN_RETRIES,
-			   fault.of[BINS_SYN], before.requests, &t);
+	else
+		return SIGN_RETRIES;
+	return SIGN_MORE_CONNECTIONS;
 }
 
-void retries__find(const struct history *h, struct herd *x)
+/* Reports the first episode with a storm, or else the first with more connections. */
+static void check_service(const struct history *h, struct herd *x, const struct herd_metric *m)
+{
+	enum herd_sign sign = HERD_SIGNS;
+	const struct episode *e = NULL;
+	struct text t = {0};
+	double syn, usual;
+	int client;
+
+	for (size_t i = 0; i < x->episodes.n && sign != SIGN_RETRIES; i++) {
+		const enum herd_sign found = service_sign(h, x, m, &x->episodes.v[i]);
+
+		if (found < sign) {
+			sign = found;
+			e = &x->episodes.v[i];
+		}
+	}
+	if (!e)
+		return;
+	syn = service__rates_in(h, m->bins, &e->active).of[BINS_SYN];
+	usual = service__rates(h, m->bins, e->baseline).requests;
+	client = main_client(h, e, m, syn);
+	text__add(&t, "%s got %s new connections/s%s%s during ", m->service, as_rate(syn).v,
+		  client == HISTORY_OTHER ? "" : " from ",
+		  client == HISTORY_OTHER ? "" : history__node(h, client));
+	herd__name_episode(x, e, &t);
+	if (window__exists(e->baseline))
+		text__add(&t, ", and %s requests/s before it", as_rate(usual).v);
+	herd__add_evidence(x, sign, syn, usual, &t);
+}
+
+void retries__find(const struct history *h, const struct timing *t, struct herd *x)
 {
 	/* The fetches of a stampede explain the connections to the origin. */
 	bool stampede = herd__has_evidence(x, HERD_STAMPEDE);
 
-	for (size_t i = 0; window__exists(x->fault) && i < x->n; i++)
-		if (x->v[i].reach)
-			check_workload(h, x, &x->v[i]);
-	for (size_t i = 0; i < x->n && !herd__has_evidence(x, HERD_RETRIES); i++)
-		if (x->v[i].reach)
-			check_each_fault(h, x, &x->v[i]);
-	for (size_t i = 0; window__exists(x->fault) && !stampede && i < x->n; i++)
+	for (size_t i = 0; i < x->n; i++)
+		for (size_t k = 0; x->v[i].reach && k < x->episodes.n; k++)
+			if (check_workload(h, t, x, &x->v[i], &x->episodes.v[k]))
+				break;
+	for (size_t i = 0; !stampede && i < x->n; i++)
 		if (x->v[i].service && x->v[i].connects)
 			check_service(h, x, &x->v[i]);
 }

@@ -7,6 +7,6 @@
 #include "record/reader/history.h"
 
 /* Adds its evidence to @x, which must already have that of stampedes and metastable failures. */
-void retries__find(const struct history *h, struct herd *x);
+void retries__find(const struct history *h, const struct timing *t, struct herd *x);
 
 #endif

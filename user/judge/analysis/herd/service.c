@@ -7,15 +7,36 @@
 
 #include <math.h>
 
-static void add_rates(const struct history_bins *b, struct window w, struct service_rates *r)
+/* Returns the total width of the bins like those of @b whose middle is in @in. */
+static int64_t covered_ns(const struct history_bins *b, const struct windows *in)
 {
-	double per_s = (double)NS_PER_S / (double)window__length(w);
-	size_t from = LOWER_BOUND(b->n, i, bins__middle(b, i) < w.start_ns);
-	size_t to = LOWER_BOUND(b->n, i, bins__middle(b, i) < w.end_ns);
+	const double first = (double)bins__middle(b, 0), width = (double)b->bin_ns;
+	double n = 0;
 
-	for (size_t c = 0; c < BINS_COUNT; c++)
-		for (size_t k = from; b->counts[c] && k < to; k++)
-			r->of[c] += (double)b->counts[c][k] * per_s;
+	for (size_t i = 0; i < in->n; i++)
+		n += ceil(((double)in->v[i].end_ns - first) / width) -
+		     ceil(((double)in->v[i].start_ns - first) / width);
+	return (int64_t)n * b->bin_ns;
+}
+
+/* A pulse may be shorter than a bin, so the counts are divided by the time that they cover. */
+static void add_rates(const struct history_bins *b, const struct windows *in,
+		      struct service_rates *r)
+{
+	const int64_t end_ns = b->start_ns + (int64_t)b->n * b->bin_ns;
+	int64_t ns = 0;
+
+	for (size_t w = windows__after(in, b->start_ns); w < in->n && in->v[w].start_ns < end_ns;
+	     w++) {
+		size_t from = LOWER_BOUND(b->n, i, bins__middle(b, i) < in->v[w].start_ns);
+		size_t to = LOWER_BOUND(b->n, i, bins__middle(b, i) < in->v[w].end_ns);
+
+		if (from < to && !ns)
+			ns = covered_ns(b, in);
+		for (size_t c = 0; ns > 0 && c < BINS_COUNT; c++)
+			for (size_t k = from; b->counts[c] && k < to; k++)
+				r->of[c] += (double)b->counts[c][k] * NS_PER_S / (double)ns;
+	}
 }
 
 static void estimate(struct service_rates *r)
@@ -40,14 +61,20 @@ static void estimate(struct service_rates *r)
 			of[BINS_FIRST_BYTE_US] / of[BINS_FIRST_BYTE_N] * NS_PER_US, HISTORY_T_MAX);
 }
 
-struct service_rates service__rates(const struct history *h, struct service_bins s, struct window w)
+struct service_rates service__rates_in(const struct history *h, struct service_bins s,
+				       const struct windows *in)
 {
 	struct service_rates r = {0};
 
-	for (size_t i = s.first; window__exists(w) && i < s.last; i++)
-		add_rates(&h->bins[i], w, &r);
+	for (size_t i = s.first; i < s.last; i++)
+		add_rates(&h->bins[i], in, &r);
 	estimate(&r);
 	return r;
+}
+
+struct service_rates service__rates(const struct history *h, struct service_bins s, struct window w)
+{
+	return service__rates_in(h, s, &(struct windows){&w, 1});
 }
 
 /* Returns an array that is true at the clients of @s, with the index of service__reach(). */
@@ -61,14 +88,14 @@ static bool *clients_of(const struct history *h, struct service_bins s)
 }
 
 double service__responses_to_clients(const struct history *h, struct service_bins s,
-				     struct window w)
+				     const struct windows *in)
 {
 	_cleanup_free_ bool *is_client = clients_of(h, s);
 	struct service_rates r = {0};
 
-	for (size_t i = 0; window__exists(w) && i < h->n_bins; i++)
+	for (size_t i = 0; i < h->n_bins; i++)
 		if (is_client[h->bins[i].client + 1])
-			add_rates(&h->bins[i], w, &r);
+			add_rates(&h->bins[i], in, &r);
 	estimate(&r);
 	return r.responses;
 }

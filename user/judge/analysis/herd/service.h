@@ -23,9 +23,11 @@ struct service_rates {
 
 struct service_rates service__rates(const struct history *h, struct service_bins s,
 				    struct window w);
-/* Returns the responses per second that the clients of @s got from all their services in @w. */
+struct service_rates service__rates_in(const struct history *h, struct service_bins s,
+				       const struct windows *in);
+/* Returns the responses per second that the clients of @s got from all their services in @in. */
 double service__responses_to_clients(const struct history *h, struct service_bins s,
-				     struct window w);
+				     const struct windows *in);
 /* Returns whether the traffic shows that requests failed in @now, as they did not in @before. */
 bool service__is_failing(const struct service_rates *now, const struct service_rates *before);
 /* Returns whether a client of @s serves the same port, as the members of a cluster do. */

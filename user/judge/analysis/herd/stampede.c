@@ -132,7 +132,7 @@ static struct forwarding forwarding_in(const struct history *h, const struct his
 static bool forwards_most(const struct history *h, const struct timing *t, const struct herd *x,
 			  const struct history_bins *up, const struct history_bins *down)
 {
-	struct forwarding f = forwarding_in(h, up, down, x->baseline);
+	struct forwarding f = forwarding_in(h, up, down, x->run.baseline);
 
 	if (f.received < BASELINE_PACKETS_MIN)
 		f = forwarding_in(h, up, down, (struct window){0, t->end_ns});
@@ -425,7 +425,7 @@ static void check_cache(const struct history *h, const struct timing *t, const s
 		    are_peers(h, edge->client, edge->server, &h->bins[down->bins.first]) ||
 		    forwards_most(h, t, x, edge, &h->bins[down->bins.first]))
 			continue;
-		evaluate(h, t, x->baseline, down, edge, up->service, best);
+		evaluate(h, t, x->run.baseline, down, edge, up->service, best);
 	}
 }
 
@@ -450,7 +450,7 @@ void stampede__find(const struct history *h, const struct timing *t, struct herd
 	if (!best.fetches)
 		return;
 	/* Only the baseline shows whether the node is a cache or forwards every request. */
-	if (window__length(x->baseline) < HERD_BASELINE_MIN_NS) {
+	if (window__length(x->run.baseline) < HERD_BASELINE_MIN_NS) {
 		x->kind_unknown = HERD_NO_BASELINE;
 		return;
 	}
