@@ -21,6 +21,25 @@
 /* Added to the offset of a packet for its duplicate. */
 #define OFFSET_COPY (1ULL << 48)
 
+/*
+ * A retransmission is at most this far behind. A flow is not followed while its faults are off, so
+ * after a gap of gigabytes, new data may seem to be behind too.
+ */
+#define RETRANSMIT_BYTES_MAX (1U << 28)
+
+static __always_inline bool position__is_behind(const struct flow_position *pos, __u32 seq)
+{
+	return pos->next - seq - 1 < RETRANSMIT_BYTES_MAX;
+}
+
+/* A handshake shows which port is that of the service. Otherwise it is taken to be the lower one. */
+static __always_inline __u16 packet__service_port(const struct packet *pkt)
+{
+	if ((pkt->flags & PACKET_TCP_FLAGS) && (pkt->tcp_flags & TCP_FLAG_SYN))
+		return pkt->tcp_flags & TCP_FLAG_ACK ? pkt->sport : pkt->dport;
+	return pkt->sport < pkt->dport ? pkt->sport : pkt->dport;
+}
+
 static __always_inline __u64 position__key(const struct packet *pkt)
 {
 	const struct chaos_addr *a = &pkt->src, *b = &pkt->dst;
@@ -33,13 +52,12 @@ static __always_inline __u64 position__key(const struct packet *pkt)
 
 /*
  * Derives a new flow's base offset from the number of earlier flows between these endpoints on this
- * service port, which is the lower of the two ports.
+ * service port.
  */
 static __always_inline __u64 position__base(const struct packet *pkt,
 					    const struct packet_meta *meta)
 {
-	__u64 service =
-		(__u32)pkt->proto << 16 | (pkt->sport < pkt->dport ? pkt->sport : pkt->dport);
+	__u64 service = (__u32)pkt->proto << 16 | packet__service_port(pkt);
 	__u64 key = rng__at(service, meta->src.endpoint, meta->dst.endpoint, 0), number = 0;
 	struct flow_position *flow_counter = bpf_map_lookup_elem(&flow_positions, &key),
 			     first = {.count = 1};
@@ -67,7 +85,7 @@ static __always_inline bool packet__peek_offset(const struct packet *pkt, __u64 
 		return false;
 	key = position__key(pkt);
 	pos = bpf_map_lookup_elem(&flow_positions, &key);
-	if (!pos || (__s32)(pkt->seq - pos->next) < 0)
+	if (!pos || position__is_behind(pos, pkt->seq))
 		return false;
 	*ret = pos->base + (pkt->seq - pos->start);
 	return true;
@@ -98,7 +116,7 @@ __global_func int packet__set_offset(void)
 		if (!pos)
 			return 0;
 	}
-	if (len && (__s32)(pkt->seq - pos->next) >= 0) {
+	if (len && !position__is_behind(pos, pkt->seq)) {
 		pos->next = pkt->seq + len;
 		p->meta.offset = pos->base + (pkt->seq - pos->start);
 		return 0;

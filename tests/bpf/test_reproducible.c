@@ -152,6 +152,45 @@ static void test_other_edges(void **state)
 	}
 }
 
+/* Opens a connection from @port, and sends data from @seq on. Returns a hash of what was lost. */
+static uint64_t losses_of(uint16_t port, uint32_t seq, bool retransmit)
+{
+	struct chaos_rule r = FAULTS[0].rule;
+	struct frame f = tcp_frame("10.0.0.1", port, "10.0.0.2", 50051, TCP_SYN);
+	uint64_t lost = 0;
+	_fixture_ struct fixture b;
+
+	r.seed = 42;
+	fixture__open_default(&b);
+	fixture__fault(&b, &r);
+	frame__seq(&f, 0, 0);
+	frame__finish(&f);
+	fixture__lost(&b, &f);
+	for (uint32_t i = 0; i < 64; i++) {
+		f = tcp_frame("10.0.0.1", port, "10.0.0.2", 50051, TCP_ACK);
+		frame__seq(&f, seq + 40 * i, 1);
+		frame__payload(&f, 40);
+		frame__finish(&f);
+		lost = lost << 1 | fixture__lost(&b, &f);
+		if (retransmit)
+			fixture__lost(&b, &f);
+	}
+	return lost;
+}
+
+static void test_server_with_high_port(void **state)
+{
+	(void)state;
+	assert_int_equal(losses_of(40000, 1, false), losses_of(40001, 1, false));
+}
+
+/* New data is hit by its offset, so retransmissions in between change nothing. */
+static void test_gap_of_gigabytes(void **state)
+{
+	(void)state;
+	assert_int_equal(losses_of(60000, 3U << 30, false), losses_of(60000, 3U << 30, true));
+}
+
 /* Duplicates are sent separately, so the counter shows which packets had one. */
 static void test_duplicates(void **state)
 {
@@ -217,6 +256,8 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		bpf_test(test_same_seed),
 		bpf_test(test_other_edges),
+		bpf_test(test_server_with_high_port),
+		bpf_test(test_gap_of_gigabytes),
 		bpf_test(test_duplicates),
 		bpf_test(test_purposes_are_independent),
 	};
