@@ -39,7 +39,7 @@ struct limited_samples {
 
 struct checked_fault {
 	json_t *links; /* the bytes that each link had carried at the last sample */
-	struct limited_samples by_delay_line, on_busy_host;
+	struct limited_samples by_delay_line, on_busy_host, without_rate;
 };
 
 /* What was saturated during a sample. */
@@ -50,7 +50,6 @@ struct saturation {
 struct rate_check {
 	const struct inject_context *ctx;
 	struct checked_fault *faults;
-	bool has_high_rate; /* some fault's rate is above SHAPEABLE_BYTES_PER_S */
 	int64_t sampled_ns;
 	uint64_t overdue_ns;
 	double idle_s;
@@ -68,8 +67,6 @@ struct rate_check *rate_check__new(const struct inject_context *ctx)
 
 	c->ctx = ctx;
 	c->faults = xcalloc(ctx->e->n_faults + 1, sizeof(*c->faults));
-	for (size_t i = 0; i < ctx->e->n_faults; i++)
-		c->has_high_rate |= requested_rate(&ctx->e->faults[i]) > SHAPEABLE_BYTES_PER_S;
 	return c;
 }
 
@@ -176,6 +173,34 @@ static bool add_sample(struct limited_samples *s, bool limited, int64_t from_ns,
 	return ++s->n == LIMITED_SAMPLES;
 }
 
+/*
+ * A fault without a rate promises no bandwidth, but a stream that it slows down measures chaos. The
+ * links are read only while the delay line is saturated, since a fault may have thousands.
+ */
+static void sample_unlimited(struct rate_check *c, const struct fault_state *fs, bool saturated,
+			     int64_t now)
+{
+	struct checked_fault *x = &c->faults[fs->i];
+	const bool measured = x->links;
+	uint64_t bytes = 0;
+
+	if (x->without_rate.n == LIMITED_SAMPLES)
+		return;
+	if (saturated && fs->active)
+		bytes = busiest_link(c, fs);
+	else
+		json_decref(TAKE_PTR(x->links));
+	if (add_sample(&x->without_rate,
+		       measured && per_second(bytes, now - c->sampled_ns) >= SHAPEABLE_BYTES_PER_S,
+		       c->sampled_ns, bytes))
+		journal__note(
+			c->ctx->journal, NOTE_WARNING,
+			"%s: the link carried %.2g Gbit/s while the delay line was saturated; chaos may be the limit",
+			fs->f->name,
+			gbit_per_s(
+				per_second(x->without_rate.bytes, now - x->without_rate.from_ns)));
+}
+
 static void sample_fault(struct rate_check *c, const struct fault_state *faults,
 			 const struct fault_state *fs, struct saturation saturated, int64_t now)
 {
@@ -208,15 +233,17 @@ void rate_check__tick(struct rate_check *c, const struct fault_state *faults, in
 	struct saturation saturated;
 	double idle_s;
 
-	if (!c->has_high_rate || now - c->sampled_ns < SAMPLE_NS ||
-	    dataplane__delay_line_stats(c->ctx->dp, &line))
+	if (now - c->sampled_ns < SAMPLE_NS || dataplane__delay_line_stats(c->ctx->dp, &line))
 		return;
 	idle_s = idle_seconds();
 	saturated.delay_line =
 		(double)(line.overdue_ns - c->overdue_ns) >= OVERDUE_RATIO * elapsed_ns;
 	saturated.cpus = (idle_s - c->idle_s) * NS_PER_S < IDLE_RATIO * elapsed_ns;
 	for (const struct fault_state *fs = faults; fs->f; fs++)
-		sample_fault(c, faults, fs, saturated, now);
+		if (requested_rate(fs->f))
+			sample_fault(c, faults, fs, saturated, now);
+		else if (!fault__is_process(fs->f) && !(fs->f->types & CHAOS_BIT_PARTITION))
+			sample_unlimited(c, fs, saturated.delay_line, now);
 	c->sampled_ns = now;
 	c->overdue_ns = line.overdue_ns;
 	c->idle_s = idle_s;

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * rate_check.h: detects that chaos, and not a `rate` fault, limits the bandwidth. Traffic below the
+ * rate_check.h: detects that chaos, and not a fault, limits the bandwidth. Traffic below the
  * rate proves nothing, because the sender may have no more. If packets that are due wait for the
  * delay line meanwhile, chaos is the bottleneck.
  */

@@ -27,6 +27,7 @@ static struct impairment recorded;
 static int n_recorded, n_warnings;
 static double idle_s;
 static uint64_t bytes;
+static double requested = REQUESTED;
 
 int dataplane__delay_line_stats(struct dataplane *dp, struct dp_delay_line_stats *ret)
 {
@@ -69,10 +70,10 @@ int file__read_at(int dir, const char *name, size_t max, bool truncate, char **r
 static int impairments_of(const char *samples, bool other)
 {
 	struct fault f = {.name = (char[]){"slow"},
-			  .rate.bytes_per_s = {.from = REQUESTED, .to = REQUESTED}};
-	struct fault delay = {0};
+			  .rate.bytes_per_s = {.from = requested, .to = requested}};
+	struct fault cut = {.types = CHAOS_BIT_PARTITION};
 	struct experiment e = {.faults = &f, .n_faults = 1};
-	struct fault_state states[3] = {{.f = &f, .active = true}, {.f = &delay, .active = other}};
+	struct fault_state states[3] = {{.f = &f, .active = true}, {.f = &cut, .active = other}};
 	struct inject_context ctx = {.e = &e};
 	struct rate_check *c = rate_check__new(&ctx);
 
@@ -115,12 +116,23 @@ static void a_busy_host_is_warned_of_once(void **state)
 	assert_int_equal(n_warnings, 0);
 }
 
+static void a_fault_without_a_rate_is_warned_of(void **state)
+{
+	requested = 0;
+	assert_int_equal(impairments_of("ixxxxxxxx", false), 0);
+	assert_int_equal(n_warnings, 1);
+	impairments_of("iiiixxixxllllll", false);
+	assert_int_equal(n_warnings, 0);
+	requested = REQUESTED;
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(a_saturated_delay_line_is_reported_once),
 		cmocka_unit_test(other_limits_are_no_impairment),
 		cmocka_unit_test(a_busy_host_is_warned_of_once),
+		cmocka_unit_test(a_fault_without_a_rate_is_warned_of),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
