@@ -33,8 +33,10 @@ YAML
 explore() { "$CHAOS" explore --out "$tmp/out" --jobs 2 "$@" "$tmp/x.yaml" >"$tmp/output" 2>"$tmp/err" </dev/null; }
 result() { jq -c "$1" "$tmp/out/vary.json"; }
 
-explore --vary seconds=1..3
-like "a range in which the fault is not always healed is refused" 'with seconds=3, fault .* ends together with the run' "$(cat "$tmp/err")"
+mkdir -p "$tmp/out/trials/1" && touch "$tmp/out/trials/1/own"
+explore --vary hundreds=2..5
+is "files of the user are not replaced" "2 own" "$? $(ls "$tmp/out/trials/1")"
+rm -r "$tmp/out"
 explore --vary hundreds=2..5 --trials 2
 is "a failure is found" 1 $? || diag "$(cat "$tmp/output" "$tmp/err")"
 like "the search is not complete" 'same command to continue' "$(cat "$tmp/output")"
@@ -57,6 +59,11 @@ like "two variables give a heat map" '2 \|  o  X' "$(cat "$tmp/output")"
 page=$(dom "$tmp/out/explore.html")
 is "the heat map is drawn without an error" 0 "$(attr errors "$page")" || diag "$(attr error "$page")"
 like "with its thresholds" 'class="threshold"' "$page"
+
+sed -i 's/delay: "[^"]*"/loss: 100%/; s/timeout: 3s/timeout: 200ms/; /expect:/d' "$tmp/x.yaml"
+explore --vary seconds=1..3 --trials 2
+is "a fault that was varied to the end of the run gives no pass" '["pass","unknown"]' "$(result '.points | map(.verdict)')" ||
+	diag "$(cat "$tmp/output" "$tmp/err")"
 
 # A server outside a lab, which stays slow for good once it has had more than 35 requests in a second.
 add_netns "vary$$" && ip -n "vary$$" link set lo up

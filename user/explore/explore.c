@@ -4,6 +4,7 @@
 #include "lib/cleanup.h"
 
 #include <sys/stat.h>
+#include <unistd.h>
 
 bool explore__reuses_labs(const struct experiment *e, const struct explore_options *o)
 {
@@ -16,10 +17,16 @@ bool explore__reuses_labs(const struct experiment *e, const struct explore_optio
 
 int explore__create_directories(const char *out, struct error *err)
 {
-	_cleanup_free_ char *trials = xasprintf("%s/trials", out);
+	_cleanup_free_ char *trials = xasprintf("%s/trials", out),
+			    *log = xasprintf("%s/trials.jsonl", out);
 
 	if (mkdir(out, 0777) < 0 && errno != EEXIST)
 		return err__set(err, -errno, "cannot create %s: %m", out);
+	/* A search replaces what is in it, so it must be empty or that of an earlier one. */
+	if (access(log, F_OK) < 0 && rmdir(trials) < 0 && errno == ENOTEMPTY)
+		return err__set(err, -EINVAL,
+				"%s is not from a search; choose another directory with --out",
+				trials);
 	if (mkdir(trials, 0777) < 0 && errno != EEXIST)
 		return err__set(err, -errno, "cannot create %s: %m", trials);
 	return 0;

@@ -121,7 +121,10 @@ int explore__vary(const struct experiment *e, const struct vary_options *vary,
 /* Return whether a search of @e runs trials in the labs of earlier ones. */
 bool explore__reuses_labs(const struct experiment *e, const struct explore_options *o);
 
-/* Create the result directory @out and its directory trials/, unless they exist. */
+/*
+ * Create the result directory @out and its directory trials/, unless they exist. All runs go into
+ * that one. Returns -EINVAL if it has files that no search has written.
+ */
 int explore__create_directories(const char *out, struct error *err);
 
 /* Create the pool that runs the trials, on this host or in a cluster. */

@@ -74,6 +74,13 @@ int64_t variant__time_limit(const char *text)
 	return (int64_t)(e->number * NS_PER_S);
 }
 
+/* Returns true if @e says that something bad never happens. */
+static bool forbids(const struct expect *e)
+{
+	return e->metric->worse == WORSE_HIGHER && e->metric->unit == UNIT_COUNT && !e->number &&
+	       (e->op == EXPECT_EQ || e->op == EXPECT_LE);
+}
+
 char *variant__without_faults(const char *text)
 {
 	_cleanup_(cleanup_expect) struct expect *e = NULL;
@@ -81,7 +88,7 @@ char *variant__without_faults(const char *text)
 	struct error err = {0};
 	const char *phase = strstr(text, " in ");
 
-	if (!phase || expect__parse(text, &e, &err) || !is_performance_limit(e) ||
+	if (!phase || expect__parse(text, &e, &err) || !(is_performance_limit(e) || forbids(e)) ||
 	    (e->phase != IN_FAULT && e->phase != IN_RECOVERY))
 		return xstrdup(text);
 	whole = xasprintf("%.*s %s", (int)(phase - text), text, phase + strcspn(phase, "<="));

@@ -229,6 +229,7 @@ static void test_limits(void **state)
 		int64_t time_limit_ns;
 		bool depends_on_duration;
 	} cases[] = {
+		{"requests.wrong in recovery == 0", "requests.wrong == 0"},
 		{"latency.service.p50 in fault <= 100ms", "latency.service.p50 <= 100ms"},
 		{"requests.failed in recovery == 0", "requests.failed == 0"},
 		{"requests.failed in fault > 0"},

@@ -387,6 +387,22 @@ void trial_result__require_baseline(struct trial_result *r, const json_t *summar
 		 "%.0f %% of the requests had failed before the first fault", error_rate * 100);
 }
 
+void trial_result__require_recovery(struct trial_result *r, const json_t *summary)
+{
+	const json_t *x;
+	size_t i;
+
+	if (r->verdict != RESULT_PASS ||
+	    !json_is_null(json_object_get(json_object_get(summary, "recovery"), "time_s")))
+		return;
+	json_array_foreach(json_object_get(summary, "finding_details"), i, x)
+		if (!strcmp(json__text(x, "id", ""), "recovery.unfinished")) {
+			r->verdict = RESULT_UNKNOWN;
+			snprintf(r->reason, sizeof(r->reason), "%s", json__text(x, "text", ""));
+			utf8__trim(r->reason);
+		}
+}
+
 json_t *trial_result__to_json(const struct trial_result *s)
 {
 	json_t *violations = json_array();

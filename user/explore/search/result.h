@@ -82,6 +82,12 @@ void trial_result__from_summary(const json_t *summary, int status, bool only_fau
  */
 void trial_result__require_baseline(struct trial_result *r, const json_t *summary);
 
+/*
+ * Make @r unknown if it has passed only because requests were still failing under a fault when the
+ * run ended. Among trials with a recovery to judge, that would look like a threshold.
+ */
+void trial_result__require_recovery(struct trial_result *r, const json_t *summary);
+
 json_t *trial_result__to_json(const struct trial_result *s);
 /* Missing values become 0. */
 void trial_result__from_json(const json_t *j, struct trial_result *ret);

@@ -24,8 +24,9 @@ enum { CONTROL_ATTEMPTS = 2 };
 
 /* What the corners of the grid show about all trials. */
 struct corners {
-	uint64_t hash;	  /* of them and of all values; it identifies this search */
-	bool only_faults; /* all trials are the same until their first fault */
+	uint64_t hash;	   /* of them and of all values; it identifies this search */
+	bool only_faults;  /* all trials are the same until their first fault */
+	bool moves_faults; /* they differ in the time that is left after the faults */
 };
 
 struct variation {
@@ -96,21 +97,32 @@ static int load(const struct vary_options *vary, struct grid_point p, uint64_t s
 	return 0;
 }
 
-/* Return a fault of @e whose `for` ends together with the run, or NULL. */
-static const struct fault *ends_with_run(const struct experiment *e)
+/* Return a hash of when the faults of @e begin and end, and of its duration. */
+static uint64_t hash_schedule(const struct experiment *e)
 {
-	for (const struct fault *f = e->faults; f < e->faults + e->n_faults; f++)
-		if (f->for_ns > 0 && !f->every_ns && f->at_ns + f->for_ns == e->duration_ns)
-			return f;
-	return NULL;
+	uint64_t hash = hash__update(HASH_INIT, &e->duration_ns, sizeof(e->duration_ns));
+
+	for (const struct fault *f = e->faults; f < e->faults + e->n_faults; f++) {
+		const int64_t times[] = {f->at_ns,
+					 f->for_ns,
+					 f->every_ns,
+					 f->times,
+					 f->after.writes,
+					 f->after.packets,
+					 f->after.after_start_ns,
+					 f->after.after_end_ns};
+
+		hash = hash__update(hash, times, sizeof(times));
+	}
+	return hash;
 }
 
 /* Load the corners of the grid. */
 static int check_corners(const struct vary_options *vary, struct corners *ret, struct error *err)
 {
 	struct corners c = {.hash = HASH_INIT, .only_faults = true};
-	_cleanup_free_ char *first = NULL, *unhealed = NULL;
-	bool any_healed = false;
+	_cleanup_free_ char *first = NULL;
+	uint64_t schedule = 0;
 
 	for (size_t i = 0; i < 1u << vary->n_axes; i++) {
 		const struct grid_point p = {
@@ -124,22 +136,12 @@ static int check_corners(const struct vary_options *vary, struct corners *ret, s
 		r = variant__generate(e->resolved, &(struct variant){0}, &plain, err);
 		if (r)
 			return r;
-		if (ends_with_run(e) && !unhealed) {
-			_cleanup_free_ char *values = axes__describe(vary->axes, vary->n_axes, p);
-
-			unhealed = xasprintf("with %s, fault `%s`", values, ends_with_run(e)->name);
-		}
-		any_healed |= !ends_with_run(e);
+		schedule = i ? schedule : hash_schedule(e);
+		c.moves_faults |= hash_schedule(e) != schedule;
 		first = first ?: xstrdup(plain);
 		c.only_faults &= !strcmp(first, plain);
 		c.hash = hash__update(c.hash, e->resolved, strlen(e->resolved));
 	}
-	/* A run without a heal has no recovery that could fail, so it would look like a threshold. */
-	if (unhealed && any_healed)
-		return err__set(
-			err, -EINVAL,
-			"%s ends together with the run, so no recovery is judged; expected a longer `duration`, or a range that leaves time after the fault",
-			unhealed);
 	for (const struct axis *a = vary->axes; a < vary->axes + vary->n_axes; a++)
 		for (size_t i = 0; i < a->n; i++)
 			c.hash = hash__update(c.hash, a->v[i].text, strlen(a->v[i].text));
@@ -236,6 +238,8 @@ static int finish_trial(struct variation *v, const struct pool_result *res, stru
 	trial_result__from_summary(res->summary, res->status, v->corners.only_faults, &result);
 	if (v->corners.only_faults)
 		trial_result__require_baseline(&result, res->summary);
+	if (v->corners.moves_faults)
+		trial_result__require_recovery(&result, res->summary);
 	line = vary_summary__trial(&v->summary, res->id, trial->point, &result, res->summary);
 	if (!v->o->cluster.image && getloadavg(&load_average, 1) == 1)
 		json_object_set_new(line, "load_per_cpu", json_real(load_average / get_nprocs()));
@@ -335,8 +339,8 @@ static void compare_with_baseline(const json_t *baseline, const json_t *summary,
 static int check_servers(struct variation *v, struct error *err)
 {
 	const struct boundary_search *b = &v->summary.boundary;
-	const char *name = b->n ? "control" : "baseline";
-	_cleanup_free_ char *path = xasprintf("%s/baseline/summary.json", v->o->out);
+	const char *name = b->n ? "trials/control" : "trials/baseline";
+	_cleanup_free_ char *path = xasprintf("%s/trials/baseline/summary.json", v->o->out);
 	json_auto_t *baseline = NULL;
 	struct trial_result result;
 
@@ -357,11 +361,11 @@ static int check_servers(struct variation *v, struct error *err)
 	if (!b->n)
 		return err__set(
 			err, -EINVAL,
-			"a run without faults does not pass: %s (%s/baseline); without a lab, the values of `vars` must be ones that pass",
+			"a run without faults does not pass: %s (%s/trials/baseline); without a lab, the values of `vars` must be ones that pass",
 			result.reason, v->o->out);
 	return err__set(
 		err, -EHOSTDOWN,
-		"after trial %zu, a run without faults does not pass either: %s (%s/control); restore the servers, and run the same command to continue",
+		"after trial %zu, a run without faults does not pass either: %s (%s/trials/control); restore the servers, and run the same command to continue",
 		v->first_id + count_started(v) - 1, result.reason, v->o->out);
 }
 
