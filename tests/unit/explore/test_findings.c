@@ -106,6 +106,24 @@ static void no_bug(const struct trial *t, struct trial_result *r)
 	(void)r;
 }
 
+static int64_t threshold_ns;
+
+static void loses_from_threshold(const struct trial *t, struct trial_result *r)
+{
+	if (on_leader(t, CLASS_PARTITION) >= threshold_ns)
+		violate(r, LOST);
+}
+
+static void test_minimal_is_near_threshold(void **state)
+{
+	(void)state;
+	for (threshold_ns = S / 2; threshold_ns <= 3 * S; threshold_ns += S / 10) {
+		search(loses_from_threshold, (struct search_policy){.first_only = true}, 1, 100);
+		assert_int_equal(found.n, 1);
+		assert_in_range(found.v[0].trial.v[0].for_ns, threshold_ns, 2 * threshold_ns - 1);
+	}
+}
+
 static void test_two_services(void **state)
 {
 	(void)state;
@@ -345,6 +363,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_each_class_first),
+		cmocka_unit_test(test_minimal_is_near_threshold),
 		cmocka_unit_test(test_two_services),
 		cmocka_unit_test(test_length_of_the_failure),
 		cmocka_unit_test(test_what_was_not_tried),

@@ -144,6 +144,15 @@ static bool shorten(const struct strategy *s, struct search_finding *f, size_t i
 	while (n > 1 && failed_ns[n - 1] < passes_ns + passes_ns / 4)
 		n--;
 	f->trial.v[i].for_ns = failed_ns[n - 1];
+	/* The bisection may have tried nothing between that one and the threshold. */
+	if (d != UNDECIDED && passes_ns && failed_ns[n - 1] >= 2 * passes_ns) {
+		struct trial shorter = f->trial;
+
+		shorter.v[i].for_ns = strategy__round(passes_ns * 3 / 2);
+		d = decide(s, f, &shorter, PASSES_TO_REJECT);
+		if (d == FAILS)
+			f->trial = shorter;
+	}
 	return d != UNDECIDED;
 }
 
