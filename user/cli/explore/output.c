@@ -261,7 +261,7 @@ static void print_points(const json_t *result)
 			       json__text(json_object_get(values, json__text(m, "path", "")),
 					  "text", "-"));
 	}
-	printf("\n  These values cover the whole run, not only its faults.\n");
+	printf("\n  These values cover the whole run, not only its faults. Of several runs, they are the median.\n");
 }
 
 static bool stays_down(const json_t *point)

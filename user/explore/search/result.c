@@ -389,18 +389,14 @@ void trial_result__require_baseline(struct trial_result *r, const json_t *summar
 
 void trial_result__require_recovery(struct trial_result *r, const json_t *summary)
 {
-	const json_t *x;
-	size_t i;
-
 	if (r->verdict != RESULT_PASS ||
-	    !json_is_null(json_object_get(json_object_get(summary, "recovery"), "time_s")))
+	    !json_is_null(json_object_get(json_object_get(summary, "recovery"), "time_s")) ||
+	    !json__integer(json_object_get(summary, "requests"), "failed", 0))
 		return;
-	json_array_foreach(json_object_get(summary, "finding_details"), i, x)
-		if (!strcmp(json__text(x, "id", ""), "recovery.unfinished")) {
-			r->verdict = RESULT_UNKNOWN;
-			snprintf(r->reason, sizeof(r->reason), "%s", json__text(x, "text", ""));
-			utf8__trim(r->reason);
-		}
+	r->verdict = RESULT_UNKNOWN;
+	snprintf(
+		r->reason, sizeof(r->reason),
+		"requests failed, and there was no time after the faults to judge a recovery; set a longer `duration`");
 }
 
 json_t *trial_result__to_json(const struct trial_result *s)

@@ -97,13 +97,14 @@ static int load(const struct vary_options *vary, struct grid_point p, uint64_t s
 	return 0;
 }
 
-/* Return a hash of when the faults of @e begin and end, and of its duration. */
+/* Return a hash of when those faults of @e end that have a `for`, and of the time that they leave. */
 static uint64_t hash_schedule(const struct experiment *e)
 {
-	uint64_t hash = hash__update(HASH_INIT, &e->duration_ns, sizeof(e->duration_ns));
+	uint64_t hash = HASH_INIT;
 
 	for (const struct fault *f = e->faults; f < e->faults + e->n_faults; f++) {
-		const int64_t times[] = {f->at_ns,
+		const int64_t times[] = {e->duration_ns,
+					 f->at_ns,
 					 f->for_ns,
 					 f->every_ns,
 					 f->times,
@@ -112,7 +113,8 @@ static uint64_t hash_schedule(const struct experiment *e)
 					 f->after.after_start_ns,
 					 f->after.after_end_ns};
 
-		hash = hash__update(hash, times, sizeof(times));
+		if (f->for_ns > 0)
+			hash = hash__update(hash, times, sizeof(times));
 	}
 	return hash;
 }
