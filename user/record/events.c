@@ -62,7 +62,7 @@ static const struct field_spec fault_plan[] = {
 	{"waits_for", STRING, .help = "The event that triggers it; it then has no planned windows."},
 	{"by_role", BOOL, SINCE(2), .help = "It is armed only if an endpoint has a role."},
 	{"processes_of", ARRAY(NODE), .help = "The nodes whose processes it affects."},
-	{"total_loss", BOOL, SINCE(2), .help = "It is a loss or a reject of 100 %, which is judged as a partition."},
+	{"total_loss", BOOL, SINCE(2), .help = "It is a loss or a reject of all packets, which is judged as a partition."},
 	{"filtered", BOOL, .help = "It affects only the packets that its `match` selects."},
 	{"match", STRING, SINCE(2), .help = "Its `match` as text: `tcp port 6379`."},
 	{"written_as", STRING,

@@ -76,7 +76,7 @@ static bool is_certain(struct ramp probability)
 
 static bool is_total_loss(const struct fault *f)
 {
-	if (f->match.nth > 1 || f->match.first || f->match.after)
+	if (!match__is_any(&f->match))
 		return false;
 	return ((f->types & CHAOS_BIT_LOSS) && f->loss.model == LOSS_RANDOM &&
 		is_certain(f->loss.probability.p)) ||

@@ -31,14 +31,14 @@ struct scenario {
 	bool cached;	     /* without a fault, only one request in five calls db */
 	int every;	     /* above 1: only every so many requests are sent */
 	int rare_latency_ms; /* a second workload sends two requests; that in the fault takes so long */
-	int only;	     /* above 0: the fault affects only the request with this number */
+	int only;	     /* above 0: the fault affects only the first so many requests */
 	bool tail;	     /* every eighth request takes 3.5 s, with or without a fault */
 };
 
 static void write_request(FILE *f, const struct scenario *x, int at_ms, int i)
 {
 	const bool affected = at_ms >= BEGIN_MS && (at_ms < END_MS || x->never_recovers) &&
-			      (!x->only || i == x->only);
+			      (!x->only || i < BEGIN_MS / 100 + x->only);
 	const int end_ms = x->tail && i % 8 == 1 ? at_ms + 3500
 			   : !affected		 ? at_ms + 20
 			   : x->latency_ms	 ? at_ms + x->latency_ms
@@ -137,8 +137,9 @@ static void impact_is_classified(void **state)
 		 .rare_latency_ms = 20},
 		{"a rare workload that hangs", 20, "ok", 1, false, "hangs", 1,
 		 .rare_latency_ms = 3400},
-		{"a rare call without a timeout", 0, "ok", 0, false, "hangs", 1, .only = 22},
-		{"a rare call that fails", 300, "fail", 0, false, "errors", 1, .only = 22},
+		{"a rare call without a timeout", 0, "ok", 0, false, "hangs", 1, .only = 2},
+		{"one late response", 0, "ok", 0, false, "unaffected", 1, .only = 1},
+		{"one error", 300, "fail", 0, false, "unaffected", 1, .only = 1},
 		{"a slow tail of its own", 20, "ok", 0, false, "unaffected", 1, .tail = true},
 		{"a slow tail and no timeout", 0, "ok", 0, false, "hangs", 1, .tail = true},
 	};

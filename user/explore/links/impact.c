@@ -51,6 +51,7 @@ struct link_episode {
 	bool degraded_at_end; /* a request failed, or was slow, in the final interval or after it */
 	int64_t timeout_ns;   /* the longest wait that the service itself ended during the fault */
 	int64_t until_ns;     /* when the last pending request completed */
+	int64_t longest_pending_ns;
 };
 
 static bool is_delay(const struct history_fault *f)
@@ -94,6 +95,7 @@ static void count_request(struct link_episode *x, const struct history_op *o)
 	if (!(ok && is_delay(x->h->faults)) && o->return_ns > x->w.end_ns &&
 	    x->w.end_ns - o->invoke_ns > x->timeout_ns + SLOWER_NS && early) {
 		x->pending++;
+		x->longest_pending_ns = MAX(x->longest_pending_ns, latency);
 		x->until_ns = o->return_ns > x->until_ns ? o->return_ns : x->until_ns;
 	} else if (ok) {
 		hist__add(&x->ok, latency);
@@ -158,30 +160,45 @@ static double slow_fraction(const struct link_episode *x)
 	return median(&x->ok) > slow_ns || is_more(slow, n, slow_before, n_before) ? slow / n : 0;
 }
 
-/* A link may serve few requests, so one is enough, unless the service makes some wait by itself. */
+/*
+ * Returns whether @k events in @n requests are too many for chance, if the baseline and the control
+ * run had none: the probability that all fall on these requests is below 1 % (Fisher's exact test).
+ */
+static bool is_beyond_chance(const struct link_episode *x, size_t k, size_t n)
+{
+	const double others = (double)x->baseline.n +
+			      json__number(json_object_get(x->control, "requests"), "due", 0);
+
+	return k && pow((double)n / ((double)n + others), (double)k) < 0.01;
+}
+
+/* A link may serve few requests, and the service may make some wait by itself. */
 static bool hangs(const struct link_episode *x)
 {
 	const json_t *times = json_object_get(json_object_get(x->control, "latency"), "service_ms");
 
-	if (!x->pending)
+	/* A shorter wait may have ended by a timeout. */
+	if (x->longest_pending_ns < window__length(x->w))
 		return false;
-	if (x->pending > 1 && 2 * x->pending > x->early)
+	if (2 * x->pending > x->early)
 		return true;
 	if (x->waited_before)
 		return is_more((double)x->pending, (double)x->early, (double)x->waited_before,
 			       (double)x->before);
-	return json__number(times, "max", 0) * NS_PER_MS < (double)long_wait(x) ||
-	       (x->pending > 1 && x->pending * 10 > x->early);
+	if (x->pending > 1 && x->pending * 10 > x->early)
+		return true;
+	return json__number(times, "max", 0) * NS_PER_MS < (double)long_wait(x) &&
+	       is_beyond_chance(x, x->pending, x->early);
 }
 
-/* Likewise, one error is enough if the service has none without a fault. */
 static bool has_errors(const struct link_episode *x)
 {
 	const double before = (double)x->failed_before / (double)(x->baseline.n + x->failed_before);
 
-	if (!before && !json__number(json_object_get(x->control, "requests"), "failed", 0))
-		return x->failed.n;
-	return x->failed.n > 1 && (double)x->failed.n > (before + 0.02) * (double)x->requests;
+	if (x->failed.n > 1 && (double)x->failed.n > (before + 0.02) * (double)x->requests)
+		return true;
+	return !before && !json__number(json_object_get(x->control, "requests"), "failed", 0) &&
+	       is_beyond_chance(x, x->failed.n, x->requests);
 }
 
 static enum link_impact classify(struct link_episode *x)
@@ -330,6 +347,9 @@ static void describe_impact(struct link_episode *x, enum link_impact impact, str
 		break;
 	default:
 		text__add(t, "%s", link_impact_names[impact]);
+		if (impact == IMPACT_NONE && x->pending + x->failed.n)
+			text__add(t, " (%zu of %zu late or failed)",
+				  x->pending + (size_t)x->failed.n, x->requests);
 	}
 }
 

@@ -148,11 +148,15 @@ static void background_fetches_are_not_a_stampede(void **state)
 	assert_string_at(s, "herd.kind", "none");
 }
 
-/* The connections stay in a pool afterwards. Without clients that wait, they only refilled it. */
+/*
+ * The connections stay in a pool afterwards. Without clients that wait, they only refilled it.
+ * Without hits in the baseline, the node is no cache.
+ */
 static void a_stampede_on_pooled_connections(void **state)
 {
 	(void)state;
-	for (int waiting = 0; waiting < 2; waiting++) {
+	for (int k = 0; k < 3; k++) {
+		const bool waiting = k, hits = k < 2;
 		_cleanup_json_ json_t *s = NULL;
 		struct ev_record e;
 
@@ -165,10 +169,12 @@ static void a_stampede_on_pooled_connections(void **state)
 			     ",\"type\":\"bins\",\"client\":\"n2\",\"server\":\"n3\","
 			     "\"proto\":\"tcp\",\"port\":8080,\"start_ns\":15100" MS_JSON
 			     ",\"bin_ns\":100" MS_JSON ",\"n\":1,\"data_packets\":[12]}");
+		for (int i = 0, at = 5010; hits && i < 40; i++, at += 100)
+			request(&e, 100 + i, 0, at, at, at + 1, "ok", ",\"key\":0");
 		for (int i = 0, at = 14010; i < 12; i++, at += 100)
 			request(&e, i, 0, at, at, waiting ? 15250 : at + 1, "ok", ",\"key\":0");
 		s = ev__until(&e, 30000, "end");
-		assert_string_at(s, "herd.kind", waiting ? "cache stampede" : "none");
+		assert_string_at(s, "herd.kind", waiting && hits ? "cache stampede" : "none");
 	}
 }
 

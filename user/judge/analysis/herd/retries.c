@@ -3,7 +3,7 @@
  * retries.c: a retry storm is load that retries add during a fault. One episode suffices.
  *
  * A workload records its retries. It needs 1.2 attempts per operation and 1.2 times the attempts of
- * the baseline; the usual retry budget of 10 % stays below that.
+ * the baseline; it must also exceed the usual retry budget of 10 %, which allows a burst.
  *
  * For other clients, only their traffic is known. Each new connection is an attempt, but a client
  * that lost a persistent connection opens one for each request without ever retrying. So the
@@ -32,6 +32,8 @@
 #include <math.h>
 
 #define RECORDED_STORM 1.2
+#define BUDGET_RATIO 0.1
+#define BUDGET_BURST 10
 #define INFERRED_STORM 1.5
 #define MAIN_CLIENT 0.9
 #define ATTEMPTS_MIN 20
@@ -79,6 +81,7 @@ static bool check_workload(const struct history *h, const struct timing *timing,
 	double per_s, usual;
 
 	if (c.sent < ATTEMPTS_MIN || !c.ops || c.their_attempts < RECORDED_STORM * c.ops ||
+	    c.their_attempts - c.ops <= BUDGET_RATIO * c.ops + BUDGET_BURST ||
 	    herd_metric__is_bystander(h, x, m, e))
 		return false;
 	baseline = own_baseline(h, timing, a->span, e);

@@ -25,7 +25,8 @@
  *
  * An idle connection would count as a fetch. So the lowest number of open connections before the
  * peak is subtracted. Connections that stay open may only refill a pool. They count if the keys are
- * known, if they carried requests, and if about as many clients were waiting for the cache.
+ * known, if they carried requests, if about as many clients were waiting for the cache, and if most
+ * requests of the baseline were hits.
  * If several services show a stampede, the one with the most fetches is reported.
  */
 #include "judge/analysis/herd/stampede.h"
@@ -373,6 +374,15 @@ static void describe(const struct history *h, int cache, const char *origin,
 			times);
 }
 
+/* Returns whether @cache sent less than one request upstream for each two of the workloads in @w. */
+static bool has_hits(const struct history *h, int cache, const struct conn_series *up,
+		     struct window w)
+{
+	return w.start_ns >= 0 && 2 * sum(up->data, (size_t)(w.start_ns / up->width_ns),
+					  (size_t)(w.end_ns / up->width_ns), up->n) <
+					  count_in_flight(h, cache, w);
+}
+
 static void evaluate(const struct history *h, const struct timing *t, struct window baseline,
 		     const struct herd_metric *down, const struct history_bins *edge,
 		     const char *up_name, struct stampede *best)
@@ -401,7 +411,8 @@ static void evaluate(const struct history *h, const struct timing *t, struct win
 			     (struct window){(int64_t)c.rise_bin * up.width_ns, peak.end_ns});
 	if (2 * sum(up.closed, c.bin, up.n, up.n) < fetches &&
 	    (keys <= 0 || sum(up.data, c.rise_bin, up.n, up.n) < fetches ||
-	     2 * count_in_flight(h, edge->client, peak) < fetches))
+	     2 * count_in_flight(h, edge->client, peak) < fetches ||
+	     !has_hits(h, edge->client, &up, baseline)))
 		return;
 	times = forwarding_ratio(&up, &in, c.bin);
 	if (keys > 0 ? fetches < 2 * keys || !fetched_more(&up, &c, baseline)

@@ -334,11 +334,12 @@ static void measure_end(const struct history *h, const struct timing *t,
  *
  * The run is divided into buckets of at least one second and at least ten responses. A bucket also
  * ends when no response arrives for three times its minimum length, which is an outage. The
- * baseline is the fastest bucket before the first fault or, if there is none, outside of the faults. A
- * bucket is slow if it is ten times and at least 100 ms above the baseline; anything less is normal
- * on a busy host. All of these times are median service times of successful attempts. The reads and
- * the writes of a workload are evaluated separately, because only writes may wait for a disk. The
- * test cases of a suite are left out, because their durations are not comparable.
+ * baseline is the fastest bucket before the first fault or, if there is none, of those that no
+ * fault affects; just after one, a circuit breaker may respond faster than the service. A bucket is
+ * slow if it is ten times and at least 100 ms above the baseline; anything less is normal on a busy
+ * host. All of these times are median service times of successful attempts. The reads and the
+ * writes of a workload are evaluated separately, because only writes may wait for a disk. The test
+ * cases of a suite are left out, because their durations are not comparable.
  *
  * After the end of the load, only slow requests are left. They count unless a later one was faster.
  *
@@ -474,7 +475,7 @@ static void find_slow(struct slow_series *c, int workload, const struct windows 
 	for (size_t i = 0; i < c->n && c->v[i].to_ns <= first_fault; i++) {
 		const struct slow_bucket *p = &c->v[i];
 
-		if (windows__overlap(faults, (struct window){p->from_ns, p->to_ns}))
+		if (!is_fault_free(faults, p->from_ns, p->to_ns))
 			continue;
 		baseline = p->median_ns < baseline ? p->median_ns : baseline;
 		quartile = p->upper_quartile_ns < quartile ? p->upper_quartile_ns : quartile;
