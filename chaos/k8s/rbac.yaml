@@ -42,7 +42,7 @@ rules:
   - apiGroups: [""]
     resources: [namespaces]
     verbs: [list, watch]
-  # `allow-from: @rights`, `exec` and `state` are honored only if the admission policy that checks them is installed.
+  # `allow-from: @rights`, Tasks, `exec` and `state` are honored only if the admission policy that checks them is installed.
   - apiGroups: [admissionregistration.k8s.io]
     resources: [validatingadmissionpolicies, validatingadmissionpolicybindings]
     verbs: [list, watch]

@@ -7,6 +7,7 @@
 # shellcheck source=tests/kube/lib.sh disable=SC2016,SC2034
 . "$(dirname "$0")/lib.sh"
 
+k get validatingadmissionpolicy netchaos-tasks >/dev/null 2>&1 || skip_all "no admission policies before Kubernetes 1.30"
 start_pods a:n1 b:n2
 
 # workflow NAME
@@ -73,15 +74,34 @@ check "the Task's pod is deleted" wait_until 30 eval '[ -z "$(tasks)" ]'
 
 kn label namespace "$ns" pod-security.kubernetes.io/enforce=restricted >/dev/null
 workflow forbidden | kn apply -f - >/dev/null
-if k api-resources -o name | grep -q '^validatingadmissionpolicies'; then
-	check "a pod that fails admission is refused before the run" wait_phase workflow/forbidden Refused 30
-	like "the status gives the reason" "violates PodSecurity" "$(status workflow/forbidden .message)"
-	kn create serviceaccount user >/dev/null
-	kn create role user --verb='*' --resource=workflows.chaos-mesh.org >/dev/null
-	kn create rolebinding user --role=user --serviceaccount="$ns:user" >/dev/null
-	like "a user who may not create pods may not create a Task" "needs the permission to create pods in this namespace" \
-		"$(workflow his | kn --as="system:serviceaccount:$ns:user" apply -f - 2>&1)"
-else
-	skip "the admission policy of Tasks" "no ValidatingAdmissionPolicy"
-fi
+check "a pod that fails admission is refused before the run" wait_phase workflow/forbidden Refused 30
+like "the status gives the reason" "violates PodSecurity" "$(status workflow/forbidden .message)"
+kn create serviceaccount user >/dev/null
+kn create role user --verb='*' --resource=workflows.chaos-mesh.org >/dev/null
+kn create rolebinding user --role=user --serviceaccount="$ns:user" >/dev/null
+like "a user who may not create pods may not create a Task" "needs the permission to create pods in this namespace" \
+	"$(workflow his | kn --as="system:serviceaccount:$ns:user" apply -f - 2>&1)"
+
+# The user stores a Schedule while nothing checks it, as between `helm uninstall` and `helm install`.
+kn label namespace "$ns" pod-security.kubernetes.io/enforce- >/dev/null
+kn create role schedules --verb='*' --resource=schedules.chaos-mesh.org >/dev/null
+kn create rolebinding schedules --role=schedules --serviceaccount="$ns:user" >/dev/null
+# schedule NAME [OPTION...]
+schedule()
+{
+	workflow "$1" | kn create --dry-run=client -o json -f - | jq '.kind = "Schedule" | .metadata.annotations["netchaos.dev/adopt"] = "true"
+		| .spec = {schedule: "@every 2s", type: "Workflow", workflow: .spec}' | kn "${@:2}" create -f -
+}
+k delete validatingadmissionpolicybinding netchaos-tasks >/dev/null
+check "without the policy, the API server accepts the user's Schedule" wait_until 30 schedule unchecked --as="system:serviceaccount:$ns:user"
+k apply -f "$tap_root/chaos/k8s/policy.yaml" >/dev/null
+installed=$SECONDS
+check "the agents refuse it" wait_phase schedule/unchecked Refused 30
+like "chaos check says so" "Schedule $ns/unchecked: does not run" \
+	"$("$cluster" sh "$KUBE_DIR" "$CHAOS" check --kubeconfig "$KUBE_DIR/kubeconfig" --namespace "$ns" 2>&1)"
+wait_until 10 eval '((SECONDS > installed + 3))'
+schedule checked >/dev/null
+check "a Schedule that the policy has checked starts its Task" wait_until 60 eval '[[ $(tasks) == *pod/checked-* ]]'
+is "the other has created no Workflow" '' "$(kn get workflows -l managed-by=unchecked -o name)"
+kn delete schedule checked unchecked >/dev/null
 finish

@@ -26,8 +26,8 @@ createNamespace: false
 # [NetworkChaos, DNSChaos]. See "Migrating from Chaos Mesh" in chaos/docs/kubernetes.md.
 chaosmesh: true
 
-# Install the admission policies, which need Kubernetes 1.30. Without them, `allow-from=@rights` allows nothing, and nobody checks
-# whether the creator of a Task may create pods.
+# Install the admission policies, which need Kubernetes 1.30. Without them, `allow-from=@rights` allows nothing, and the agents
+# refuse Tasks and probes with `exec` or `state`.
 admissionPolicies: true
 
 # Select only pods in namespaces with the annotation netchaos.dev/inject=enabled.

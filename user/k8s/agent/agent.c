@@ -574,7 +574,7 @@ static int update_pod_watches(struct agent *a)
 	const char *ns = a->o->ns ? a->o->ns : w.ns[0] ? w.ns : NULL;
 	int r;
 
-	a->needs_admission |= w.admission;
+	a->needs_admission |= w.admission || schedules__need_admission(a->schedules);
 	if (w.pods == a->scope.pods &&
 	    (!w.pods || (w.nodes == a->scope.nodes && (a->o->ns || !strcmp(w.ns, a->scope.ns)))))
 		return 0;
@@ -792,7 +792,7 @@ static int open_all(struct agent *a, struct error *err)
 	}
 	a->metrics = metrics__new();
 	kube__count_responses(a->kube, count_response, a);
-	a->grants = json_object();
+	c.grants = a->grants = json_object();
 	if (a->o->opt_in)
 		access__require_opt_in(a->grants);
 	a->auth = metrics_auth__new(agent_ops.api, a, a->o->node, on_auth_decision);
@@ -801,7 +801,7 @@ static int open_all(struct agent *a, struct error *err)
 	a->schedules = schedules__new(&c);
 	if (a->http)
 		init_metrics(a);
-	r = probe_server__open(&c, a->runs, a->grants, &a->probes, err);
+	r = probe_server__open(&c, a->runs, &a->probes, err);
 	if (r)
 		return r;
 	r = enter_sandbox(a, err);

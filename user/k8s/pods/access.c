@@ -21,8 +21,6 @@
 #define MESH_INJECT "chaos-mesh.org/inject"
 #define OPT_IN "@opt-in" /* the key of the grants that is present if namespaces must opt in */
 #define BY_RBAC "@rights"
-#define POLICY "netchaos-namespaces"
-#define PROBES_POLICY "netchaos-probes"
 #define SINCE \
 	"since" /* in the grants of a namespace: when FROM last changed at the latest, in ns */
 /*
@@ -35,6 +33,24 @@
 
 const char *const access_admission_kinds[ACCESS_ADMISSION_KINDS] = {
 	"validatingadmissionpolicies", "validatingadmissionpolicybindings"};
+
+/* The policies of chaos/k8s/policy.yaml on which a permission rests. */
+enum policy { POLICY_NAMESPACES, POLICY_PROBES, POLICY_TASKS };
+static const struct {
+	const char *name, *permission;
+} policies[] = {
+	[POLICY_NAMESPACES] = {"netchaos-namespaces", "in another namespace"},
+	[POLICY_PROBES] = {"netchaos-probes", "for `exec` and `state`"},
+	[POLICY_TASKS] = {"netchaos-tasks", "to create the pod of a Task"},
+};
+
+static bool is_policy(const char *name)
+{
+	for (size_t i = 0; i < ARRAY_SIZE(policies); i++)
+		if (!strcmp(name, policies[i].name))
+			return true;
+	return false;
+}
 
 static int64_t created_at(const json_t *obj)
 {
@@ -96,8 +112,7 @@ bool access__update_admission(json_t *grants, size_t kind, const json_t *obj, bo
 	const int64_t at = obj && !deleted ? in_force_since(obj) : 0;
 	json_t *times = json_object_get(grants, ADMISSION);
 
-	if ((obj && strcmp(name, POLICY) != 0 && strcmp(name, PROBES_POLICY) != 0) ||
-	    json__integer(times, key, -1) == at)
+	if ((obj && !is_policy(name)) || json__integer(times, key, -1) == at)
 		return false;
 	if (!times) {
 		times = json_object();
@@ -257,18 +272,20 @@ static bool relies_on_admission(const struct access *a, const char *ns)
  * existed by then, and the object is newer than @latest. Returns 0 if so, -ENOENT if that is not
  * known yet, and else -EPERM.
  */
-static int check_policy(const json_t *all, const char *policy, int64_t created_ns, int64_t latest)
+static int check_policy(const json_t *all, enum policy policy, int64_t created_ns, int64_t latest)
 {
 	const json_t *times = json_object_get(all, ADMISSION);
 
-	if (created_ns == OBJECT_NOT_CREATED)
-		return 0;
 	for (size_t k = 0; k < ACCESS_ADMISSION_KINDS; k++) {
-		_cleanup_free_ char *key = xasprintf("%s/%s", access_admission_kinds[k], policy);
+		_cleanup_free_ char *key =
+			xasprintf("%s/%s", access_admission_kinds[k], policies[policy].name);
 		const int64_t at = json__integer(times, key, 0);
 
+		if (at <= 0 && json_object_get(times, access_admission_kinds[k]))
+			return -EPERM;
+		/* The user of a dry run may lack the permission to list the policies. */
 		if (at <= 0)
-			return json_object_get(times, access_admission_kinds[k]) ? -EPERM : -ENOENT;
+			return created_ns == OBJECT_NOT_CREATED ? 0 : -ENOENT;
 		latest = at > latest ? at : latest;
 	}
 	return created_ns - ADMISSION_LAG_NS >= latest ? 0 : -EPERM;
@@ -279,7 +296,7 @@ static int check_admitted(const struct access *a, const char *ns)
 {
 	const json_t *all = pods__grants(a->pods);
 
-	return check_policy(all, POLICY, a->created_ns,
+	return check_policy(all, POLICY_NAMESPACES, a->created_ns,
 			    json__integer(json_object_get(all, ns), SINCE, INT64_MAX));
 }
 
@@ -381,9 +398,9 @@ static int check_namespace(const struct access *a, const char *path, const char 
 		return err__set(
 			err, -EPERM,
 			"%s: the creator's permission in namespace `%s` was not checked; " FROM
-			": " BY_RBAC " needs the admission policy " POLICY
+			": " BY_RBAC " needs the admission policy %s"
 			", and an object that is at least 2 s newer than the last change of both the policy and that annotation",
-			path, name);
+			path, name, policies[POLICY_NAMESPACES].name);
 	return err__set(
 		err, -EPERM,
 		"%s: an object of namespace `%s` may not select pods of namespace `%s`; an administrator can allow it there by the annotation " FROM
@@ -457,17 +474,43 @@ static bool names_other_namespace(const struct endpoint *ep, const char *own)
 	return false;
 }
 
-int access__check_probes(const json_t *all, const struct cluster_object *o, struct error *err)
+static bool has_task(const struct experiment *e)
 {
-	const int r = api_probe__any(o->e) ? check_policy(all, PROBES_POLICY, o->created_ns, 0) : 0;
+	for (size_t i = 0; i < e->n_steps; i++)
+		if (e->steps[i].kind == STEP_TASK)
+			return true;
+	return false;
+}
 
-	if (r == -ENOENT)
-		return err__set(err, r, "the admission policies are not known yet");
+unsigned int access__policies(const struct experiment *e)
+{
+	return (api_probe__any(e) ? 1U << POLICY_PROBES : 0) |
+	       (has_task(e) ? 1U << POLICY_TASKS : 0);
+}
+
+int access__check_policies(const json_t *all, unsigned int set, int64_t created_ns,
+			   struct error *err)
+{
+	for (enum policy p = 0; p < ARRAY_SIZE(policies); p++) {
+		const int r = set >> p & 1 ? check_policy(all, p, created_ns, 0) : 0;
+
+		if (r == -ENOENT)
+			return err__set(err, r, "the admission policies are not known yet");
+		if (r)
+			return err__set(
+				err, r,
+				"the creator's permission %s was not checked; this needs the admission policy %s, and an object that is at least 2 s newer than its last change; create the object again once that policy is installed",
+				policies[p].permission, policies[p].name);
+	}
+	return 0;
+}
+
+int access__check_delegated(const json_t *all, const struct cluster_object *o, struct error *err)
+{
+	const int r = access__check_policies(all, access__policies(o->e), o->created_ns, err);
+
 	if (r)
-		return err__set(
-			err, r,
-			"the creator's permissions for `exec` and `state` were not checked; this needs the admission policy " PROBES_POLICY
-			", and an object that is at least 2 s newer");
+		return r;
 	for (size_t i = 0; i < o->e->n_probes; i++) {
 		const struct probe_spec *p = &o->e->probes[i];
 		json_auto_t *request = api_probe__request(p);
@@ -489,7 +532,7 @@ int access__check(const struct access *a, const struct cluster_object *o, struct
 
 	if (r)
 		return r;
-	return access__check_probes(pods__grants(a->pods), o, err);
+	return access__check_delegated(pods__grants(a->pods), o, err);
 }
 
 int access__check_selectors(const struct access *a, const struct cluster_object *o,

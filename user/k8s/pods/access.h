@@ -75,10 +75,20 @@ int access__check_selectors(const struct access *a, const struct cluster_object 
 			    struct error *err);
 
 /*
- * Check that admission has verified the creator's permissions for the probes of @o that have `exec`
- * or `state`. Returns -EPERM if it has not, or -ENOENT if that is not known yet. @grants may be NULL.
+ * The agents do some things with their own permissions: Tasks, and probes with `exec` or `state`.
+ * This is the set of admission policies that check whether the creator of @e may do them too, or 0.
  */
-int access__check_probes(const json_t *grants, const struct cluster_object *o, struct error *err);
+unsigned int access__policies(const struct experiment *e);
+/*
+ * Check that the policies of @set have been in force since before @created_ns. Returns -EPERM if
+ * not, or -ENOENT if that is not known yet. @grants may be NULL. A spec can change unchecked while
+ * a policy is absent, so call this before each use of the permission.
+ */
+int access__check_policies(const json_t *grants, unsigned int set, int64_t created_ns,
+			   struct error *err);
+/* The same for @o, which must also stay within what these policies check. */
+int access__check_delegated(const json_t *grants, const struct cluster_object *o,
+			    struct error *err);
 
 /* Store the annotations of @ns in @grants, for pods__set_grants(). Returns true if they changed. */
 bool access__update_grants(json_t *grants, const json_t *ns, bool deleted);

@@ -51,6 +51,12 @@ char *api_probe__path(const json_t *request, const char *ns, const char *pod)
 	return text__take(&t);
 }
 
+const char *api_probe__binding(const json_t *request)
+{
+	return api_probe__is_exec(request) ? "chaos-exec --clusterrole=chaos-agent-exec"
+					   : "chaos-state --clusterrole=view";
+}
+
 json_t *api_probe__permission(const json_t *request, const char *ns)
 {
 	const char *version = json__text(request, "apiVersion", ""), *slash = strchr(version, '/');

@@ -27,6 +27,8 @@ static inline bool api_probe__is_exec(const json_t *request)
 char *api_probe__path(const json_t *request, const char *ns, const char *pod);
 /* The permission that it needs, as `resourceAttributes` of an access review. */
 json_t *api_probe__permission(const json_t *request, const char *ns);
+/* The arguments of `kubectl create rolebinding` that give the agents this permission. */
+const char *api_probe__binding(const json_t *request);
 
 /*
  * These return an exit status and add the output to @ret, or AGENT_NO_RESULT and add the reason.

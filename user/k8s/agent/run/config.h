@@ -27,7 +27,8 @@ struct runs_config {
 	 */
 	const char *pins;
 	struct launcher *launcher;
-	int64_t lead_ns; /* the time between scheduling a start and the start */
+	const json_t *grants; /* see access.h; borrowed, and always up to date */
+	int64_t lead_ns;      /* the time between scheduling a start and the start */
 	const struct runs_ops *ops;
 	void *arg;
 };

@@ -35,7 +35,6 @@ struct probe_client {
 struct probe_server {
 	struct runs_config c;
 	const struct runs *runs;
-	const json_t *grants;
 	int listener, epoll;
 	struct probe_client *clients;
 };
@@ -148,7 +147,7 @@ static void start_request(struct probe_client *c)
 		return fail(c, "the agent does not know this probe or its pod");
 	if (count_in_flight(s, o->ns) >= IN_FLIGHT_PER_NS)
 		return fail(c, "32 requests of this namespace's probes are in flight on this node");
-	if (access__check_probes(s->grants, o, &err))
+	if (access__check_delegated(s->c.grants, o, &err))
 		return fail(c, err.msg);
 	rq.path = path = api_probe__path(request, o->ns, pod);
 	rq.websocket = api_probe__is_exec(request) ? API_PROBE_PROTOCOL : NULL;
@@ -215,7 +214,7 @@ int probe_server__fd(const struct probe_server *s)
 	return s->epoll;
 }
 
-int probe_server__open(const struct runs_config *c, const struct runs *runs, const json_t *grants,
+int probe_server__open(const struct runs_config *c, const struct runs *runs,
 		       struct probe_server **ret, struct error *err)
 {
 	_cleanup_free_ char *path = work_dir__path(c->dir, WORK_DIR_SOCKET);
@@ -228,11 +227,8 @@ int probe_server__open(const struct runs_config *c, const struct runs *runs, con
 	    epoll_ctl(epoll, EPOLL_CTL_ADD, listener, &(struct epoll_event){.events = EPOLLIN}) < 0)
 		return err__set(err, -errno, "epoll: %s", strerror(errno));
 	*ret = xcalloc(1, sizeof(**ret));
-	**ret = (struct probe_server){.c = *c,
-				      .runs = runs,
-				      .grants = grants,
-				      .listener = TAKE_FD(listener),
-				      .epoll = TAKE_FD(epoll)};
+	**ret = (struct probe_server){
+		.c = *c, .runs = runs, .listener = TAKE_FD(listener), .epoll = TAKE_FD(epoll)};
 	return 0;
 }
 

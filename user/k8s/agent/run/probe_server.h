@@ -11,8 +11,8 @@
 
 struct probe_server;
 
-/* Listen in the directory of @c. @runs and @grants (access.h) are borrowed. */
-int probe_server__open(const struct runs_config *c, const struct runs *runs, const json_t *grants,
+/* Listen in the directory of @c. @runs is borrowed. */
+int probe_server__open(const struct runs_config *c, const struct runs *runs,
 		       struct probe_server **ret, struct error *err);
 /* Accepts NULL. */
 void probe_server__close(struct probe_server *s);

@@ -17,6 +17,7 @@
 #include "k8s/agent/run/upload.h"
 #include "k8s/agent/run/workflow.h"
 #include "k8s/client/json.h"
+#include "k8s/pods/access.h"
 #include "k8s/pods/quota.h"
 #include "k8s/pods/resolve.h"
 #include "k8s/pods/resolve_errors.h"
@@ -570,9 +571,7 @@ static void on_reviewed(struct api_call *c, const struct kube_response *resp)
 	message = xasprintf(
 		"probe `%s`: the agents may not %s; an administrator can allow it: kubectl -n %s create rolebinding %s --serviceaccount=%s:chaos-agent",
 		p->resource, exec ? "run commands in pods" : "get this object", r->object.ns,
-		exec ? "chaos-exec --clusterrole=chaos-agent-exec"
-		     : "chaos-state --clusterrole=view",
-		r->object.config->agent_ns ?: "netchaos");
+		api_probe__binding(request), r->object.config->agent_ns ?: "netchaos");
 	refuse(r, AGENT_RUN_ON_REFUSE, message);
 }
 
@@ -1127,7 +1126,7 @@ static void abort_after_unguarded_time(struct agent_run *r)
 				    "a StatusCheck was not sent while the agent was restarted");
 }
 
-static void abort_without_branch(struct agent_run *r)
+static void abort_after_task_failure(struct agent_run *r)
 {
 	const char *failure = task_runner__failure(workflow_runner__tasks(r->workflow));
 
@@ -1185,7 +1184,7 @@ static void reconcile_selected(struct agent_run *r)
 	reconcile_local(r);
 	abort_without_checks(r);
 	abort_after_missed_check(r);
-	abort_without_branch(r);
+	abort_after_task_failure(r);
 	reconcile_kills(r);
 	if (!is_over(r))
 		workflow_runner__sync(r->workflow, r->local->report, r->runs->pods,
@@ -1566,7 +1565,7 @@ static void add_run_to_scope(const struct agent_run *r, struct watch_scope *w)
 
 	if (!r->object.spec.e || has_stopped_acting(r) || r->phase == AGENT_RUN_DELETED)
 		return;
-	w->admission |= api_probe__any(e);
+	w->admission |= access__policies(e) != 0;
 	for (size_t i = 0; i < e->n_endpoints; i++)
 		for (size_t k = 0; k < e->endpoints[i].n_selectors; k++) {
 			const struct selector *s = &e->endpoints[i].selectors[k];

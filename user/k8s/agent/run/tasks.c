@@ -3,6 +3,7 @@
 
 #include "k8s/agent/run/preflight.h"
 #include "k8s/client/json.h"
+#include "k8s/pods/access.h"
 #include "k8s/resource/coordinate.h"
 #include "k8s/resource/status.h"
 #include "lib/cleanup.h"
@@ -103,7 +104,8 @@ static void on_dry_run(struct api_call *c, const struct kube_response *resp)
 	free(tr->refusal);
 	if (forbidden)
 		tr->refusal = xasprintf(
-			"spec.templates: a Task cannot run: %s; an administrator can allow it: kubectl -n %s create rolebinding chaos-tasks --clusterrole=chaos-agent-tasks --serviceaccount=%s:chaos-agent",
+			"spec.templates: a Task cannot run: %s; an administrator can allow it: kubectl -n %s create rolebinding " TASK_BINDING
+			" --serviceaccount=%s:chaos-agent",
 			resp->message, tr->object->ns, tr->object->config->agent_ns ?: "netchaos");
 	else
 		tr->refusal = xasprintf("spec.templates: a Task cannot run: %s", resp->message);
@@ -266,6 +268,18 @@ const char *task_runner__failure(const struct task_runner *tr)
 	return tr->failure;
 }
 
+static bool may_create_pod(struct task_runner *tr, const struct pods *pods)
+{
+	struct error err = {0};
+	const int r = access__check_delegated(pods__grants(pods), &tr->object->spec, &err);
+
+	if (r == -EPERM) {
+		tr->failure = xstrdup(err.msg);
+		run_object__requeue_at(tr->object, run_object__now(tr->object));
+	}
+	return !r;
+}
+
 void task_runner__sync(struct task_runner *tr, size_t step, int64_t left_ns,
 		       const struct pods *pods, const json_t *nodes)
 {
@@ -294,6 +308,8 @@ void task_runner__sync(struct task_runner *tr, size_t step, int64_t left_ns,
 			       tr->object->ns, name);
 		return;
 	}
+	if (!may_create_pod(tr, pods))
+		return;
 	tr->created_ns = now;
 	api_call__send(&tr->request, "POST", build_pod(tr, step, left_ns), on_created,
 		       "/api/v1/namespaces/%s/pods", tr->object->ns);

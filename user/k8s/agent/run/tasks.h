@@ -10,6 +10,9 @@
 #include "k8s/agent/run/run_object.h"
 #include "k8s/pods/pods.h"
 
+/* The arguments of `kubectl create rolebinding` that let the agents create these pods. */
+#define TASK_BINDING "chaos-tasks --clusterrole=chaos-agent-tasks"
+
 struct task_runner;
 
 /* Called when the task @step has exited. Takes ownership of @result, {exitCode, next}. */

@@ -5,6 +5,7 @@
 #include "k8s/agent/run/preflight.h"
 #include "k8s/agent/schedule/cron.h"
 #include "k8s/client/json.h"
+#include "k8s/pods/access.h"
 #include "k8s/resource/coordinate.h"
 #include "k8s/resource/foreign.h"
 #include "k8s/resource/object.h"
@@ -35,6 +36,8 @@ struct agent_schedule {
 	const char *over_limit; /* the refusal for which its spec was dropped, or NULL */
 	json_t *annotations;	/* those for its objects, when the spec was parsed */
 	char *refusal;		/* why the spec is invalid, or NULL */
+	unsigned int policies;	/* that the spec relies on; see access__policies() */
+	bool unchecked;		/* @refusal is that admission has not checked the spec */
 	bool refusal_reported;
 	bool foreign; /* the schedule is left alone; see foreign.h */
 	int64_t refusal_due_ns;
@@ -68,6 +71,11 @@ struct schedules {
 };
 
 /* --- pure functions --------------------------------------------------------------------------- */
+
+static int64_t created_at(const json_t *schedule)
+{
+	return timestamp__get(json_object_get(schedule, "metadata"), "creationTimestamp");
+}
 
 int64_t schedule__latest(const struct cron *c, int64_t last_s, int64_t now_s)
 {
@@ -152,6 +160,8 @@ int schedule__load(const json_t *schedule, struct cron *ret_cron, struct cluster
 		err__prefix(err, "spec.schedule");
 		return r;
 	}
+	if (cron__next(ret_cron, 0) < 0)
+		return err__set(err, -EINVAL, "spec.schedule: none of these months has such a day");
 	obj = schedule__object(schedule, 0, err);
 	if (!obj)
 		return -EINVAL;
@@ -168,6 +178,7 @@ int schedule__load(const json_t *schedule, struct cron *ret_cron, struct cluster
 		cluster_object__reset(&o);
 		return r;
 	}
+	o.created_ns = created_at(schedule);
 	*ret = o;
 	return 0;
 }
@@ -427,7 +438,7 @@ static bool read_spec(struct agent_schedule *x)
 
 	/* A change of annotations is no new generation. */
 	if (x->generation == generation && json_equal(x->annotations, annotations) &&
-	    (x->refusal || !refusal))
+	    ((x->refusal && !x->unchecked) || !refusal))
 		return true;
 	r = refusal ? 0 : preflight__run(parse_in_preflight, x->obj, &err);
 	if (r == -EAGAIN) {
@@ -445,6 +456,33 @@ static bool read_spec(struct agent_schedule *x)
 		x->refusal = xstrdup(refusal);
 	else if (r || schedule__load(x->obj, &x->cron, &o, &err))
 		x->refusal = xstrdup(err.msg);
+	x->policies = o.e ? access__policies(o.e) : 0;
+	x->unchecked = false;
+	return true;
+}
+
+/*
+ * The agents are the creator of a schedule's objects, so admission has seen the user only on the
+ * schedule. Returns false while the policies are not known. A policy that comes back is newer than
+ * the schedule, so the refusal ends only if it was due to a failure to list them.
+ */
+static bool check_admission(struct agent_schedule *x)
+{
+	struct error err = {0};
+	const int r =
+		access__check_policies(x->all->c.grants, x->policies, created_at(x->obj), &err);
+
+	if (r == -ENOENT) {
+		wake_at(x, now_ns(x->all) + NS_PER_S);
+		return false;
+	}
+	if (x->unchecked != (r != 0)) {
+		x->unchecked = r != 0;
+		free(x->refusal);
+		x->refusal = r ? xstrdup(err.msg) : NULL;
+		x->refusal_reported = false;
+		x->refusal_due_ns = 0;
+	}
 	return true;
 }
 
@@ -485,7 +523,7 @@ static void report_refusal(struct agent_schedule *x)
 /* Only scheduled times after this one count. */
 static int64_t last_handled_s(struct agent_schedule *x, const struct owned_objects *m)
 {
-	int64_t created = timestamp__get(json_object_get(x->obj, "metadata"), "creationTimestamp"),
+	int64_t created = created_at(x->obj),
 		last = timestamp__get(json_object_get(x->obj, "status"), "time");
 	const int64_t times[] = {created / NS_PER_S, last / NS_PER_S, m->last_s};
 	int64_t base = x->last_s;
@@ -548,7 +586,7 @@ static void step(struct agent_schedule *x, const struct runs *runs)
 	int64_t real_ns = x->all->c.ops->api->realtime(x->all->c.arg), base, at_s, next;
 
 	x->due_ns = now_ns(x->all) + 60 * NS_PER_S;
-	if (must_ignore(x) || !read_spec(x))
+	if (must_ignore(x) || !read_spec(x) || !check_admission(x))
 		return;
 	report_refusal(x);
 	m.real_ns = real_ns;
@@ -714,6 +752,14 @@ void schedules__remove(struct schedules *s, const json_t *obj)
 		return;
 	*at = x->next;
 	schedule__free(x);
+}
+
+bool schedules__need_admission(const struct schedules *s)
+{
+	for (const struct agent_schedule *x = s->first; x; x = x->next)
+		if (x->policies)
+			return true;
+	return false;
 }
 
 /* A refusal must reach the status. An update sets the due time to 0, and may need a parse. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /* test_tasks.c: the pod of a Workflow's Task: its dry run, its creation, and its result. */
 #include "k8s/resource/timestamp.h"
+#include "unit/k8s/policy.h"
 #include "world.h"
 
 #define FLOW "/apis/chaos-mesh.org/v1alpha1/namespaces/shop/workflows/flow"
@@ -8,6 +9,25 @@
 
 /* The condition of the branch `wait`. */
 static const char *condition = "stdout == ~no~";
+
+static json_t *grants;
+
+/* The policy of Tasks is older than the Workflow. */
+static int setup_admitted(void **state)
+{
+	const int r = setup(state);
+
+	if (r)
+		return r;
+	json_decref(grants);
+	grants = json_object();
+	put_policy(grants, "netchaos-tasks", "2027-01-01T00:00:00Z");
+	pods__set_grants(((struct world *)*state)->pods, grants);
+	return 0;
+}
+
+#undef TEST
+#define TEST(f) cmocka_unit_test_setup_teardown(f, setup_admitted, teardown)
 
 static void put_flow(struct world *w, const char *status)
 {
@@ -24,7 +44,8 @@ static void put_flow(struct world *w, const char *status)
 		"}",
 		condition);
 	json_t *obj = json("{'metadata':{'name':'flow','namespace':'shop','uid':'" UID
-			   "','resourceVersion':'%u','generation':1},'spec':%s,'status':%s}",
+			   "','creationTimestamp':'2027-01-15T07:00:00Z',"
+			   "'resourceVersion':'%u','generation':1},'spec':%s,'status':%s}",
 			   ++w->version, spec, status);
 
 	runs__put(w->runs, RUN_WORKFLOW, obj);
@@ -185,7 +206,39 @@ static void a_condition_without_a_value_aborts(void **state)
 	expect(w, "PATCH", FLOW "/status", "stopped");
 }
 
-UNIT_TESTS(TEST(a_condition_without_a_value_aborts), TEST(a_task_whose_pod_is_denied_fails_the_run),
-	   TEST(a_dry_run_precedes_the_run), TEST(what_is_not_admitted_is_refused),
+static void a_task_that_is_older_than_the_policy_is_refused(void **state)
+{
+	struct world *w = *state;
+	json_t *status;
+
+	put_policy(grants, "netchaos-tasks", "2027-01-15T07:30:00Z");
+	put_pod(w, "web-1", "n1", "10.1.0.5");
+	put_flow(w, "{}");
+	advance_time(w, NS_PER_S);
+	advance_time(w, NS_PER_S);
+	assert_null(find(w, "POST", "/pods", NULL));
+	status = json_object_get(expect(w, "PATCH", FLOW "/status", "phase")->body, "status");
+	assert_string_equal(json__text(status, "phase", ""), "Refused");
+	assert_non_null(strstr(json__text(status, "message", ""), "netchaos-tasks"));
+}
+
+/* While there is no policy, the spec of a run that has started can be changed. */
+static void a_run_creates_no_pod_without_the_policy(void **state)
+{
+	struct world *w = *state;
+
+	put_policy(grants, "netchaos-tasks", NULL);
+	put_pod(w, "web-1", "n1", "10.1.0.5");
+	put_running_flow(w, "");
+	assert_true(runs__watch_scope(w->runs).admission);
+	advance_time(w, NS_PER_S);
+	assert_null(find(w, "POST", "/pods", NULL));
+	expect(w, "PATCH", FLOW "/status", "stopped");
+}
+
+UNIT_TESTS(TEST(a_task_that_is_older_than_the_policy_is_refused),
+	   TEST(a_run_creates_no_pod_without_the_policy), TEST(a_condition_without_a_value_aborts),
+	   TEST(a_task_whose_pod_is_denied_fails_the_run), TEST(a_dry_run_precedes_the_run),
+	   TEST(what_is_not_admitted_is_refused),
 	   TEST(a_task_that_times_out_before_its_branches_fails_the_run),
 	   TEST(its_result_selects_the_next_step))

@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /* test_schedule.c: which objects a Schedule creates and prunes, and when. */
+#include "unit/k8s/policy.h"
 #include "unit/k8s/quoted.h"
 
 #include "k8s/agent/run/preflight.h"
 #include "k8s/agent/schedule/cron.h"
 #include "k8s/agent/schedule/schedule.h"
 #include "k8s/client/json.h"
+#include "lib/cleanup.h"
 #include "lib/clock.h"
 
 #include <stdlib.h>
@@ -19,7 +21,8 @@ struct world {
 	char requests[4000]; /* "METHOD PATH NAME\n" */
 	struct kube_request last;
 	unsigned int n;
-	char status[400]; /* the last patch */
+	char status[800]; /* the last patch */
+	json_t *grants;
 	struct runs *runs;
 	struct schedules *schedules;
 };
@@ -87,6 +90,7 @@ static int setup(void **state)
 
 	w->now = 1000 * NS_PER_S;
 	w->real = (DAY + 30) * NS_PER_S;
+	c.grants = w->grants = json_object();
 	*state = w;
 	w->runs = runs__new(&c);
 	w->schedules = schedules__new(&c);
@@ -99,6 +103,7 @@ static int teardown(void **state)
 
 	schedules__free(w->schedules);
 	runs__free(w->runs);
+	json_decref(w->grants);
 	free(w);
 	return 0;
 }
@@ -450,9 +455,62 @@ static void a_schedule_whose_annotations_were_dropped_is_refused(void **state)
 	assert_null(strstr(w->requests, "POST"));
 }
 
+/* The agents create its Workflows, so admission has never seen the user there. */
+static void a_task_needs_a_policy_that_is_older_than_the_schedule(void **state)
+{
+	static const struct {
+		const char *policy; /* when it was created */
+		bool runs;
+	} cases[] = {
+		{NULL, false}, {"2027-01-16T00:00:20Z", false}, {"2027-01-01T00:00:00Z", true}};
+	struct world *w = *state;
+	json_auto_t *s = schedule("");
+
+	json_object_set_new(json_object_get(s, "metadata"), "annotations",
+			    json("{'netchaos.dev/adopt':'true'}"));
+	json_object_set_new(
+		s, "spec",
+		json("{'schedule':'* * * * *','type':'Workflow','workflow':{'entry':'a','templates':["
+		     "{'name':'a','templateType':'Task','task':{'container':{'name':'c'}},"
+		     "'conditionalBranches':[{'target':'b'}]},{'name':'b','templateType':'PodChaos',"
+		     "'podChaos':{'action':'pod-kill','mode':'all','selector':{}}}]}}"));
+	put(w, json_incref(s));
+	advance(w, 60);
+	assert_int_equal(w->n, 0); /* the policies are not known yet */
+	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+		schedules__remove(w->schedules, s);
+		*w->requests = *w->status = '\0';
+		put_policy(w->grants, "netchaos-tasks", cases[i].policy);
+		put(w, json_incref(s));
+		advance(w, 60);
+		assert_int_equal(strstr(w->requests, "POST") != NULL, cases[i].runs);
+		assert_int_equal(strstr(w->status, "netchaos-tasks") == NULL, cases[i].runs);
+	}
+	respond(w, 409);
+	put_policy(w->grants, "netchaos-tasks", NULL);
+	*w->requests = '\0';
+	advance(w, 60);
+	advance(w, 1);
+	assert_null(strstr(w->requests, "POST"));
+	assert_non_null(strstr(w->status, "netchaos-tasks"));
+}
+
+static void a_day_that_does_not_exist_is_refused(void **state)
+{
+	struct world *w = *state;
+	json_t *s = schedule("");
+
+	json_object_set_new(json_object_get(s, "spec"), "schedule", json_string("0 0 30 2 *"));
+	put(w, s);
+	advance(w, 1);
+	assert_non_null(strstr(w->status, "spec.schedule: none of these months has such a day"));
+}
+
 #define TEST(f) cmocka_unit_test_setup_teardown(f, setup, teardown)
 
-UNIT_TESTS(TEST(an_owner_in_another_namespace_does_not_count),
+UNIT_TESTS(TEST(a_task_needs_a_policy_that_is_older_than_the_schedule),
+	   TEST(a_day_that_does_not_exist_is_refused),
+	   TEST(an_owner_in_another_namespace_does_not_count),
 	   TEST(a_long_name_is_shortened_in_the_label),
 	   TEST(the_last_time_is_found_however_long_ago), TEST(one_object_is_created_at_each_time),
 	   TEST(a_time_is_deferred_while_a_run_is_active), TEST(a_kill_does_not_defer_the_next),
