@@ -387,12 +387,15 @@ class Handler(http.server.BaseHTTPRequestHandler):
         self.close_connection = True
 
     def review(self, what, spec):
-        """The token `NAME-token` belongs to account NAME, and only `reader` is authorized. The caller may do all but read Secrets."""
+        """The token `NAME-token` belongs to account NAME, and only `reader` is authorized. The caller may do all but read Secrets.
+        Others may use resources only in the namespace `granted`."""
         if what == "tokenreviews":
             name, known, _ = spec["token"].partition("-token")
             return {"authenticated": bool(known), "user": {"username": name, "groups": ["all"]} if known else {}}
         if what == "selfsubjectaccessreviews":
             return {"allowed": spec["resourceAttributes"]["resource"] != "secrets"}
+        if "resourceAttributes" in spec:
+            return {"allowed": spec["resourceAttributes"]["namespace"] == "granted"}
         return {"allowed": spec["user"] == "reader" and spec["nonResourceAttributes"] == {"path": "/metrics", "verb": "get"}}
 
     def do_one_post(self, where, ns, name, sub, body, query):

@@ -16,6 +16,7 @@
 
 #define GROUP "netchaos.dev/v1alpha1"
 #define MESH_GROUP "chaos-mesh.org/v1alpha1"
+#define NODE_TRAFFIC "netchaos.dev/node-traffic"
 
 /* Every agent matches the selectors of each object against all pods; 1 MiB would take seconds. */
 enum { DEPTH_MAX = 32, NAME_MAX_LEN = 63, STRING_MAX = 512, SPEC_MAX = 64 * 1024 };
@@ -65,6 +66,11 @@ static int copy_string(const json_t *meta, const char *key, char **ret, struct e
 	return 0;
 }
 
+bool object__faults_node_traffic(const json_t *obj)
+{
+	return !strcmp(kube__annotation(obj, NODE_TRAFFIC) ?: "", "fault");
+}
+
 static int read_metadata(const json_t *obj, struct cluster_object *o, struct error *err)
 {
 	const json_t *meta = json_object_get(obj, "metadata"),
@@ -90,6 +96,10 @@ static int read_metadata(const json_t *obj, struct cluster_object *o, struct err
 	if (r)
 		return r;
 	o->created_ns = timestamp__get(meta, "creationTimestamp");
+	if (kube__annotation(obj, NODE_TRAFFIC) && !object__faults_node_traffic(obj))
+		return err__set(err, -EINVAL,
+				"metadata.annotations." NODE_TRAFFIC
+				": expected `fault`, or no such annotation");
 	if (start && !json_is_null(start) && !timestamp__get(status, "startAt"))
 		return err__set(
 			err, -EINVAL,

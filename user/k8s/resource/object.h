@@ -47,6 +47,9 @@ int object__load(const json_t *obj, struct cluster_object *ret, struct error *er
 
 void cluster_object__reset(struct cluster_object *o);
 
+/* True if the faults of @obj also act on the traffic of a pod with its own node. */
+bool object__faults_node_traffic(const json_t *obj);
+
 /* True if a fault deletes the pods of @ep. */
 bool cluster_object__deletes_pods(const struct cluster_object *o, const struct endpoint *ep);
 /* True if @ep also selects pods that have no network, as that of a pod-kill of Chaos Mesh does. */

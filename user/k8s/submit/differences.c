@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "k8s/submit/differences.h"
 
+#include "k8s/resource/object.h"
 #include "lib/json.h"
 #include "spec/chaosmesh/chaosmesh.h"
 
@@ -10,29 +11,44 @@
 /* The smallest queue that a bandwidth limit gets, in bytes. */
 enum { QUEUE_MIN_BYTES = 1514 };
 
-static const char *difference(const char *kind, const json_t *spec)
+#define NODE_TRAFFIC \
+	"traffic with the pod's own node is exempt: the kubelet's probes pass, and so do clients of a NodePort or LoadBalancer that the node masquerades; the annotation netchaos.dev/node-traffic: fault includes them"
+
+static void add(json_t *set, const char *text)
+{
+	json_object_set_new(set, text, json_true());
+}
+
+static void add_differences(json_t *set, const char *kind, const json_t *spec)
 {
 	const char *action = json__text(spec, "action", "");
 	const char *direction = json__text(spec, "direction", "");
 
 	if (!strcmp(action, "pod-failure"))
-		return "pod-failure pauses the processes and refuses connections; it does not restart the containers";
+		add(set,
+		    "pod-failure pauses the processes and refuses connections; it does not restart the containers");
 	if (!strcmp(kind, "DNSChaos") && !strcmp(action, "random"))
-		return "the action random always responds with 192.0.2.1";
+		add(set, "the action random always responds with 192.0.2.1");
 	if (!strcmp(action, "bandwidth") &&
 	    json__integer(json_object_get(spec, "bandwidth"), "limit", 0) < QUEUE_MIN_BYTES)
-		return "a bandwidth limit below one packet queues one packet";
+		add(set, "a bandwidth limit below one packet queues one packet");
 	if ((!strcmp(action, "bandwidth") || json_object_get(spec, "rate")) &&
 	    !json_object_get(spec, "target") &&
 	    (!strcmp(direction, "from") || !strcmp(direction, "both")))
-		return "the rate limits each pair of pods; the receivers of a pod do not share it";
+		add(set,
+		    "the rate limits each pair of pods; the receivers of a pod do not share it");
 	if (!strcmp(kind, "HTTPChaos") && json_object_get(spec, "delay"))
-		return "an HTTP delay applies to each packet, so a message that needs several round trips is delayed several times";
+		add(set,
+		    "an HTTP delay applies to each packet, so a message that needs several round trips is delayed several times");
 	if (!strcmp(kind, "StatusCheck"))
-		return "a StatusCheck is sent from a pod in the namespaces of the selected pods, not from a controller";
+		add(set,
+		    "a StatusCheck is sent from a pod in the namespaces of the selected pods, not from a controller");
 	if (chaosmesh__unsupported_kind(kind))
-		return "steps of kinds that chaos does not support are skipped";
-	return NULL;
+		add(set, "steps of kinds that chaos does not support are skipped");
+	if (!strcmp(kind, "HTTPChaos") ||
+	    (!strcmp(kind, "NetworkChaos") && !json_object_get(spec, "target") &&
+	     !json_array_size(json_object_get(spec, "externalTargets"))))
+		add(set, NODE_TRAFFIC);
 }
 
 static void collect(json_t *set, const char *kind, const json_t *spec);
@@ -51,25 +67,25 @@ static void collect_embedded(json_t *set, const char *kind, const json_t *parent
 
 static void collect(json_t *set, const char *kind, const json_t *spec)
 {
-	const char *text = difference(kind, spec);
 	const json_t *step;
 	size_t i;
 
-	if (text)
-		json_object_set_new(set, text, json_true());
+	add_differences(set, kind, spec);
 	if (spec && !strcmp(kind, "Schedule"))
 		collect_embedded(set, json__text(spec, "type", ""), spec);
 	json_array_foreach(json_object_get(spec, "templates"), i, step)
 		collect_embedded(set, json__text(step, "templateType", ""), step);
 }
 
-json_t *differences__of(const char *kind, const json_t *spec)
+json_t *differences__of(const json_t *obj)
 {
 	json_auto_t *set = json_object();
 	json_t *list = json_array(), *unused;
 	const char *text;
 
-	collect(set, kind, spec);
+	collect(set, json__text(obj, "kind", ""), json_object_get(obj, "spec"));
+	if (object__faults_node_traffic(obj))
+		json_object_del(set, NODE_TRAFFIC);
 	json_object_foreach(set, text, unused)
 		json_array_append_new(list, json_string(text));
 	return list;

@@ -8,7 +8,7 @@
 
 #include <jansson.h>
 
-/* A new array of sentences, each at most once, on the @spec of an object of @kind and its steps. */
-json_t *differences__of(const char *kind, const json_t *spec);
+/* A new array of sentences, each at most once, on @obj and its steps. */
+json_t *differences__of(const json_t *obj);
 
 #endif

@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "k8s/submit/dry_run.h"
 
+#include "k8s/agent/run/tasks.h"
 #include "k8s/agent/schedule/cron.h"
 #include "k8s/agent/schedule/schedule.h"
 #include "k8s/client/json.h"
 #include "k8s/client/kube.h"
 #include "k8s/pods/access.h"
 #include "k8s/pods/resolve.h"
+#include "k8s/resource/api_probe.h"
 #include "k8s/resource/foreign.h"
 #include "k8s/resource/object.h"
 #include "k8s/resource/retain.h"
@@ -24,8 +26,12 @@
 #define LIST_WAIT_NS (30 * NS_PER_S)
 
 struct cluster_snapshot {
+	struct kube *kube; /* borrowed */
+	void (*warn)(const char *message);
 	struct pods *pods;
 	json_t *grants;
+	char agent_ns[64];
+	bool policies_unknown; /* the user may not list them */
 };
 
 struct list_request {
@@ -67,6 +73,60 @@ static int list(struct kube *k, const char *path, struct list_request *l, struct
 	return l->done ? 0 : err__set(err, -ETIMEDOUT, "%s: no response in 30 s", path);
 }
 
+/* Add the objects of @path to @objects, by UID. A resource that the server lacks has none. */
+static int list_objects(struct kube *k, const char *path, json_t *objects, struct error *err)
+{
+	_cleanup_free_ char *first = xasprintf("%s?limit=1", path);
+	struct list_request l = {.objects = objects};
+	struct kube_response response;
+	int r;
+
+	r = kube__call(k, &(struct kube_request){.method = "GET", .path = first}, -1, &response,
+		       NULL);
+	if (r == -ENOENT)
+		return 0;
+	r = list(k, path, &l, err);
+	if (r)
+		return r;
+	return *l.error ? err__set(err, -EACCES, "%s", l.error) : 0;
+}
+
+/* Returns false if they cannot be listed. */
+static bool list_policies(struct cluster_snapshot *c)
+{
+	for (size_t i = 0; i < ACCESS_ADMISSION_KINDS; i++) {
+		_cleanup_free_ char *path = xasprintf("/apis/admissionregistration.k8s.io/v1/%s",
+						      access_admission_kinds[i]);
+		json_auto_t *objects = json_object();
+		struct error err = {0};
+		const json_t *obj;
+		const char *uid;
+
+		if (list_objects(c->kube, path, objects, &err))
+			return false;
+		json_object_foreach(objects, uid, obj)
+			access__update_admission(c->grants, i, obj, false);
+		access__update_admission(c->grants, i, NULL, false);
+	}
+	return true;
+}
+
+/* The chart installs the agents in any namespace. Their ClusterRoleBinding names it. */
+static void find_agents(struct cluster_snapshot *c)
+{
+	const struct kube_request rq = {
+		.method = "GET",
+		.path = "/apis/rbac.authorization.k8s.io/v1/clusterrolebindings/chaos-agent"};
+	json_auto_t *binding = NULL;
+	struct kube_response response;
+	const json_t *account = kube__call(c->kube, &rq, -1, &response, &binding)
+					? NULL
+					: json_array_get(json_object_get(binding, "subjects"), 0);
+
+	snprintf(c->agent_ns, sizeof(c->agent_ns), "%s",
+		 json__text(account, "namespace", "netchaos"));
+}
+
 static int list_cluster(struct kube *k, const char *ns, const struct dry_run_options *opts,
 			struct cluster_snapshot *c, struct error *err)
 {
@@ -98,7 +158,70 @@ static int list_cluster(struct kube *k, const char *ns, const struct dry_run_opt
 			namespaces.error);
 		opts->warn(warning);
 	}
+	c->kube = k;
+	c->warn = opts->warn;
+	c->policies_unknown = !list_policies(c);
+	find_agents(c);
 	pods__set_grants(c->pods, c->grants);
+	return 0;
+}
+
+/* Returns -EPERM if the agents lack @permission, which is stolen. It is needed for @what. */
+static int review(const struct cluster_snapshot *c, json_t *permission, const char *what,
+		  const char *binding, struct error *err)
+{
+	json_auto_t *body =
+		json_pack("{s:{s:o,s:[s,s,o],s:o}}", "spec", "user",
+			  json_sprintf("system:serviceaccount:%s:chaos-agent", c->agent_ns),
+			  "groups", "system:authenticated", "system:serviceaccounts",
+			  json_sprintf("system:serviceaccounts:%s", c->agent_ns),
+			  "resourceAttributes", permission);
+	const struct kube_request rq = {
+		.method = "POST",
+		.path = "/apis/authorization.k8s.io/v1/subjectaccessreviews",
+		.body = body};
+	_cleanup_free_ char *warning = NULL;
+	json_auto_t *result = NULL;
+	struct kube_response response;
+
+	if (kube__call(c->kube, &rq, -1, &response, &result)) {
+		warning =
+			xasprintf("whether the agents have the permission for %s is not known: %s",
+				  what, response.message);
+		c->warn(warning);
+		return 0;
+	}
+	if (json_is_true(kube__status(result, "allowed")))
+		return 0;
+	return err__set(
+		err, -EPERM,
+		"the agents lack the permission for %s; an administrator can allow it: kubectl -n %s create rolebinding %s --serviceaccount=%s:chaos-agent",
+		what, json__text(permission, "namespace", ""), binding, c->agent_ns);
+}
+
+/* Check what the agents would do with their own permissions, which need a RoleBinding. */
+static int review_agents(const struct cluster_snapshot *c, const struct cluster_object *o,
+			 struct error *err)
+{
+	if (c->policies_unknown && access__policies(o->e))
+		c->warn("admission policies cannot be listed: whether they allow Tasks, `exec` and `state` is not known");
+	for (size_t i = 0; i < o->e->n_probes; i++) {
+		json_auto_t *request = api_probe__request(&o->e->probes[i]);
+		const bool exec = api_probe__is_exec(request);
+		const int r = !request ? 0
+				       : review(c, api_probe__permission(request, o->ns),
+						exec ? "`exec`" : "`state`",
+						api_probe__binding(request), err);
+
+		if (r)
+			return r;
+	}
+	for (size_t i = 0; i < o->e->n_steps; i++)
+		if (o->e->steps[i].kind == STEP_TASK)
+			return review(c,
+				      json_pack("{s:s,s:s,s:s}", "namespace", o->ns, "verb",
+						"create", "resource", "pods"),
+				      "a Task", TASK_BINDING, err);
 	return 0;
 }
 
@@ -166,6 +289,9 @@ int dry_run__resolve(const char *file, const struct dry_run_options *opts, json_
 	r = list_cluster(k, s.ns, opts, &c, err);
 	if (r)
 		return r;
+	r = review_agents(&c, &s.parsed, err);
+	if (r)
+		return r;
 	r = resolve__pods(c.pods, &s.parsed, "", NULL, &res, err);
 	if (r)
 		return r;
@@ -181,6 +307,8 @@ static int try_object(const struct cluster_snapshot *c, const json_t *obj, struc
 	_cleanup_(cluster_object__reset) struct cluster_object o = {0};
 	_cleanup_(resolution__reset) struct resolution res = {0};
 	const char *kind = json__text(obj, "kind", ""), *what = chaosmesh__unsupported_kind(kind);
+	_cleanup_free_ char *other = NULL;
+	struct error denial = {0};
 	struct cron cron;
 	int r;
 
@@ -191,8 +319,17 @@ static int try_object(const struct cluster_snapshot *c, const json_t *obj, struc
 	r = run_kind__of(obj) ? object__load(obj, &o, err) : schedule__load(obj, &cron, &o, err);
 	if (r)
 		return r;
-	o.created_ns = OBJECT_NOT_CREATED;
-	return resolve__pods(c->pods, &o, "", NULL, &res, err);
+	if (c->policies_unknown)
+		o.created_ns = OBJECT_NOT_CREATED;
+	/* `@rights` does not apply to the objects that the agents create. */
+	else if (!run_kind__of(obj) && !access__policies(o.e))
+		o.created_ns = 0;
+	r = resolve__pods(c->pods, &o, "", NULL, &res, err);
+	if (!review_agents(c, &o, &denial))
+		return r;
+	/* Before a migration, a Task lacks both the policy and the RoleBinding. */
+	other = xstrdup(r ? err->msg : "");
+	return err__set(err, -EPERM, "%s%s%s", denial.msg, r ? "\n" : "", other);
 }
 
 static json_t *assess(const struct cluster_snapshot *c, const json_t *item,
@@ -202,8 +339,7 @@ static json_t *assess(const struct cluster_snapshot *c, const json_t *item,
 	struct error err = {0};
 	const int r = try_object(c, obj, &err);
 	const bool runs = !r || r == -ENOENT;
-	json_t *reasons =
-		runs ? differences__of(kind->kind, json_object_get(obj, "spec")) : json_array();
+	json_t *reasons = runs ? differences__of(obj) : json_array();
 	const char *result = !runs ? "no" : json_array_size(reasons) ? "differently" : "same";
 
 	utf8__repair(err.msg);
@@ -222,23 +358,13 @@ static int assess_kind(struct kube *k, const struct cluster_snapshot *c, const c
 {
 	_cleanup_free_ char *path = xasprintf("/apis/%s%s%s/%s", kind->group_version,
 					      ns ? "/namespaces/" : "", ns ?: "", kind->plural);
-	_cleanup_free_ char *first = xasprintf("%s?limit=1", path);
 	json_auto_t *objects = json_object();
-	struct list_request l = {.objects = objects};
-	struct kube_response response;
+	const int r = list_objects(k, path, objects, err);
 	const json_t *obj;
 	const char *uid;
-	int r;
 
-	r = kube__call(k, &(struct kube_request){.method = "GET", .path = first}, -1, &response,
-		       NULL);
-	if (r == -ENOENT)
-		return 0;
-	r = list(k, path, &l, err);
 	if (r)
 		return r;
-	if (*l.error)
-		return err__set(err, -EACCES, "%s", l.error);
 	json_object_foreach(objects, uid, obj)
 		json_array_append_new(out, assess(c, obj, kind));
 	return 0;

@@ -167,10 +167,10 @@ void supervisor__drop_members(struct supervisor *s)
 
 void supervisor__set_members(struct supervisor *s, json_t *members)
 {
-	const char *traffic = kube__annotation(s->object->json, "netchaos.dev/node-traffic") ?: "";
 	const struct runs_config *c = s->object->config;
 	struct error err = {0};
-	json_t *exempt = !strcmp(traffic, "fault") ? NULL : c->ops->exempt(c->arg);
+	json_t *exempt =
+		object__faults_node_traffic(s->object->json) ? NULL : c->ops->exempt(c->arg);
 
 	if (exempt)
 		json_object_set_new(members, "exempt", exempt);
