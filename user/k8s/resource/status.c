@@ -438,6 +438,7 @@ static struct phase_reason explain(const json_t *obj, const struct object_status
 				   const struct node_tally *t, const char *phase)
 {
 	const json_t *stopped = coordinate__stopped(obj);
+	const char *stalled = stalled_reason(obj, f, phase);
 	bool final = status__is_final(phase);
 
 	if (f->refused)
@@ -471,6 +472,11 @@ static struct phase_reason explain(const json_t *obj, const struct object_status
 	if (final && !t->n && f->start_at_ns)
 		return (struct phase_reason){
 			"NoAgent", json_string("no selected pod was on a node with an agent")};
+	if (stalled && !strcmp(stalled, "Aborted"))
+		return (struct phase_reason){stalled, json_string("aborted by an annotation")};
+	if (stalled)
+		return (struct phase_reason){
+			stalled, first_unmet(obj) ?: json_string("the run has not passed")};
 	return (struct phase_reason){0};
 }
 

@@ -296,6 +296,8 @@ static void health_follows_the_result(void **state)
 		{"{'phase':'Running'}", true, NULL},
 		{"{'phase':'Finished','verdict':'pass'}", false, NULL},
 		{"{'phase':'Finished','verdict':'fail'}", true, "Failed"},
+		{"{'phase':'Finished','verdict':'fail','nodes':{'n1':{'phase':'Done'}}}", true,
+		 "Failed"},
 		{"{'phase':'Finished','verdict':'inconclusive'}", false, "Inconclusive"},
 		{"{'phase':'Finished','verdict':'inconclusive'}", true, NULL},
 		{"{'phase':'Stopped','stopped':{'reason':'Aborted'}}", true, "Aborted"},
@@ -314,6 +316,8 @@ static void health_follows_the_result(void **state)
 		assert_string_equal(condition(d, "Stalled", "reason") ?: "",
 				    cases[i].stalled ?: "");
 		assert_null(condition(d, "Reconciling", "status"));
+		if (cases[i].stalled)
+			assert_non_null(json__text(d, "message", NULL));
 	}
 }
 
@@ -351,7 +355,9 @@ static void a_stop_outlives_its_annotation(void **state)
 			json("{'metadata':{'annotations':{'%s':'true'}},'status':{}}", keys[i % 2]);
 
 		assert_string_equal(json__text(update(obj, &f), "phase", ""), "Stopped");
-		assert_true(f.start_at_ns || !json_object_get(update(obj, &f), "reason"));
+		if (!f.start_at_ns)
+			assert_string_equal(json__text(update(obj, &f), "reason", ""),
+					    i % 2 ? "Aborted" : "");
 		json_object_set_new(obj, "metadata", json_object());
 		assert_true(coordinate__stop_requested(obj));
 		f.stop = false;
