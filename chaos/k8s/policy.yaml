@@ -33,15 +33,26 @@ spec:
     # All selectors of all endpoints. A single selector is short for a list of one.
     - name: endpoints
       expression: "has(variables.experiment.endpoints) ? variables.experiment.endpoints : {}"
+    - {name: faults, expression: "has(variables.experiment.faults) ? variables.experiment.faults : []"}
+    - {name: observe, expression: "has(variables.experiment.observe) ? variables.experiment.observe : {}"}
+    # The endpoints that each fault names directly.
+    - name: sides
+      expression: >-
+        variables.faults.map(f, ['from', 'to', 'except'].filter(k, k in f).map(k, f[k])
+        + (has(f.partition) ? ['isolate', 'halves'].filter(k, k in f.partition).map(k, f.partition[k]) : []))
+    # Times that CEL can parse. The agents check the others.
+    - {name: time, expression: "'^([0-9]+([.][0-9]+)?(ms|s|m|h))+$'"}
+    - name: timed
+      expression: >-
+        size(variables.faults) == 0 || !variables.experiment.duration.matches(variables.time) ? []
+        : variables.faults.filter(f, has(f.at) && string(f.at).matches(variables.time))
+    - {name: annotations, expression: "has(object.metadata.annotations) ? object.metadata.annotations : {}"}
     - name: templates
       expression: >-
         object.kind == 'Workflow' ? object.spec.templates
         : object.kind == 'Schedule' && has(object.spec.workflow) ? object.spec.workflow.templates : []
     - {name: names, expression: "variables.templates.map(t, t.name)"}
-    - name: skips
-      expression: >-
-        has(object.metadata.annotations) && 'netchaos.dev/skip-unsupported' in object.metadata.annotations
-        && object.metadata.annotations['netchaos.dev/skip-unsupported'] == 'true'
+    - {name: skips, expression: "variables.annotations[?'netchaos.dev/skip-unsupported'].orValue('') == 'true'"}
   validations:
     - expression: >-
         object.kind != 'Workflow' || !has(object.metadata.annotations)
@@ -58,6 +69,49 @@ spec:
         variables.endpoints.all(name, (type(variables.endpoints[name]) == list
         ? variables.endpoints[name] : [variables.endpoints[name]]).all(s, type(s) != string && (has(s.pods) || has(s.cidr) || has(s.host))))
       message: "spec.endpoints: this selector is not available in a cluster; expected pods, cidr or host"
+    - expression: variables.annotations[?'netchaos.dev/node-traffic'].orValue('fault') == 'fault'
+      message: "netchaos.dev/node-traffic: expected `fault`, or no such annotation"
+    - expression: >-
+        object.kind.startsWith('Experiment')
+        || variables.annotations[?'netchaos.dev/seed'].orValue('0').matches('^[0-9]+$')
+        && variables.annotations[?'netchaos.dev/max-endpoints'].orValue('1').matches('^0*[1-9][0-9]*$')
+      message: "netchaos.dev/seed and netchaos.dev/max-endpoints: expected an integer, and at least 1 endpoint"
+    - expression: >-
+        object.kind.startsWith('Experiment')
+        || variables.annotations[?'netchaos.dev/duration'].orValue('1s').matches('^([0-9]+([.][0-9]*)?(ns|us|µs|ms|s|m|h))+$')
+      message: "netchaos.dev/duration: expected a duration with a unit up to h, e.g. 30s or 24h"
+    # Most fields of an Experiment have several forms and so no type, which hides them from the rules of a CRD.
+    - expression: "!has(variables.experiment.allowHost) || !variables.experiment.allowHost"
+      message: "spec.allowHost: faults on a node's own network are not available in a cluster"
+    - expression: "!has(variables.observe.capture)"
+      message: "spec.observe.capture: captured packets would stay on the nodes"
+    - expression: >-
+        !(variables.observe.?probes.orValue([]) + variables.experiment.?invariants.orValue([])).exists(p, has(p.command))
+      message: "`command` of a probe or an invariant would run as root on the nodes; expected `exec`, which runs it in the pod"
+    - expression: "!variables.faults.exists(f, ['command', 'restart', 'clock', 'disk'].exists(k, k in f))"
+      message: "spec.faults: command, restart, clock and disk are not available in a cluster"
+    - expression: >-
+        variables.faults.all(f, ['partition', 'loss', 'delay', 'duplicate', 'reset', 'reject', 'mtu', 'corrupt', 'ecn', 'ttl', 'rate',
+        'reorder', 'dns', 'pause', 'kill', 'command', 'restart', 'clock', 'disk'].exists(k, k in f))
+      message: "spec.faults: a fault has no type; expected e.g. partition, loss, delay or kill"
+    - expression: variables.faults.all(f, has(f.partition) || has(f.from) || has(f.to))
+      message: "spec.faults: a fault has no endpoints; expected `from`, `to` or both"
+    - expression: >-
+        variables.sides.all(sides, sides.all(s, (type(s) == list ? s : [s]).all(n, type(n) != string || n in variables.endpoints)))
+      message: "spec.faults: unknown endpoint; expected a name from spec.endpoints"
+    - expression: >-
+        !variables.faults.exists(f, ['loss', 'duplicate', 'corrupt', 'reorder', 'reset', 'reject'].exists(k, k in f
+        && type(f[k]) == string && f[k].matches('^[0-9.]+%$') && double(f[k].replace('%', '')) > 100.0))
+      message: "spec.faults: a percentage is out of range; expected at most 100%"
+    - expression: >-
+        variables.faults.filter(f, has(f.delay)).map(f, type(f.delay) == map ? f.delay.?latency.orValue(0) : f.delay)
+        .all(d, !string(d).matches(variables.time) || duration(d) <= duration('60s'))
+      message: "spec.faults: a delay is out of range; expected at most 1m"
+    - expression: >-
+        variables.timed.all(f, duration(f.at) < duration(variables.experiment.duration)
+        && (!('for' in f) || !string(f['for']).matches(variables.time)
+        || duration(f.at) + duration(f['for']) <= duration(variables.experiment.duration)))
+      message: "spec.faults: a fault starts or ends after the end of the run; expected a longer spec.duration"
     - expression: >-
         variables.skips || variables.templates.all(t, t.templateType in
         ['Serial', 'Parallel', 'Suspend', 'Task', 'StatusCheck', 'Schedule', 'NetworkChaos', 'PodChaos', 'DNSChaos', 'HTTPChaos'])
@@ -171,7 +225,8 @@ spec:
   validationActions: [Deny]
 ---
 # The agents create the pod of a Task, which could escalate the privileges of the Workflow's creator. So the creator needs the
-# permission to create pods in that namespace.
+# permission to create pods in that namespace. The agents refuse a Workflow or Schedule with a Task unless this policy has
+# checked it.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata: {name: netchaos-tasks}

@@ -7,14 +7,16 @@
 mkdir "$work/rows"
 specs=() patterns=()
 
-# row KIND SPEC [PATTERN]: the object is rejected with a message that matches PATTERN, or without one accepted.
+# row KIND SPEC [PATTERN]: the object is rejected with a message that matches PATTERN, or without one accepted. It gets the
+# $annotations.
 row()
 {
 	local group=chaos-mesh.org
 
 	[[ $1 != Experiment* ]] || group=netchaos.dev
-	echo "{apiVersion: $group/v1alpha1, kind: $1, metadata: {name: row-${#specs[@]}-x}, spec: {$2}}" >"$work/rows/row-${#specs[@]}-x.yaml"
-	specs+=("$1 $2") patterns+=("${3:-}")
+	echo "{apiVersion: $group/v1alpha1, kind: $1, metadata: {name: row-${#specs[@]}-x, annotations: {${annotations:-}}}, spec: {$2}}" \
+		>"$work/rows/row-${#specs[@]}-x.yaml"
+	specs+=("$1 $2${annotations:+, $annotations}") patterns+=("${3:-}")
 }
 all='mode: all, selector: {}'
 cut="action: partition, $all"
@@ -66,6 +68,18 @@ net 'action: partition, target: {mode: fixed-percent, value: "101", selector: {}
 net 'action: partition, externalTargets: ["http://example.org"]' 'externalTargets.*expected an address'
 net 'action: loss, loss: {loss: "5%"}' 'without %'
 net 'action: delay, delay: {latency: "100"}' 'expected a duration with a unit'
+net 'action: loss, loss: {loss: "5."}' 'spec.loss.loss'
+net 'action: netem, loss: {loss: "100"}, delay: {latency: 1s}' 'cannot be combined'
+net 'action: netem, loss: {loss: "100"}, delay: {latency: 0s}, corrupt: {corrupt: "0"}'
+net 'action: partition, externalTargets: ["255.249.199.0/32:65535", "::1", db1, "10.example.org.:8080"]'
+for bad in 10.0.0.256 10.0.0 10.0.0.0/33 example.org:0 10.0.0.1:99999; do
+	net "action: partition, externalTargets: ['$bad']" 'externalTargets.*expected an address'
+done
+annotations='netchaos.dev/node-traffic: fault, netchaos.dev/seed: "7", netchaos.dev/duration: 1h, netchaos.dev/max-endpoints: "9"' \
+	net 'action: partition'
+for bad in 'node-traffic: "true"' 'seed: abc' 'duration: 1d' 'max-endpoints: "0"'; do
+	annotations=netchaos.dev/$bad net 'action: partition' "netchaos.dev/${bad%%:*}"
+done
 net 'action: partition, remoteCluster: far' 'remoteCluster'
 net 'action: partition, scheduler: {cron: "@every 1m"}' 'the kind Schedule'
 
@@ -78,6 +92,9 @@ selector 'expressionSelectors: [{key: a, operator: In}]' 'need .values'
 selector "pods: {$ns: []}" 'at least 1 items'
 selector "expressionSelectors: [$(printf '{key: a, operator: Exists}, %.0s' {1..65})]" 'at most 64'
 selector "labelSelectors: {$(printf 'a%d: b, ' {0..4096})}" 'at most 4096'
+selector "namespaces: ['*']" 'spec.selector.namespaces'
+selector "pods: {$ns: [pod/a]}" 'spec.selector.pods'
+selector 'fieldSelectors: {status.phase: running}' 'status.phase may be'
 selector 'namespaces: [default]' 'may not select'
 
 row PodChaos "$all, action: container-kill, containerNames: [c]"
@@ -95,6 +112,9 @@ row HTTPChaos "$http, abort: true, path: '/*/a/*'" 'spec.path.*expected a path'
 row HTTPChaos "$http, abort: true, request_headers: {a: b, c: d}" 'spec.request_headers'
 row HTTPChaos "$http, abort: true, request_headers: {Accept: '*/*'}" 'spec.request_headers'
 row HTTPChaos "$http, abort: true, request_headers: {a: ''}" 'spec.request_headers'
+row HTTPChaos "$http, abort: true, path: '/a/\${id}'" 'no tool has replaced'
+row HTTPChaos "$http, abort: true, path: /$(printf 'a%.0s' {1..200})" 'spec.path'
+row HTTPChaos "$http, abort: true, method: ABCDEFGHIJKLMNOPQ" 'spec.method'
 for field in 'replace: {code: 503}' 'patch: {headers: [[a, b]]}' 'code: 200' 'response_headers: {a: b}' 'tls: {secretName: a}'; do
 	row HTTPChaos "$http, abort: true, $field" "spec.${field%%:*}.*not supported"
 done
@@ -105,7 +125,9 @@ done
 for bad in '61 * * * *' '* 24 * * *' '* * 0 * *' '* * * * 8' '* * * *' '*/0 * * * *' @often; do
 	cron "$bad" 'spec.schedule.*expected minute'
 done
-row Schedule "schedule: '@every 0m0s', type: PodChaos, podChaos: {$all, action: pod-kill}" 'the interval is 0'
+row Schedule "schedule: '@every 0m0s', type: PodChaos, podChaos: {$all, action: pod-kill}" 'less than 1s'
+cron '@every 500ms' 'less than 1s'
+cron '@every 1500ms'
 for field in 'concurrencyPolicy: Replace' 'historyLimit: 0' 'startingDeadlineSeconds: -1'; do
 	row Schedule "schedule: '@daily', $field, type: PodChaos, podChaos: {$all, action: pod-kill}" "spec.${field%%:*}"
 done
@@ -116,10 +138,40 @@ row ExperimentSchedule "schedule: '@daily', experiment: {${experiment/loss/los}}
 row ExperimentSchedule "schedule: '@daily', experiment: {${experiment/name: a/namespace: default}}" 'may not select'
 row Experiment "$experiment, vars: {a: 1}" 'cannot have variables'
 row Experiment "${experiment/\{pods: \{name: a\}\}/\"pod:a\"}" 'spec.endpoints'
+# fault KEYS [PATTERN]
+fault()
+{
+	row Experiment "duration: 1m, endpoints: {a: {pods: {name: a}}, b: {pods: {name: b}}}, faults: [{$1}]" "${2:-}"
+}
+fault 'at: 0, from: [a], to: {random: 1, of: b}, loss: 100%'
+fault 'at: 30s, for: 30s, from: a, delay: {latency: 1m}'
+fault 'at: 500us, partition: {halves: [[a], [b]]}'
+fault 'at: 1s, partition: {isolate: a}'
+fault 'at: 1s, from: a, to: [b, c], loss: 5%' 'unknown endpoint'
+fault 'at: 1s, partition: {isolate: c}' 'unknown endpoint'
+fault 'at: 1s, from: a' 'no type'
+fault 'at: 1s, loss: 5%' 'no endpoints'
+fault 'at: 1s, from: a, loss: 200%' 'at most 100%'
+fault 'at: 1s, from: a, delay: 10m' 'at most 1m'
+fault 'at: 1s, from: a, delay: {latency: 61s}' 'at most 1m'
+fault 'at: 1m, from: a, loss: 5%' 'after the end'
+fault 'at: 30s, for: 31s, from: a, loss: 5%' 'after the end'
+for bad in 'command: date' 'restart: true' 'clock: 1s' 'disk: full'; do
+	fault "at: 1s, for: 1s, to: a, $bad" 'not available in a cluster'
+done
+row Experiment "${experiment/5s/until-stopped}, allowHost: false"
+row Experiment "$experiment, allowHost: true" spec.allowHost
+row Experiment "$experiment, observe: {capture: {}}" spec.observe.capture
+row Experiment "$experiment, observe: {probes: [{name: p, endpoints: [a], command: date}]}" 'would run as root'
+row ExperimentSchedule "schedule: '@daily', experiment: {${experiment/from: a/from: c}}" 'unknown endpoint'
 
 check='statusCheck: {type: HTTP, http: {url: "http://a/", headers: {A: [b, c]}, criteria: {statusCode: "200"}}}'
 workflow "{name: a, templateType: Serial, children: [b, cut]}, {name: b, templateType: StatusCheck, $check}"
 workflow "{name: a, templateType: Schedule, deadline: 1m, schedule: {schedule: '@every 9s', concurrencyPolicy: '', type: PodChaos, podChaos: {$all, action: pod-kill}}}"
+workflow "{name: a, templateType: Serial, children: [b, cut]}, {name: b, templateType: StatusCheck, ${check/\[b, c\]/[\'\$\{TOKEN\}\']}}"
+workflow "{name: a, templateType: Serial, children: [b c]}, {name: b c, templateType: PodChaos, podChaos: {$all, action: pod-kill}}" 'expected letters'
+workflow "{name: a, templateType: Schedule, deadline: 1m, schedule: {schedule: '@every 9s', type: NetworkChaos, networkChaos: {$cut}}}" \
+	'needs its .duration'
 workflow '{name: b, templateType: Serial, children: [cut]}' 'entry. is not the name'
 workflow '{name: a, templateType: Serial, children: [cat]}' 'not the name of another template'
 workflow '{name: a, templateType: Serial, children: [a]}' 'not the name of another template'

@@ -90,7 +90,7 @@ has_event()
 {
 	kn get events -o json | jq -r --arg n "$1" '.items[] | select(.involvedObject.name == $n) | .message' | grep -qE -- "$2"
 }
-fault 'from: c, loss: 5%' unknown-endpoint | kn apply -f - >/dev/null
+fault 'from: {random: 1, of: c}, loss: 5%' unknown-endpoint | kn apply -f - >/dev/null
 check "an unknown endpoint: Refused" is_refused_with experiment/unknown-endpoint 'spec\.faults.*unknown endpoint `c`'
 check "an Event reports it too" wait_until 10 has_event unknown-endpoint 'spec\.faults'
 {
@@ -120,8 +120,8 @@ chaos host '  action: loss
   selector: {labelSelectors: {name: host}}
   loss: {loss: "50"}' | kn apply -f - >/dev/null
 check "hostNetwork: Refused" is_refused_with networkchaos/host 'hostNetwork'
-fault 'from: a, loss: 130%' percent | kn apply -f - >/dev/null
-check "a loss of 130%: Refused" is_refused_with experiment/percent 'spec\.faults.*\.loss'
+fault 'from: a, loss: 5%..130%' percent | kn apply -f - >/dev/null
+check "a ramp to a loss of 130%: Refused" is_refused_with experiment/percent 'spec\.faults.*\.loss'
 is "none of the refused objects has started" "[null]" \
 	"$(kn get experiment,networkchaos -o json | jq -c '[.items[].status | select(.phase == "Refused").startAt] | unique')"
 finish

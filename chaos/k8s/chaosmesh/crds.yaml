@@ -41,7 +41,7 @@ spec:
                   properties:
                     namespaces:
                       maxItems: 4096
-                      items: {minLength: 1, type: string}
+                      items: {pattern: "^[a-z0-9][a-z0-9-]*$", minLength: 1, type: string}
                       nullable: true
                       type: array
                       description: Pods in these namespaces. Defaults to the namespace of the object.
@@ -90,7 +90,7 @@ spec:
                       additionalProperties:
                         minItems: 1
                         maxItems: 4096
-                        items: {minLength: 1, type: string}
+                        items: {pattern: "^[^/ ]+$", minLength: 1, type: string}
                         type: array
                       maxProperties: 4096
                       type: object
@@ -116,6 +116,8 @@ spec:
                       message: "the operators In and NotIn need `values`, and the others take none"
                     - rule: "!has(self.fieldSelectors) || size(self.fieldSelectors) == size(['metadata.name', 'metadata.namespace', 'spec.nodeName', 'status.phase', 'status.podIP'].filter(f, f in self.fieldSelectors))"
                       message: "`fieldSelectors` may have metadata.name, metadata.namespace, spec.nodeName, status.phase and status.podIP"
+                    - rule: "!has(self.fieldSelectors) || !('status.phase' in self.fieldSelectors) || self.fieldSelectors['status.phase'] in ['Pending', 'Running', 'Succeeded', 'Failed', 'Unknown']"
+                      message: "status.phase may be Pending, Running, Succeeded, Failed or Unknown"
                   type: object
                   description: Selects the pods that match all criteria.
                 mode:
@@ -143,7 +145,7 @@ spec:
                       properties:
                         namespaces:
                           maxItems: 4096
-                          items: {minLength: 1, type: string}
+                          items: {pattern: "^[a-z0-9][a-z0-9-]*$", minLength: 1, type: string}
                           nullable: true
                           type: array
                           description: Pods in these namespaces. Defaults to the namespace of the object.
@@ -192,7 +194,7 @@ spec:
                           additionalProperties:
                             minItems: 1
                             maxItems: 4096
-                            items: {minLength: 1, type: string}
+                            items: {pattern: "^[^/ ]+$", minLength: 1, type: string}
                             type: array
                           maxProperties: 4096
                           type: object
@@ -218,6 +220,8 @@ spec:
                           message: "the operators In and NotIn need `values`, and the others take none"
                         - rule: "!has(self.fieldSelectors) || size(self.fieldSelectors) == size(['metadata.name', 'metadata.namespace', 'spec.nodeName', 'status.phase', 'status.podIP'].filter(f, f in self.fieldSelectors))"
                           message: "`fieldSelectors` may have metadata.name, metadata.namespace, spec.nodeName, status.phase and status.podIP"
+                        - rule: "!has(self.fieldSelectors) || !('status.phase' in self.fieldSelectors) || self.fieldSelectors['status.phase'] in ['Pending', 'Running', 'Succeeded', 'Failed', 'Unknown']"
+                          message: "status.phase may be Pending, Running, Succeeded, Failed or Unknown"
                       type: object
                       description: Selects the pods that match all criteria.
                     mode:
@@ -244,13 +248,13 @@ spec:
                   enum: [to, from, both, ""]
                   description: "Packets to the target, from it, or both. Default: to."
                 externalTargets:
-                  maxItems: 1024
+                  maxItems: 512
                   items:
                     minLength: 1
                     maxLength: 260
                     type: string
                     x-kubernetes-validations:
-                      - rule: "self.matches(r'^([A-Za-z0-9_.-]+|[0-9.]+/[0-9]+|\\[[0-9A-Fa-f:./]+\\])(:[0-9]{1,5})?$|^[0-9A-Fa-f:.]+(/[0-9]+)?$')"
+                      - rule: "self.matches(r'^(([A-Za-z0-9_.-]*[A-Za-z_-][0-9]*\\.?|((25[0-5]|(2[0-4]|1?[0-9])?[0-9])\\.){3}(25[0-5]|(2[0-4]|1?[0-9])?[0-9])(/(3[0-2]|[12]?[0-9]))?|\\[[0-9A-Fa-f:./]+\\])(:([1-9][0-9]{0,3}|([1-5][0-9]|6[0-5])[0-9]{3}))?|([0-9A-Fa-f]*:){2}[0-9A-Fa-f:.]*(/[0-9]+)?)$')"
                         message: "expected an address, a network or a host name, with an optional port, e.g. 10.0.0.0/8 or example.org:443"
                   nullable: true
                   type: array
@@ -294,7 +298,7 @@ spec:
                       type: string
                       description: "Correlation with the previous packet, in percent."
                       x-kubernetes-validations:
-                        - rule: "self.matches(r'^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$')"
+                        - rule: "self.matches(r'^(100(\\.0+)?|[0-9]{1,2}(\\.[0-9]+)?)$')"
                           message: "expected a number from 0 to 100 without %, e.g. \"25\""
                     reorder:
                       properties:
@@ -303,14 +307,14 @@ spec:
                           type: string
                           description: Percentage of packets that are sent ahead of the delayed ones.
                           x-kubernetes-validations:
-                            - rule: "self.matches(r'^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$')"
+                            - rule: "self.matches(r'^(100(\\.0+)?|[0-9]{1,2}(\\.[0-9]+)?)$')"
                               message: "expected a number from 0 to 100 without %, e.g. \"25\""
                         correlation:
                           maxLength: 32
                           type: string
                           description: "Correlation with the previous packet, in percent."
                           x-kubernetes-validations:
-                            - rule: "self.matches(r'^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$')"
+                            - rule: "self.matches(r'^(100(\\.0+)?|[0-9]{1,2}(\\.[0-9]+)?)$')"
                               message: "expected a number from 0 to 100 without %, e.g. \"25\""
                         gap:
                           minimum: 0
@@ -340,14 +344,14 @@ spec:
                       type: string
                       description: Percentage of packets.
                       x-kubernetes-validations:
-                        - rule: "self.matches(r'^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$')"
+                        - rule: "self.matches(r'^(100(\\.0+)?|[0-9]{1,2}(\\.[0-9]+)?)$')"
                           message: "expected a number from 0 to 100 without %, e.g. \"25\""
                     correlation:
                       maxLength: 32
                       type: string
                       description: "Correlation with the previous packet, in percent."
                       x-kubernetes-validations:
-                        - rule: "self.matches(r'^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$')"
+                        - rule: "self.matches(r'^(100(\\.0+)?|[0-9]{1,2}(\\.[0-9]+)?)$')"
                           message: "expected a number from 0 to 100 without %, e.g. \"25\""
                   required: [loss]
                   x-kubernetes-validations:
@@ -362,14 +366,14 @@ spec:
                       type: string
                       description: Percentage of packets.
                       x-kubernetes-validations:
-                        - rule: "self.matches(r'^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$')"
+                        - rule: "self.matches(r'^(100(\\.0+)?|[0-9]{1,2}(\\.[0-9]+)?)$')"
                           message: "expected a number from 0 to 100 without %, e.g. \"25\""
                     correlation:
                       maxLength: 32
                       type: string
                       description: "Correlation with the previous packet, in percent."
                       x-kubernetes-validations:
-                        - rule: "self.matches(r'^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$')"
+                        - rule: "self.matches(r'^(100(\\.0+)?|[0-9]{1,2}(\\.[0-9]+)?)$')"
                           message: "expected a number from 0 to 100 without %, e.g. \"25\""
                   required: [duplicate]
                   x-kubernetes-validations:
@@ -384,14 +388,14 @@ spec:
                       type: string
                       description: Percentage of packets.
                       x-kubernetes-validations:
-                        - rule: "self.matches(r'^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$')"
+                        - rule: "self.matches(r'^(100(\\.0+)?|[0-9]{1,2}(\\.[0-9]+)?)$')"
                           message: "expected a number from 0 to 100 without %, e.g. \"25\""
                     correlation:
                       maxLength: 32
                       type: string
                       description: "Correlation with the previous packet, in percent."
                       x-kubernetes-validations:
-                        - rule: "self.matches(r'^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$')"
+                        - rule: "self.matches(r'^(100(\\.0+)?|[0-9]{1,2}(\\.[0-9]+)?)$')"
                           message: "expected a number from 0 to 100 without %, e.g. \"25\""
                   required: [corrupt]
                   x-kubernetes-validations:
@@ -480,6 +484,8 @@ spec:
                   message: "traffic within a pod cannot be selected by the device `lo`; expected another, e.g. eth0"
                 - rule: "!(has(self.delay) || has(self.loss) || has(self.duplicate) || has(self.corrupt) || has(self.rate)) || has(self.rate) || has(self.loss) && double(self.loss.loss) > 0.0 || has(self.duplicate) && double(self.duplicate.duplicate) > 0.0 || has(self.corrupt) && double(self.corrupt.corrupt) > 0.0 || has(self.delay) && (duration(self.delay.latency) > duration('0s') || has(self.delay.jitter) && duration(self.delay.jitter) > duration('0s'))"
                   message: "all percentages and durations are 0, so the fault has no effect"
+                - rule: "!has(self.loss) || double(self.loss.loss) < 100.0 || !(has(self.rate) || has(self.duplicate) && double(self.duplicate.duplicate) > 0.0 || has(self.corrupt) && double(self.corrupt.corrupt) > 0.0 || has(self.delay) && duration(self.delay.latency) > duration('0s'))"
+                  message: "a loss of 100 drops all packets, so it cannot be combined with another effect"
               type: object
               description: A network fault between pods.
               # END chaos
@@ -548,7 +554,7 @@ spec:
                       properties:
                         namespaces:
                           maxItems: 4096
-                          items: {minLength: 1, type: string}
+                          items: {pattern: "^[a-z0-9][a-z0-9-]*$", minLength: 1, type: string}
                           nullable: true
                           type: array
                           description: Pods in these namespaces. Defaults to the namespace of the object.
@@ -597,7 +603,7 @@ spec:
                           additionalProperties:
                             minItems: 1
                             maxItems: 4096
-                            items: {minLength: 1, type: string}
+                            items: {pattern: "^[^/ ]+$", minLength: 1, type: string}
                             type: array
                           maxProperties: 4096
                           type: object
@@ -623,6 +629,8 @@ spec:
                           message: "the operators In and NotIn need `values`, and the others take none"
                         - rule: "!has(self.fieldSelectors) || size(self.fieldSelectors) == size(['metadata.name', 'metadata.namespace', 'spec.nodeName', 'status.phase', 'status.podIP'].filter(f, f in self.fieldSelectors))"
                           message: "`fieldSelectors` may have metadata.name, metadata.namespace, spec.nodeName, status.phase and status.podIP"
+                        - rule: "!has(self.fieldSelectors) || !('status.phase' in self.fieldSelectors) || self.fieldSelectors['status.phase'] in ['Pending', 'Running', 'Succeeded', 'Failed', 'Unknown']"
+                          message: "status.phase may be Pending, Running, Succeeded, Failed or Unknown"
                       type: object
                       description: Selects the pods that match all criteria.
                     mode:
@@ -650,7 +658,7 @@ spec:
                           properties:
                             namespaces:
                               maxItems: 4096
-                              items: {minLength: 1, type: string}
+                              items: {pattern: "^[a-z0-9][a-z0-9-]*$", minLength: 1, type: string}
                               nullable: true
                               type: array
                               description: Pods in these namespaces. Defaults to the namespace of the object.
@@ -699,7 +707,7 @@ spec:
                               additionalProperties:
                                 minItems: 1
                                 maxItems: 4096
-                                items: {minLength: 1, type: string}
+                                items: {pattern: "^[^/ ]+$", minLength: 1, type: string}
                                 type: array
                               maxProperties: 4096
                               type: object
@@ -725,6 +733,8 @@ spec:
                               message: "the operators In and NotIn need `values`, and the others take none"
                             - rule: "!has(self.fieldSelectors) || size(self.fieldSelectors) == size(['metadata.name', 'metadata.namespace', 'spec.nodeName', 'status.phase', 'status.podIP'].filter(f, f in self.fieldSelectors))"
                               message: "`fieldSelectors` may have metadata.name, metadata.namespace, spec.nodeName, status.phase and status.podIP"
+                            - rule: "!has(self.fieldSelectors) || !('status.phase' in self.fieldSelectors) || self.fieldSelectors['status.phase'] in ['Pending', 'Running', 'Succeeded', 'Failed', 'Unknown']"
+                              message: "status.phase may be Pending, Running, Succeeded, Failed or Unknown"
                           type: object
                           description: Selects the pods that match all criteria.
                         mode:
@@ -751,13 +761,13 @@ spec:
                       enum: [to, from, both, ""]
                       description: "Packets to the target, from it, or both. Default: to."
                     externalTargets:
-                      maxItems: 1024
+                      maxItems: 512
                       items:
                         minLength: 1
                         maxLength: 260
                         type: string
                         x-kubernetes-validations:
-                          - rule: "self.matches(r'^([A-Za-z0-9_.-]+|[0-9.]+/[0-9]+|\\[[0-9A-Fa-f:./]+\\])(:[0-9]{1,5})?$|^[0-9A-Fa-f:.]+(/[0-9]+)?$')"
+                          - rule: "self.matches(r'^(([A-Za-z0-9_.-]*[A-Za-z_-][0-9]*\\.?|((25[0-5]|(2[0-4]|1?[0-9])?[0-9])\\.){3}(25[0-5]|(2[0-4]|1?[0-9])?[0-9])(/(3[0-2]|[12]?[0-9]))?|\\[[0-9A-Fa-f:./]+\\])(:([1-9][0-9]{0,3}|([1-5][0-9]|6[0-5])[0-9]{3}))?|([0-9A-Fa-f]*:){2}[0-9A-Fa-f:.]*(/[0-9]+)?)$')"
                             message: "expected an address, a network or a host name, with an optional port, e.g. 10.0.0.0/8 or example.org:443"
                       nullable: true
                       type: array
@@ -801,7 +811,7 @@ spec:
                           type: string
                           description: "Correlation with the previous packet, in percent."
                           x-kubernetes-validations:
-                            - rule: "self.matches(r'^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$')"
+                            - rule: "self.matches(r'^(100(\\.0+)?|[0-9]{1,2}(\\.[0-9]+)?)$')"
                               message: "expected a number from 0 to 100 without %, e.g. \"25\""
                         reorder:
                           properties:
@@ -810,14 +820,14 @@ spec:
                               type: string
                               description: Percentage of packets that are sent ahead of the delayed ones.
                               x-kubernetes-validations:
-                                - rule: "self.matches(r'^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$')"
+                                - rule: "self.matches(r'^(100(\\.0+)?|[0-9]{1,2}(\\.[0-9]+)?)$')"
                                   message: "expected a number from 0 to 100 without %, e.g. \"25\""
                             correlation:
                               maxLength: 32
                               type: string
                               description: "Correlation with the previous packet, in percent."
                               x-kubernetes-validations:
-                                - rule: "self.matches(r'^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$')"
+                                - rule: "self.matches(r'^(100(\\.0+)?|[0-9]{1,2}(\\.[0-9]+)?)$')"
                                   message: "expected a number from 0 to 100 without %, e.g. \"25\""
                             gap:
                               minimum: 0
@@ -847,14 +857,14 @@ spec:
                           type: string
                           description: Percentage of packets.
                           x-kubernetes-validations:
-                            - rule: "self.matches(r'^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$')"
+                            - rule: "self.matches(r'^(100(\\.0+)?|[0-9]{1,2}(\\.[0-9]+)?)$')"
                               message: "expected a number from 0 to 100 without %, e.g. \"25\""
                         correlation:
                           maxLength: 32
                           type: string
                           description: "Correlation with the previous packet, in percent."
                           x-kubernetes-validations:
-                            - rule: "self.matches(r'^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$')"
+                            - rule: "self.matches(r'^(100(\\.0+)?|[0-9]{1,2}(\\.[0-9]+)?)$')"
                               message: "expected a number from 0 to 100 without %, e.g. \"25\""
                       required: [loss]
                       x-kubernetes-validations:
@@ -869,14 +879,14 @@ spec:
                           type: string
                           description: Percentage of packets.
                           x-kubernetes-validations:
-                            - rule: "self.matches(r'^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$')"
+                            - rule: "self.matches(r'^(100(\\.0+)?|[0-9]{1,2}(\\.[0-9]+)?)$')"
                               message: "expected a number from 0 to 100 without %, e.g. \"25\""
                         correlation:
                           maxLength: 32
                           type: string
                           description: "Correlation with the previous packet, in percent."
                           x-kubernetes-validations:
-                            - rule: "self.matches(r'^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$')"
+                            - rule: "self.matches(r'^(100(\\.0+)?|[0-9]{1,2}(\\.[0-9]+)?)$')"
                               message: "expected a number from 0 to 100 without %, e.g. \"25\""
                       required: [duplicate]
                       x-kubernetes-validations:
@@ -891,14 +901,14 @@ spec:
                           type: string
                           description: Percentage of packets.
                           x-kubernetes-validations:
-                            - rule: "self.matches(r'^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$')"
+                            - rule: "self.matches(r'^(100(\\.0+)?|[0-9]{1,2}(\\.[0-9]+)?)$')"
                               message: "expected a number from 0 to 100 without %, e.g. \"25\""
                         correlation:
                           maxLength: 32
                           type: string
                           description: "Correlation with the previous packet, in percent."
                           x-kubernetes-validations:
-                            - rule: "self.matches(r'^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$')"
+                            - rule: "self.matches(r'^(100(\\.0+)?|[0-9]{1,2}(\\.[0-9]+)?)$')"
                               message: "expected a number from 0 to 100 without %, e.g. \"25\""
                       required: [corrupt]
                       x-kubernetes-validations:
@@ -988,6 +998,8 @@ spec:
                       message: "traffic within a pod cannot be selected by the device `lo`; expected another, e.g. eth0"
                     - rule: "!(has(self.delay) || has(self.loss) || has(self.duplicate) || has(self.corrupt) || has(self.rate)) || has(self.rate) || has(self.loss) && double(self.loss.loss) > 0.0 || has(self.duplicate) && double(self.duplicate.duplicate) > 0.0 || has(self.corrupt) && double(self.corrupt.corrupt) > 0.0 || has(self.delay) && (duration(self.delay.latency) > duration('0s') || has(self.delay.jitter) && duration(self.delay.jitter) > duration('0s'))"
                       message: "all percentages and durations are 0, so the fault has no effect"
+                    - rule: "!has(self.loss) || double(self.loss.loss) < 100.0 || !(has(self.rate) || has(self.duplicate) && double(self.duplicate.duplicate) > 0.0 || has(self.corrupt) && double(self.corrupt.corrupt) > 0.0 || has(self.delay) && duration(self.delay.latency) > duration('0s'))"
+                      message: "a loss of 100 drops all packets, so it cannot be combined with another effect"
                   type: object
                   description: A network fault between pods.
                 podChaos:
@@ -1000,7 +1012,7 @@ spec:
                       properties:
                         namespaces:
                           maxItems: 4096
-                          items: {minLength: 1, type: string}
+                          items: {pattern: "^[a-z0-9][a-z0-9-]*$", minLength: 1, type: string}
                           nullable: true
                           type: array
                           description: Pods in these namespaces. Defaults to the namespace of the object.
@@ -1049,7 +1061,7 @@ spec:
                           additionalProperties:
                             minItems: 1
                             maxItems: 4096
-                            items: {minLength: 1, type: string}
+                            items: {pattern: "^[^/ ]+$", minLength: 1, type: string}
                             type: array
                           maxProperties: 4096
                           type: object
@@ -1075,6 +1087,8 @@ spec:
                           message: "the operators In and NotIn need `values`, and the others take none"
                         - rule: "!has(self.fieldSelectors) || size(self.fieldSelectors) == size(['metadata.name', 'metadata.namespace', 'spec.nodeName', 'status.phase', 'status.podIP'].filter(f, f in self.fieldSelectors))"
                           message: "`fieldSelectors` may have metadata.name, metadata.namespace, spec.nodeName, status.phase and status.podIP"
+                        - rule: "!has(self.fieldSelectors) || !('status.phase' in self.fieldSelectors) || self.fieldSelectors['status.phase'] in ['Pending', 'Running', 'Succeeded', 'Failed', 'Unknown']"
+                          message: "status.phase may be Pending, Running, Succeeded, Failed or Unknown"
                       type: object
                       description: Selects the pods that match all criteria.
                     mode:
@@ -1134,7 +1148,7 @@ spec:
                       properties:
                         namespaces:
                           maxItems: 4096
-                          items: {minLength: 1, type: string}
+                          items: {pattern: "^[a-z0-9][a-z0-9-]*$", minLength: 1, type: string}
                           nullable: true
                           type: array
                           description: Pods in these namespaces. Defaults to the namespace of the object.
@@ -1183,7 +1197,7 @@ spec:
                           additionalProperties:
                             minItems: 1
                             maxItems: 4096
-                            items: {minLength: 1, type: string}
+                            items: {pattern: "^[^/ ]+$", minLength: 1, type: string}
                             type: array
                           maxProperties: 4096
                           type: object
@@ -1209,6 +1223,8 @@ spec:
                           message: "the operators In and NotIn need `values`, and the others take none"
                         - rule: "!has(self.fieldSelectors) || size(self.fieldSelectors) == size(['metadata.name', 'metadata.namespace', 'spec.nodeName', 'status.phase', 'status.podIP'].filter(f, f in self.fieldSelectors))"
                           message: "`fieldSelectors` may have metadata.name, metadata.namespace, spec.nodeName, status.phase and status.podIP"
+                        - rule: "!has(self.fieldSelectors) || !('status.phase' in self.fieldSelectors) || self.fieldSelectors['status.phase'] in ['Pending', 'Running', 'Succeeded', 'Failed', 'Unknown']"
+                          message: "status.phase may be Pending, Running, Succeeded, Failed or Unknown"
                       type: object
                       description: Selects the pods that match all criteria.
                     mode:
@@ -1275,7 +1291,7 @@ spec:
                       properties:
                         namespaces:
                           maxItems: 4096
-                          items: {minLength: 1, type: string}
+                          items: {pattern: "^[a-z0-9][a-z0-9-]*$", minLength: 1, type: string}
                           nullable: true
                           type: array
                           description: Pods in these namespaces. Defaults to the namespace of the object.
@@ -1324,7 +1340,7 @@ spec:
                           additionalProperties:
                             minItems: 1
                             maxItems: 4096
-                            items: {minLength: 1, type: string}
+                            items: {pattern: "^[^/ ]+$", minLength: 1, type: string}
                             type: array
                           maxProperties: 4096
                           type: object
@@ -1350,6 +1366,8 @@ spec:
                           message: "the operators In and NotIn need `values`, and the others take none"
                         - rule: "!has(self.fieldSelectors) || size(self.fieldSelectors) == size(['metadata.name', 'metadata.namespace', 'spec.nodeName', 'status.phase', 'status.podIP'].filter(f, f in self.fieldSelectors))"
                           message: "`fieldSelectors` may have metadata.name, metadata.namespace, spec.nodeName, status.phase and status.podIP"
+                        - rule: "!has(self.fieldSelectors) || !('status.phase' in self.fieldSelectors) || self.fieldSelectors['status.phase'] in ['Pending', 'Running', 'Succeeded', 'Failed', 'Unknown']"
+                          message: "status.phase may be Pending, Running, Succeeded, Failed or Unknown"
                       type: object
                       description: Selects the pods that match all criteria.
                     mode:
@@ -1386,7 +1404,7 @@ spec:
                           message: "expected a duration with a unit, e.g. 100ms, 30s or 1h30m"
                     path:
                       minLength: 1
-                      maxLength: 256
+                      maxLength: 200
                       type: string
                       description: "Path of the request, with at most one `*`. By default, all paths match."
                       x-kubernetes-validations:
@@ -1394,7 +1412,7 @@ spec:
                           message: "expected a path with at most one `*` and no query, e.g. /api/*"
                     method:
                       minLength: 1
-                      maxLength: 32
+                      maxLength: 16
                       type: string
                       description: "Method of the request. By default, all methods match."
                       x-kubernetes-validations:
@@ -1490,6 +1508,8 @@ spec:
                       message: "an HTTPChaos needs either `abort: true` or a `delay`"
                     - rule: "!has(self.delay) || duration(self.delay) > duration('0s') && duration(self.delay) <= duration('60s')"
                       message: "`delay` is out of range; expected more than 0 and at most 60s"
+                    - rule: "!has(self.path) || !self.path.contains('${')"
+                      message: "`path` has a `${...}` that no tool has replaced"
                   type: object
                   description: Aborts or delays the HTTP/1.1 requests that pods receive and send.
                 stressChaos: {x-kubernetes-preserve-unknown-fields: true}
@@ -1520,6 +1540,9 @@ spec:
                             maxLength: 253
                             type: string
                             description: "Name that `entry` and `children` refer to."
+                            x-kubernetes-validations:
+                              - rule: "self.matches(r'^[A-Za-z0-9][A-Za-z0-9_.-]*$')"
+                                message: "expected letters, digits, `-`, `_` and `.`, e.g. network-delay"
                           templateType:
                             minLength: 1
                             maxLength: 32
@@ -1581,7 +1604,10 @@ spec:
                                     properties:
                                       namespaces:
                                         maxItems: 4096
-                                        items: {minLength: 1, type: string}
+                                        items:
+                                          pattern: "^[a-z0-9][a-z0-9-]*$"
+                                          minLength: 1
+                                          type: string
                                         nullable: true
                                         type: array
                                         description: Pods in these namespaces. Defaults to the namespace of the object.
@@ -1633,7 +1659,7 @@ spec:
                                         additionalProperties:
                                           minItems: 1
                                           maxItems: 4096
-                                          items: {minLength: 1, type: string}
+                                          items: {pattern: "^[^/ ]+$", minLength: 1, type: string}
                                           type: array
                                         maxProperties: 4096
                                         type: object
@@ -1659,6 +1685,8 @@ spec:
                                         message: "the operators In and NotIn need `values`, and the others take none"
                                       - rule: "!has(self.fieldSelectors) || size(self.fieldSelectors) == size(['metadata.name', 'metadata.namespace', 'spec.nodeName', 'status.phase', 'status.podIP'].filter(f, f in self.fieldSelectors))"
                                         message: "`fieldSelectors` may have metadata.name, metadata.namespace, spec.nodeName, status.phase and status.podIP"
+                                      - rule: "!has(self.fieldSelectors) || !('status.phase' in self.fieldSelectors) || self.fieldSelectors['status.phase'] in ['Pending', 'Running', 'Succeeded', 'Failed', 'Unknown']"
+                                        message: "status.phase may be Pending, Running, Succeeded, Failed or Unknown"
                                     type: object
                                     description: Selects the pods that match all criteria.
                                   mode:
@@ -1689,7 +1717,10 @@ spec:
                                         properties:
                                           namespaces:
                                             maxItems: 4096
-                                            items: {minLength: 1, type: string}
+                                            items:
+                                              pattern: "^[a-z0-9][a-z0-9-]*$"
+                                              minLength: 1
+                                              type: string
                                             nullable: true
                                             type: array
                                             description: Pods in these namespaces. Defaults to the namespace of the object.
@@ -1741,7 +1772,7 @@ spec:
                                             additionalProperties:
                                               minItems: 1
                                               maxItems: 4096
-                                              items: {minLength: 1, type: string}
+                                              items: {pattern: "^[^/ ]+$", minLength: 1, type: string}
                                               type: array
                                             maxProperties: 4096
                                             type: object
@@ -1767,6 +1798,8 @@ spec:
                                             message: "the operators In and NotIn need `values`, and the others take none"
                                           - rule: "!has(self.fieldSelectors) || size(self.fieldSelectors) == size(['metadata.name', 'metadata.namespace', 'spec.nodeName', 'status.phase', 'status.podIP'].filter(f, f in self.fieldSelectors))"
                                             message: "`fieldSelectors` may have metadata.name, metadata.namespace, spec.nodeName, status.phase and status.podIP"
+                                          - rule: "!has(self.fieldSelectors) || !('status.phase' in self.fieldSelectors) || self.fieldSelectors['status.phase'] in ['Pending', 'Running', 'Succeeded', 'Failed', 'Unknown']"
+                                            message: "status.phase may be Pending, Running, Succeeded, Failed or Unknown"
                                         type: object
                                         description: Selects the pods that match all criteria.
                                       mode:
@@ -1793,9 +1826,9 @@ spec:
                                     enum: [to, from, both, ""]
                                     description: "Packets to the target, from it, or both. Default: to."
                                   externalTargets:
-                                    maxItems: 1024
+                                    maxItems: 512
                                     items:
-                                      pattern: "^([A-Za-z0-9_.-]+|[0-9.]+/[0-9]+|\\[[0-9A-Fa-f:./]+\\])(:[0-9]{1,5})?$|^[0-9A-Fa-f:.]+(/[0-9]+)?$"
+                                      pattern: "^(([A-Za-z0-9_.-]*[A-Za-z_-][0-9]*\\.?|((25[0-5]|(2[0-4]|1?[0-9])?[0-9])\\.){3}(25[0-5]|(2[0-4]|1?[0-9])?[0-9])(/(3[0-2]|[12]?[0-9]))?|\\[[0-9A-Fa-f:./]+\\])(:([1-9][0-9]{0,3}|([1-5][0-9]|6[0-5])[0-9]{3}))?|([0-9A-Fa-f]*:){2}[0-9A-Fa-f:.]*(/[0-9]+)?)$"
                                       minLength: 1
                                       maxLength: 260
                                       type: string
@@ -1841,7 +1874,7 @@ spec:
                                         type: string
                                         description: "Correlation with the previous packet, in percent."
                                         x-kubernetes-validations:
-                                          - rule: "self.matches(r'^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$')"
+                                          - rule: "self.matches(r'^(100(\\.0+)?|[0-9]{1,2}(\\.[0-9]+)?)$')"
                                             message: "expected a number from 0 to 100 without %, e.g. \"25\""
                                       reorder:
                                         properties:
@@ -1850,14 +1883,14 @@ spec:
                                             type: string
                                             description: Percentage of packets that are sent ahead of the delayed ones.
                                             x-kubernetes-validations:
-                                              - rule: "self.matches(r'^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$')"
+                                              - rule: "self.matches(r'^(100(\\.0+)?|[0-9]{1,2}(\\.[0-9]+)?)$')"
                                                 message: "expected a number from 0 to 100 without %, e.g. \"25\""
                                           correlation:
                                             maxLength: 32
                                             type: string
                                             description: "Correlation with the previous packet, in percent."
                                             x-kubernetes-validations:
-                                              - rule: "self.matches(r'^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$')"
+                                              - rule: "self.matches(r'^(100(\\.0+)?|[0-9]{1,2}(\\.[0-9]+)?)$')"
                                                 message: "expected a number from 0 to 100 without %, e.g. \"25\""
                                           gap:
                                             minimum: 0
@@ -1887,14 +1920,14 @@ spec:
                                         type: string
                                         description: Percentage of packets.
                                         x-kubernetes-validations:
-                                          - rule: "self.matches(r'^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$')"
+                                          - rule: "self.matches(r'^(100(\\.0+)?|[0-9]{1,2}(\\.[0-9]+)?)$')"
                                             message: "expected a number from 0 to 100 without %, e.g. \"25\""
                                       correlation:
                                         maxLength: 32
                                         type: string
                                         description: "Correlation with the previous packet, in percent."
                                         x-kubernetes-validations:
-                                          - rule: "self.matches(r'^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$')"
+                                          - rule: "self.matches(r'^(100(\\.0+)?|[0-9]{1,2}(\\.[0-9]+)?)$')"
                                             message: "expected a number from 0 to 100 without %, e.g. \"25\""
                                     required: [loss]
                                     x-kubernetes-validations:
@@ -1909,14 +1942,14 @@ spec:
                                         type: string
                                         description: Percentage of packets.
                                         x-kubernetes-validations:
-                                          - rule: "self.matches(r'^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$')"
+                                          - rule: "self.matches(r'^(100(\\.0+)?|[0-9]{1,2}(\\.[0-9]+)?)$')"
                                             message: "expected a number from 0 to 100 without %, e.g. \"25\""
                                       correlation:
                                         maxLength: 32
                                         type: string
                                         description: "Correlation with the previous packet, in percent."
                                         x-kubernetes-validations:
-                                          - rule: "self.matches(r'^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$')"
+                                          - rule: "self.matches(r'^(100(\\.0+)?|[0-9]{1,2}(\\.[0-9]+)?)$')"
                                             message: "expected a number from 0 to 100 without %, e.g. \"25\""
                                     required: [duplicate]
                                     x-kubernetes-validations:
@@ -1931,14 +1964,14 @@ spec:
                                         type: string
                                         description: Percentage of packets.
                                         x-kubernetes-validations:
-                                          - rule: "self.matches(r'^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$')"
+                                          - rule: "self.matches(r'^(100(\\.0+)?|[0-9]{1,2}(\\.[0-9]+)?)$')"
                                             message: "expected a number from 0 to 100 without %, e.g. \"25\""
                                       correlation:
                                         maxLength: 32
                                         type: string
                                         description: "Correlation with the previous packet, in percent."
                                         x-kubernetes-validations:
-                                          - rule: "self.matches(r'^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$')"
+                                          - rule: "self.matches(r'^(100(\\.0+)?|[0-9]{1,2}(\\.[0-9]+)?)$')"
                                             message: "expected a number from 0 to 100 without %, e.g. \"25\""
                                     required: [corrupt]
                                     x-kubernetes-validations:
@@ -2028,6 +2061,8 @@ spec:
                                     message: "traffic within a pod cannot be selected by the device `lo`; expected another, e.g. eth0"
                                   - rule: "!(has(self.delay) || has(self.loss) || has(self.duplicate) || has(self.corrupt) || has(self.rate)) || has(self.rate) || has(self.loss) && double(self.loss.loss) > 0.0 || has(self.duplicate) && double(self.duplicate.duplicate) > 0.0 || has(self.corrupt) && double(self.corrupt.corrupt) > 0.0 || has(self.delay) && (duration(self.delay.latency) > duration('0s') || has(self.delay.jitter) && duration(self.delay.jitter) > duration('0s'))"
                                     message: "all percentages and durations are 0, so the fault has no effect"
+                                  - rule: "!has(self.loss) || double(self.loss.loss) < 100.0 || !(has(self.rate) || has(self.duplicate) && double(self.duplicate.duplicate) > 0.0 || has(self.corrupt) && double(self.corrupt.corrupt) > 0.0 || has(self.delay) && duration(self.delay.latency) > duration('0s'))"
+                                    message: "a loss of 100 drops all packets, so it cannot be combined with another effect"
                                 type: object
                                 description: A network fault between pods.
                               podChaos:
@@ -2040,7 +2075,10 @@ spec:
                                     properties:
                                       namespaces:
                                         maxItems: 4096
-                                        items: {minLength: 1, type: string}
+                                        items:
+                                          pattern: "^[a-z0-9][a-z0-9-]*$"
+                                          minLength: 1
+                                          type: string
                                         nullable: true
                                         type: array
                                         description: Pods in these namespaces. Defaults to the namespace of the object.
@@ -2092,7 +2130,7 @@ spec:
                                         additionalProperties:
                                           minItems: 1
                                           maxItems: 4096
-                                          items: {minLength: 1, type: string}
+                                          items: {pattern: "^[^/ ]+$", minLength: 1, type: string}
                                           type: array
                                         maxProperties: 4096
                                         type: object
@@ -2118,6 +2156,8 @@ spec:
                                         message: "the operators In and NotIn need `values`, and the others take none"
                                       - rule: "!has(self.fieldSelectors) || size(self.fieldSelectors) == size(['metadata.name', 'metadata.namespace', 'spec.nodeName', 'status.phase', 'status.podIP'].filter(f, f in self.fieldSelectors))"
                                         message: "`fieldSelectors` may have metadata.name, metadata.namespace, spec.nodeName, status.phase and status.podIP"
+                                      - rule: "!has(self.fieldSelectors) || !('status.phase' in self.fieldSelectors) || self.fieldSelectors['status.phase'] in ['Pending', 'Running', 'Succeeded', 'Failed', 'Unknown']"
+                                        message: "status.phase may be Pending, Running, Succeeded, Failed or Unknown"
                                     type: object
                                     description: Selects the pods that match all criteria.
                                   mode:
@@ -2181,7 +2221,10 @@ spec:
                                     properties:
                                       namespaces:
                                         maxItems: 4096
-                                        items: {minLength: 1, type: string}
+                                        items:
+                                          pattern: "^[a-z0-9][a-z0-9-]*$"
+                                          minLength: 1
+                                          type: string
                                         nullable: true
                                         type: array
                                         description: Pods in these namespaces. Defaults to the namespace of the object.
@@ -2233,7 +2276,7 @@ spec:
                                         additionalProperties:
                                           minItems: 1
                                           maxItems: 4096
-                                          items: {minLength: 1, type: string}
+                                          items: {pattern: "^[^/ ]+$", minLength: 1, type: string}
                                           type: array
                                         maxProperties: 4096
                                         type: object
@@ -2259,6 +2302,8 @@ spec:
                                         message: "the operators In and NotIn need `values`, and the others take none"
                                       - rule: "!has(self.fieldSelectors) || size(self.fieldSelectors) == size(['metadata.name', 'metadata.namespace', 'spec.nodeName', 'status.phase', 'status.podIP'].filter(f, f in self.fieldSelectors))"
                                         message: "`fieldSelectors` may have metadata.name, metadata.namespace, spec.nodeName, status.phase and status.podIP"
+                                      - rule: "!has(self.fieldSelectors) || !('status.phase' in self.fieldSelectors) || self.fieldSelectors['status.phase'] in ['Pending', 'Running', 'Succeeded', 'Failed', 'Unknown']"
+                                        message: "status.phase may be Pending, Running, Succeeded, Failed or Unknown"
                                     type: object
                                     description: Selects the pods that match all criteria.
                                   mode:
@@ -2327,7 +2372,10 @@ spec:
                                     properties:
                                       namespaces:
                                         maxItems: 4096
-                                        items: {minLength: 1, type: string}
+                                        items:
+                                          pattern: "^[a-z0-9][a-z0-9-]*$"
+                                          minLength: 1
+                                          type: string
                                         nullable: true
                                         type: array
                                         description: Pods in these namespaces. Defaults to the namespace of the object.
@@ -2379,7 +2427,7 @@ spec:
                                         additionalProperties:
                                           minItems: 1
                                           maxItems: 4096
-                                          items: {minLength: 1, type: string}
+                                          items: {pattern: "^[^/ ]+$", minLength: 1, type: string}
                                           type: array
                                         maxProperties: 4096
                                         type: object
@@ -2405,6 +2453,8 @@ spec:
                                         message: "the operators In and NotIn need `values`, and the others take none"
                                       - rule: "!has(self.fieldSelectors) || size(self.fieldSelectors) == size(['metadata.name', 'metadata.namespace', 'spec.nodeName', 'status.phase', 'status.podIP'].filter(f, f in self.fieldSelectors))"
                                         message: "`fieldSelectors` may have metadata.name, metadata.namespace, spec.nodeName, status.phase and status.podIP"
+                                      - rule: "!has(self.fieldSelectors) || !('status.phase' in self.fieldSelectors) || self.fieldSelectors['status.phase'] in ['Pending', 'Running', 'Succeeded', 'Failed', 'Unknown']"
+                                        message: "status.phase may be Pending, Running, Succeeded, Failed or Unknown"
                                     type: object
                                     description: Selects the pods that match all criteria.
                                   mode:
@@ -2444,7 +2494,7 @@ spec:
                                         message: "expected a duration with a unit, e.g. 100ms, 30s or 1h30m"
                                   path:
                                     minLength: 1
-                                    maxLength: 256
+                                    maxLength: 200
                                     type: string
                                     description: "Path of the request, with at most one `*`. By default, all paths match."
                                     x-kubernetes-validations:
@@ -2452,7 +2502,7 @@ spec:
                                         message: "expected a path with at most one `*` and no query, e.g. /api/*"
                                   method:
                                     minLength: 1
-                                    maxLength: 32
+                                    maxLength: 16
                                     type: string
                                     description: "Method of the request. By default, all methods match."
                                     x-kubernetes-validations:
@@ -2549,6 +2599,8 @@ spec:
                                     message: "an HTTPChaos needs either `abort: true` or a `delay`"
                                   - rule: "!has(self.delay) || duration(self.delay) > duration('0s') && duration(self.delay) <= duration('60s')"
                                     message: "`delay` is out of range; expected more than 0 and at most 60s"
+                                  - rule: "!has(self.path) || !self.path.contains('${')"
+                                    message: "`path` has a `${...}` that no tool has replaced"
                                 type: object
                                 description: Aborts or delays the HTTP/1.1 requests that pods receive and send.
                               stressChaos: {x-kubernetes-preserve-unknown-fields: true}
@@ -2572,8 +2624,10 @@ spec:
                                 message: "type DNSChaos needs `dnsChaos`"
                               - rule: "self.type != 'HTTPChaos' || has(self.httpChaos)"
                                 message: "type HTTPChaos needs `httpChaos`"
-                              - rule: "!self.schedule.matches('@every (0+([.]0*)?[a-z]+)+$')"
-                                message: "the interval is 0; expected e.g. `@every 10m`"
+                              - rule: "!self.schedule.matches('@every ((0+([.]0*)?[a-z]+)+|[0-9]{1,3}ms|0[.][0-9]*s)$')"
+                                message: "the interval is less than 1s; expected e.g. `@every 10m`"
+                              - rule: "!(self.type == 'NetworkChaos' && has(self.networkChaos) && !has(self.networkChaos.duration) || self.type == 'DNSChaos' && has(self.dnsChaos) && !has(self.dnsChaos.duration) || self.type == 'HTTPChaos' && has(self.httpChaos) && !has(self.httpChaos.duration) || self.type == 'PodChaos' && has(self.podChaos) && !has(self.podChaos.duration) && self.podChaos.action == 'pod-failure')"
+                                message: "a scheduled fault needs its `duration`"
                             type: object
                             description: Repeats a fault until the deadline.
                           task:
@@ -2657,13 +2711,11 @@ spec:
                               http:
                                 properties:
                                   url:
+                                    pattern: "^https?://[^ $/]+(/[^ ]*)?$"
                                     minLength: 1
                                     maxLength: 2048
                                     type: string
                                     description: Request URL.
-                                    x-kubernetes-validations:
-                                      - rule: "self.matches(r'^https?://[^ ]+$')"
-                                        message: "expected a URL with http:// or https://, e.g. http://web:8080/health"
                                   method:
                                     minLength: 1
                                     type: string
@@ -2721,7 +2773,10 @@ spec:
                                 properties:
                                   namespaces:
                                     maxItems: 4096
-                                    items: {minLength: 1, type: string}
+                                    items:
+                                      pattern: "^[a-z0-9][a-z0-9-]*$"
+                                      minLength: 1
+                                      type: string
                                     nullable: true
                                     type: array
                                     description: Pods in these namespaces. Defaults to the namespace of the object.
@@ -2770,7 +2825,7 @@ spec:
                                     additionalProperties:
                                       minItems: 1
                                       maxItems: 4096
-                                      items: {minLength: 1, type: string}
+                                      items: {pattern: "^[^/ ]+$", minLength: 1, type: string}
                                       type: array
                                     maxProperties: 4096
                                     type: object
@@ -2796,6 +2851,8 @@ spec:
                                     message: "the operators In and NotIn need `values`, and the others take none"
                                   - rule: "!has(self.fieldSelectors) || size(self.fieldSelectors) == size(['metadata.name', 'metadata.namespace', 'spec.nodeName', 'status.phase', 'status.podIP'].filter(f, f in self.fieldSelectors))"
                                     message: "`fieldSelectors` may have metadata.name, metadata.namespace, spec.nodeName, status.phase and status.podIP"
+                                  - rule: "!has(self.fieldSelectors) || !('status.phase' in self.fieldSelectors) || self.fieldSelectors['status.phase'] in ['Pending', 'Running', 'Succeeded', 'Failed', 'Unknown']"
+                                    message: "status.phase may be Pending, Running, Succeeded, Failed or Unknown"
                                 type: object
                                 description: Selects the pods that match all criteria.
                               mode:
@@ -2826,7 +2883,10 @@ spec:
                                     properties:
                                       namespaces:
                                         maxItems: 4096
-                                        items: {minLength: 1, type: string}
+                                        items:
+                                          pattern: "^[a-z0-9][a-z0-9-]*$"
+                                          minLength: 1
+                                          type: string
                                         nullable: true
                                         type: array
                                         description: Pods in these namespaces. Defaults to the namespace of the object.
@@ -2878,7 +2938,7 @@ spec:
                                         additionalProperties:
                                           minItems: 1
                                           maxItems: 4096
-                                          items: {minLength: 1, type: string}
+                                          items: {pattern: "^[^/ ]+$", minLength: 1, type: string}
                                           type: array
                                         maxProperties: 4096
                                         type: object
@@ -2904,6 +2964,8 @@ spec:
                                         message: "the operators In and NotIn need `values`, and the others take none"
                                       - rule: "!has(self.fieldSelectors) || size(self.fieldSelectors) == size(['metadata.name', 'metadata.namespace', 'spec.nodeName', 'status.phase', 'status.podIP'].filter(f, f in self.fieldSelectors))"
                                         message: "`fieldSelectors` may have metadata.name, metadata.namespace, spec.nodeName, status.phase and status.podIP"
+                                      - rule: "!has(self.fieldSelectors) || !('status.phase' in self.fieldSelectors) || self.fieldSelectors['status.phase'] in ['Pending', 'Running', 'Succeeded', 'Failed', 'Unknown']"
+                                        message: "status.phase may be Pending, Running, Succeeded, Failed or Unknown"
                                     type: object
                                     description: Selects the pods that match all criteria.
                                   mode:
@@ -2930,9 +2992,9 @@ spec:
                                 enum: [to, from, both, ""]
                                 description: "Packets to the target, from it, or both. Default: to."
                               externalTargets:
-                                maxItems: 1024
+                                maxItems: 512
                                 items:
-                                  pattern: "^([A-Za-z0-9_.-]+|[0-9.]+/[0-9]+|\\[[0-9A-Fa-f:./]+\\])(:[0-9]{1,5})?$|^[0-9A-Fa-f:.]+(/[0-9]+)?$"
+                                  pattern: "^(([A-Za-z0-9_.-]*[A-Za-z_-][0-9]*\\.?|((25[0-5]|(2[0-4]|1?[0-9])?[0-9])\\.){3}(25[0-5]|(2[0-4]|1?[0-9])?[0-9])(/(3[0-2]|[12]?[0-9]))?|\\[[0-9A-Fa-f:./]+\\])(:([1-9][0-9]{0,3}|([1-5][0-9]|6[0-5])[0-9]{3}))?|([0-9A-Fa-f]*:){2}[0-9A-Fa-f:.]*(/[0-9]+)?)$"
                                   minLength: 1
                                   maxLength: 260
                                   type: string
@@ -2978,7 +3040,7 @@ spec:
                                     type: string
                                     description: "Correlation with the previous packet, in percent."
                                     x-kubernetes-validations:
-                                      - rule: "self.matches(r'^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$')"
+                                      - rule: "self.matches(r'^(100(\\.0+)?|[0-9]{1,2}(\\.[0-9]+)?)$')"
                                         message: "expected a number from 0 to 100 without %, e.g. \"25\""
                                   reorder:
                                     properties:
@@ -2987,14 +3049,14 @@ spec:
                                         type: string
                                         description: Percentage of packets that are sent ahead of the delayed ones.
                                         x-kubernetes-validations:
-                                          - rule: "self.matches(r'^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$')"
+                                          - rule: "self.matches(r'^(100(\\.0+)?|[0-9]{1,2}(\\.[0-9]+)?)$')"
                                             message: "expected a number from 0 to 100 without %, e.g. \"25\""
                                       correlation:
                                         maxLength: 32
                                         type: string
                                         description: "Correlation with the previous packet, in percent."
                                         x-kubernetes-validations:
-                                          - rule: "self.matches(r'^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$')"
+                                          - rule: "self.matches(r'^(100(\\.0+)?|[0-9]{1,2}(\\.[0-9]+)?)$')"
                                             message: "expected a number from 0 to 100 without %, e.g. \"25\""
                                       gap:
                                         minimum: 0
@@ -3024,14 +3086,14 @@ spec:
                                     type: string
                                     description: Percentage of packets.
                                     x-kubernetes-validations:
-                                      - rule: "self.matches(r'^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$')"
+                                      - rule: "self.matches(r'^(100(\\.0+)?|[0-9]{1,2}(\\.[0-9]+)?)$')"
                                         message: "expected a number from 0 to 100 without %, e.g. \"25\""
                                   correlation:
                                     maxLength: 32
                                     type: string
                                     description: "Correlation with the previous packet, in percent."
                                     x-kubernetes-validations:
-                                      - rule: "self.matches(r'^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$')"
+                                      - rule: "self.matches(r'^(100(\\.0+)?|[0-9]{1,2}(\\.[0-9]+)?)$')"
                                         message: "expected a number from 0 to 100 without %, e.g. \"25\""
                                 required: [loss]
                                 x-kubernetes-validations:
@@ -3046,14 +3108,14 @@ spec:
                                     type: string
                                     description: Percentage of packets.
                                     x-kubernetes-validations:
-                                      - rule: "self.matches(r'^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$')"
+                                      - rule: "self.matches(r'^(100(\\.0+)?|[0-9]{1,2}(\\.[0-9]+)?)$')"
                                         message: "expected a number from 0 to 100 without %, e.g. \"25\""
                                   correlation:
                                     maxLength: 32
                                     type: string
                                     description: "Correlation with the previous packet, in percent."
                                     x-kubernetes-validations:
-                                      - rule: "self.matches(r'^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$')"
+                                      - rule: "self.matches(r'^(100(\\.0+)?|[0-9]{1,2}(\\.[0-9]+)?)$')"
                                         message: "expected a number from 0 to 100 without %, e.g. \"25\""
                                 required: [duplicate]
                                 x-kubernetes-validations:
@@ -3068,14 +3130,14 @@ spec:
                                     type: string
                                     description: Percentage of packets.
                                     x-kubernetes-validations:
-                                      - rule: "self.matches(r'^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$')"
+                                      - rule: "self.matches(r'^(100(\\.0+)?|[0-9]{1,2}(\\.[0-9]+)?)$')"
                                         message: "expected a number from 0 to 100 without %, e.g. \"25\""
                                   correlation:
                                     maxLength: 32
                                     type: string
                                     description: "Correlation with the previous packet, in percent."
                                     x-kubernetes-validations:
-                                      - rule: "self.matches(r'^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$')"
+                                      - rule: "self.matches(r'^(100(\\.0+)?|[0-9]{1,2}(\\.[0-9]+)?)$')"
                                         message: "expected a number from 0 to 100 without %, e.g. \"25\""
                                 required: [corrupt]
                                 x-kubernetes-validations:
@@ -3165,6 +3227,8 @@ spec:
                                 message: "traffic within a pod cannot be selected by the device `lo`; expected another, e.g. eth0"
                               - rule: "!(has(self.delay) || has(self.loss) || has(self.duplicate) || has(self.corrupt) || has(self.rate)) || has(self.rate) || has(self.loss) && double(self.loss.loss) > 0.0 || has(self.duplicate) && double(self.duplicate.duplicate) > 0.0 || has(self.corrupt) && double(self.corrupt.corrupt) > 0.0 || has(self.delay) && (duration(self.delay.latency) > duration('0s') || has(self.delay.jitter) && duration(self.delay.jitter) > duration('0s'))"
                                 message: "all percentages and durations are 0, so the fault has no effect"
+                              - rule: "!has(self.loss) || double(self.loss.loss) < 100.0 || !(has(self.rate) || has(self.duplicate) && double(self.duplicate.duplicate) > 0.0 || has(self.corrupt) && double(self.corrupt.corrupt) > 0.0 || has(self.delay) && duration(self.delay.latency) > duration('0s'))"
+                                message: "a loss of 100 drops all packets, so it cannot be combined with another effect"
                             type: object
                             description: A network fault between pods.
                           podChaos:
@@ -3177,7 +3241,10 @@ spec:
                                 properties:
                                   namespaces:
                                     maxItems: 4096
-                                    items: {minLength: 1, type: string}
+                                    items:
+                                      pattern: "^[a-z0-9][a-z0-9-]*$"
+                                      minLength: 1
+                                      type: string
                                     nullable: true
                                     type: array
                                     description: Pods in these namespaces. Defaults to the namespace of the object.
@@ -3226,7 +3293,7 @@ spec:
                                     additionalProperties:
                                       minItems: 1
                                       maxItems: 4096
-                                      items: {minLength: 1, type: string}
+                                      items: {pattern: "^[^/ ]+$", minLength: 1, type: string}
                                       type: array
                                     maxProperties: 4096
                                     type: object
@@ -3252,6 +3319,8 @@ spec:
                                     message: "the operators In and NotIn need `values`, and the others take none"
                                   - rule: "!has(self.fieldSelectors) || size(self.fieldSelectors) == size(['metadata.name', 'metadata.namespace', 'spec.nodeName', 'status.phase', 'status.podIP'].filter(f, f in self.fieldSelectors))"
                                     message: "`fieldSelectors` may have metadata.name, metadata.namespace, spec.nodeName, status.phase and status.podIP"
+                                  - rule: "!has(self.fieldSelectors) || !('status.phase' in self.fieldSelectors) || self.fieldSelectors['status.phase'] in ['Pending', 'Running', 'Succeeded', 'Failed', 'Unknown']"
+                                    message: "status.phase may be Pending, Running, Succeeded, Failed or Unknown"
                                 type: object
                                 description: Selects the pods that match all criteria.
                               mode:
@@ -3314,7 +3383,10 @@ spec:
                                 properties:
                                   namespaces:
                                     maxItems: 4096
-                                    items: {minLength: 1, type: string}
+                                    items:
+                                      pattern: "^[a-z0-9][a-z0-9-]*$"
+                                      minLength: 1
+                                      type: string
                                     nullable: true
                                     type: array
                                     description: Pods in these namespaces. Defaults to the namespace of the object.
@@ -3363,7 +3435,7 @@ spec:
                                     additionalProperties:
                                       minItems: 1
                                       maxItems: 4096
-                                      items: {minLength: 1, type: string}
+                                      items: {pattern: "^[^/ ]+$", minLength: 1, type: string}
                                       type: array
                                     maxProperties: 4096
                                     type: object
@@ -3389,6 +3461,8 @@ spec:
                                     message: "the operators In and NotIn need `values`, and the others take none"
                                   - rule: "!has(self.fieldSelectors) || size(self.fieldSelectors) == size(['metadata.name', 'metadata.namespace', 'spec.nodeName', 'status.phase', 'status.podIP'].filter(f, f in self.fieldSelectors))"
                                     message: "`fieldSelectors` may have metadata.name, metadata.namespace, spec.nodeName, status.phase and status.podIP"
+                                  - rule: "!has(self.fieldSelectors) || !('status.phase' in self.fieldSelectors) || self.fieldSelectors['status.phase'] in ['Pending', 'Running', 'Succeeded', 'Failed', 'Unknown']"
+                                    message: "status.phase may be Pending, Running, Succeeded, Failed or Unknown"
                                 type: object
                                 description: Selects the pods that match all criteria.
                               mode:
@@ -3456,7 +3530,10 @@ spec:
                                 properties:
                                   namespaces:
                                     maxItems: 4096
-                                    items: {minLength: 1, type: string}
+                                    items:
+                                      pattern: "^[a-z0-9][a-z0-9-]*$"
+                                      minLength: 1
+                                      type: string
                                     nullable: true
                                     type: array
                                     description: Pods in these namespaces. Defaults to the namespace of the object.
@@ -3505,7 +3582,7 @@ spec:
                                     additionalProperties:
                                       minItems: 1
                                       maxItems: 4096
-                                      items: {minLength: 1, type: string}
+                                      items: {pattern: "^[^/ ]+$", minLength: 1, type: string}
                                       type: array
                                     maxProperties: 4096
                                     type: object
@@ -3531,6 +3608,8 @@ spec:
                                     message: "the operators In and NotIn need `values`, and the others take none"
                                   - rule: "!has(self.fieldSelectors) || size(self.fieldSelectors) == size(['metadata.name', 'metadata.namespace', 'spec.nodeName', 'status.phase', 'status.podIP'].filter(f, f in self.fieldSelectors))"
                                     message: "`fieldSelectors` may have metadata.name, metadata.namespace, spec.nodeName, status.phase and status.podIP"
+                                  - rule: "!has(self.fieldSelectors) || !('status.phase' in self.fieldSelectors) || self.fieldSelectors['status.phase'] in ['Pending', 'Running', 'Succeeded', 'Failed', 'Unknown']"
+                                    message: "status.phase may be Pending, Running, Succeeded, Failed or Unknown"
                                 type: object
                                 description: Selects the pods that match all criteria.
                               mode:
@@ -3570,7 +3649,7 @@ spec:
                                     message: "expected a duration with a unit, e.g. 100ms, 30s or 1h30m"
                               path:
                                 minLength: 1
-                                maxLength: 256
+                                maxLength: 200
                                 type: string
                                 description: "Path of the request, with at most one `*`. By default, all paths match."
                                 x-kubernetes-validations:
@@ -3578,7 +3657,7 @@ spec:
                                     message: "expected a path with at most one `*` and no query, e.g. /api/*"
                               method:
                                 minLength: 1
-                                maxLength: 32
+                                maxLength: 16
                                 type: string
                                 description: "Method of the request. By default, all methods match."
                                 x-kubernetes-validations:
@@ -3674,6 +3753,8 @@ spec:
                                 message: "an HTTPChaos needs either `abort: true` or a `delay`"
                               - rule: "!has(self.delay) || duration(self.delay) > duration('0s') && duration(self.delay) <= duration('60s')"
                                 message: "`delay` is out of range; expected more than 0 and at most 60s"
+                              - rule: "!has(self.path) || !self.path.contains('${')"
+                                message: "`path` has a `${...}` that no tool has replaced"
                             type: object
                             description: Aborts or delays the HTTP/1.1 requests that pods receive and send.
                           stressChaos: {x-kubernetes-preserve-unknown-fields: true}
@@ -3734,8 +3815,8 @@ spec:
                   message: "type HTTPChaos needs `httpChaos`"
                 - rule: "self.type != 'Workflow' || has(self.workflow)"
                   message: "type Workflow needs `workflow`"
-                - rule: "!self.schedule.matches('@every (0+([.]0*)?[a-z]+)+$')"
-                  message: "the interval is 0; expected e.g. `@every 10m`"
+                - rule: "!self.schedule.matches('@every ((0+([.]0*)?[a-z]+)+|[0-9]{1,3}ms|0[.][0-9]*s)$')"
+                  message: "the interval is less than 1s; expected e.g. `@every 10m`"
               type: object
               description: Creates a fault or a Workflow on a schedule.
               # END chaos
@@ -3786,6 +3867,9 @@ spec:
                         maxLength: 253
                         type: string
                         description: "Name that `entry` and `children` refer to."
+                        x-kubernetes-validations:
+                          - rule: "self.matches(r'^[A-Za-z0-9][A-Za-z0-9_.-]*$')"
+                            message: "expected letters, digits, `-`, `_` and `.`, e.g. network-delay"
                       templateType:
                         minLength: 1
                         maxLength: 32
@@ -3847,7 +3931,10 @@ spec:
                                 properties:
                                   namespaces:
                                     maxItems: 4096
-                                    items: {minLength: 1, type: string}
+                                    items:
+                                      pattern: "^[a-z0-9][a-z0-9-]*$"
+                                      minLength: 1
+                                      type: string
                                     nullable: true
                                     type: array
                                     description: Pods in these namespaces. Defaults to the namespace of the object.
@@ -3896,7 +3983,7 @@ spec:
                                     additionalProperties:
                                       minItems: 1
                                       maxItems: 4096
-                                      items: {minLength: 1, type: string}
+                                      items: {pattern: "^[^/ ]+$", minLength: 1, type: string}
                                       type: array
                                     maxProperties: 4096
                                     type: object
@@ -3922,6 +4009,8 @@ spec:
                                     message: "the operators In and NotIn need `values`, and the others take none"
                                   - rule: "!has(self.fieldSelectors) || size(self.fieldSelectors) == size(['metadata.name', 'metadata.namespace', 'spec.nodeName', 'status.phase', 'status.podIP'].filter(f, f in self.fieldSelectors))"
                                     message: "`fieldSelectors` may have metadata.name, metadata.namespace, spec.nodeName, status.phase and status.podIP"
+                                  - rule: "!has(self.fieldSelectors) || !('status.phase' in self.fieldSelectors) || self.fieldSelectors['status.phase'] in ['Pending', 'Running', 'Succeeded', 'Failed', 'Unknown']"
+                                    message: "status.phase may be Pending, Running, Succeeded, Failed or Unknown"
                                 type: object
                                 description: Selects the pods that match all criteria.
                               mode:
@@ -3952,7 +4041,10 @@ spec:
                                     properties:
                                       namespaces:
                                         maxItems: 4096
-                                        items: {minLength: 1, type: string}
+                                        items:
+                                          pattern: "^[a-z0-9][a-z0-9-]*$"
+                                          minLength: 1
+                                          type: string
                                         nullable: true
                                         type: array
                                         description: Pods in these namespaces. Defaults to the namespace of the object.
@@ -4004,7 +4096,7 @@ spec:
                                         additionalProperties:
                                           minItems: 1
                                           maxItems: 4096
-                                          items: {minLength: 1, type: string}
+                                          items: {pattern: "^[^/ ]+$", minLength: 1, type: string}
                                           type: array
                                         maxProperties: 4096
                                         type: object
@@ -4030,6 +4122,8 @@ spec:
                                         message: "the operators In and NotIn need `values`, and the others take none"
                                       - rule: "!has(self.fieldSelectors) || size(self.fieldSelectors) == size(['metadata.name', 'metadata.namespace', 'spec.nodeName', 'status.phase', 'status.podIP'].filter(f, f in self.fieldSelectors))"
                                         message: "`fieldSelectors` may have metadata.name, metadata.namespace, spec.nodeName, status.phase and status.podIP"
+                                      - rule: "!has(self.fieldSelectors) || !('status.phase' in self.fieldSelectors) || self.fieldSelectors['status.phase'] in ['Pending', 'Running', 'Succeeded', 'Failed', 'Unknown']"
+                                        message: "status.phase may be Pending, Running, Succeeded, Failed or Unknown"
                                     type: object
                                     description: Selects the pods that match all criteria.
                                   mode:
@@ -4056,9 +4150,9 @@ spec:
                                 enum: [to, from, both, ""]
                                 description: "Packets to the target, from it, or both. Default: to."
                               externalTargets:
-                                maxItems: 1024
+                                maxItems: 512
                                 items:
-                                  pattern: "^([A-Za-z0-9_.-]+|[0-9.]+/[0-9]+|\\[[0-9A-Fa-f:./]+\\])(:[0-9]{1,5})?$|^[0-9A-Fa-f:.]+(/[0-9]+)?$"
+                                  pattern: "^(([A-Za-z0-9_.-]*[A-Za-z_-][0-9]*\\.?|((25[0-5]|(2[0-4]|1?[0-9])?[0-9])\\.){3}(25[0-5]|(2[0-4]|1?[0-9])?[0-9])(/(3[0-2]|[12]?[0-9]))?|\\[[0-9A-Fa-f:./]+\\])(:([1-9][0-9]{0,3}|([1-5][0-9]|6[0-5])[0-9]{3}))?|([0-9A-Fa-f]*:){2}[0-9A-Fa-f:.]*(/[0-9]+)?)$"
                                   minLength: 1
                                   maxLength: 260
                                   type: string
@@ -4104,7 +4198,7 @@ spec:
                                     type: string
                                     description: "Correlation with the previous packet, in percent."
                                     x-kubernetes-validations:
-                                      - rule: "self.matches(r'^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$')"
+                                      - rule: "self.matches(r'^(100(\\.0+)?|[0-9]{1,2}(\\.[0-9]+)?)$')"
                                         message: "expected a number from 0 to 100 without %, e.g. \"25\""
                                   reorder:
                                     properties:
@@ -4113,14 +4207,14 @@ spec:
                                         type: string
                                         description: Percentage of packets that are sent ahead of the delayed ones.
                                         x-kubernetes-validations:
-                                          - rule: "self.matches(r'^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$')"
+                                          - rule: "self.matches(r'^(100(\\.0+)?|[0-9]{1,2}(\\.[0-9]+)?)$')"
                                             message: "expected a number from 0 to 100 without %, e.g. \"25\""
                                       correlation:
                                         maxLength: 32
                                         type: string
                                         description: "Correlation with the previous packet, in percent."
                                         x-kubernetes-validations:
-                                          - rule: "self.matches(r'^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$')"
+                                          - rule: "self.matches(r'^(100(\\.0+)?|[0-9]{1,2}(\\.[0-9]+)?)$')"
                                             message: "expected a number from 0 to 100 without %, e.g. \"25\""
                                       gap:
                                         minimum: 0
@@ -4150,14 +4244,14 @@ spec:
                                     type: string
                                     description: Percentage of packets.
                                     x-kubernetes-validations:
-                                      - rule: "self.matches(r'^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$')"
+                                      - rule: "self.matches(r'^(100(\\.0+)?|[0-9]{1,2}(\\.[0-9]+)?)$')"
                                         message: "expected a number from 0 to 100 without %, e.g. \"25\""
                                   correlation:
                                     maxLength: 32
                                     type: string
                                     description: "Correlation with the previous packet, in percent."
                                     x-kubernetes-validations:
-                                      - rule: "self.matches(r'^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$')"
+                                      - rule: "self.matches(r'^(100(\\.0+)?|[0-9]{1,2}(\\.[0-9]+)?)$')"
                                         message: "expected a number from 0 to 100 without %, e.g. \"25\""
                                 required: [loss]
                                 x-kubernetes-validations:
@@ -4172,14 +4266,14 @@ spec:
                                     type: string
                                     description: Percentage of packets.
                                     x-kubernetes-validations:
-                                      - rule: "self.matches(r'^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$')"
+                                      - rule: "self.matches(r'^(100(\\.0+)?|[0-9]{1,2}(\\.[0-9]+)?)$')"
                                         message: "expected a number from 0 to 100 without %, e.g. \"25\""
                                   correlation:
                                     maxLength: 32
                                     type: string
                                     description: "Correlation with the previous packet, in percent."
                                     x-kubernetes-validations:
-                                      - rule: "self.matches(r'^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$')"
+                                      - rule: "self.matches(r'^(100(\\.0+)?|[0-9]{1,2}(\\.[0-9]+)?)$')"
                                         message: "expected a number from 0 to 100 without %, e.g. \"25\""
                                 required: [duplicate]
                                 x-kubernetes-validations:
@@ -4194,14 +4288,14 @@ spec:
                                     type: string
                                     description: Percentage of packets.
                                     x-kubernetes-validations:
-                                      - rule: "self.matches(r'^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$')"
+                                      - rule: "self.matches(r'^(100(\\.0+)?|[0-9]{1,2}(\\.[0-9]+)?)$')"
                                         message: "expected a number from 0 to 100 without %, e.g. \"25\""
                                   correlation:
                                     maxLength: 32
                                     type: string
                                     description: "Correlation with the previous packet, in percent."
                                     x-kubernetes-validations:
-                                      - rule: "self.matches(r'^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$')"
+                                      - rule: "self.matches(r'^(100(\\.0+)?|[0-9]{1,2}(\\.[0-9]+)?)$')"
                                         message: "expected a number from 0 to 100 without %, e.g. \"25\""
                                 required: [corrupt]
                                 x-kubernetes-validations:
@@ -4291,6 +4385,8 @@ spec:
                                 message: "traffic within a pod cannot be selected by the device `lo`; expected another, e.g. eth0"
                               - rule: "!(has(self.delay) || has(self.loss) || has(self.duplicate) || has(self.corrupt) || has(self.rate)) || has(self.rate) || has(self.loss) && double(self.loss.loss) > 0.0 || has(self.duplicate) && double(self.duplicate.duplicate) > 0.0 || has(self.corrupt) && double(self.corrupt.corrupt) > 0.0 || has(self.delay) && (duration(self.delay.latency) > duration('0s') || has(self.delay.jitter) && duration(self.delay.jitter) > duration('0s'))"
                                 message: "all percentages and durations are 0, so the fault has no effect"
+                              - rule: "!has(self.loss) || double(self.loss.loss) < 100.0 || !(has(self.rate) || has(self.duplicate) && double(self.duplicate.duplicate) > 0.0 || has(self.corrupt) && double(self.corrupt.corrupt) > 0.0 || has(self.delay) && duration(self.delay.latency) > duration('0s'))"
+                                message: "a loss of 100 drops all packets, so it cannot be combined with another effect"
                             type: object
                             description: A network fault between pods.
                           podChaos:
@@ -4303,7 +4399,10 @@ spec:
                                 properties:
                                   namespaces:
                                     maxItems: 4096
-                                    items: {minLength: 1, type: string}
+                                    items:
+                                      pattern: "^[a-z0-9][a-z0-9-]*$"
+                                      minLength: 1
+                                      type: string
                                     nullable: true
                                     type: array
                                     description: Pods in these namespaces. Defaults to the namespace of the object.
@@ -4352,7 +4451,7 @@ spec:
                                     additionalProperties:
                                       minItems: 1
                                       maxItems: 4096
-                                      items: {minLength: 1, type: string}
+                                      items: {pattern: "^[^/ ]+$", minLength: 1, type: string}
                                       type: array
                                     maxProperties: 4096
                                     type: object
@@ -4378,6 +4477,8 @@ spec:
                                     message: "the operators In and NotIn need `values`, and the others take none"
                                   - rule: "!has(self.fieldSelectors) || size(self.fieldSelectors) == size(['metadata.name', 'metadata.namespace', 'spec.nodeName', 'status.phase', 'status.podIP'].filter(f, f in self.fieldSelectors))"
                                     message: "`fieldSelectors` may have metadata.name, metadata.namespace, spec.nodeName, status.phase and status.podIP"
+                                  - rule: "!has(self.fieldSelectors) || !('status.phase' in self.fieldSelectors) || self.fieldSelectors['status.phase'] in ['Pending', 'Running', 'Succeeded', 'Failed', 'Unknown']"
+                                    message: "status.phase may be Pending, Running, Succeeded, Failed or Unknown"
                                 type: object
                                 description: Selects the pods that match all criteria.
                               mode:
@@ -4440,7 +4541,10 @@ spec:
                                 properties:
                                   namespaces:
                                     maxItems: 4096
-                                    items: {minLength: 1, type: string}
+                                    items:
+                                      pattern: "^[a-z0-9][a-z0-9-]*$"
+                                      minLength: 1
+                                      type: string
                                     nullable: true
                                     type: array
                                     description: Pods in these namespaces. Defaults to the namespace of the object.
@@ -4489,7 +4593,7 @@ spec:
                                     additionalProperties:
                                       minItems: 1
                                       maxItems: 4096
-                                      items: {minLength: 1, type: string}
+                                      items: {pattern: "^[^/ ]+$", minLength: 1, type: string}
                                       type: array
                                     maxProperties: 4096
                                     type: object
@@ -4515,6 +4619,8 @@ spec:
                                     message: "the operators In and NotIn need `values`, and the others take none"
                                   - rule: "!has(self.fieldSelectors) || size(self.fieldSelectors) == size(['metadata.name', 'metadata.namespace', 'spec.nodeName', 'status.phase', 'status.podIP'].filter(f, f in self.fieldSelectors))"
                                     message: "`fieldSelectors` may have metadata.name, metadata.namespace, spec.nodeName, status.phase and status.podIP"
+                                  - rule: "!has(self.fieldSelectors) || !('status.phase' in self.fieldSelectors) || self.fieldSelectors['status.phase'] in ['Pending', 'Running', 'Succeeded', 'Failed', 'Unknown']"
+                                    message: "status.phase may be Pending, Running, Succeeded, Failed or Unknown"
                                 type: object
                                 description: Selects the pods that match all criteria.
                               mode:
@@ -4582,7 +4688,10 @@ spec:
                                 properties:
                                   namespaces:
                                     maxItems: 4096
-                                    items: {minLength: 1, type: string}
+                                    items:
+                                      pattern: "^[a-z0-9][a-z0-9-]*$"
+                                      minLength: 1
+                                      type: string
                                     nullable: true
                                     type: array
                                     description: Pods in these namespaces. Defaults to the namespace of the object.
@@ -4631,7 +4740,7 @@ spec:
                                     additionalProperties:
                                       minItems: 1
                                       maxItems: 4096
-                                      items: {minLength: 1, type: string}
+                                      items: {pattern: "^[^/ ]+$", minLength: 1, type: string}
                                       type: array
                                     maxProperties: 4096
                                     type: object
@@ -4657,6 +4766,8 @@ spec:
                                     message: "the operators In and NotIn need `values`, and the others take none"
                                   - rule: "!has(self.fieldSelectors) || size(self.fieldSelectors) == size(['metadata.name', 'metadata.namespace', 'spec.nodeName', 'status.phase', 'status.podIP'].filter(f, f in self.fieldSelectors))"
                                     message: "`fieldSelectors` may have metadata.name, metadata.namespace, spec.nodeName, status.phase and status.podIP"
+                                  - rule: "!has(self.fieldSelectors) || !('status.phase' in self.fieldSelectors) || self.fieldSelectors['status.phase'] in ['Pending', 'Running', 'Succeeded', 'Failed', 'Unknown']"
+                                    message: "status.phase may be Pending, Running, Succeeded, Failed or Unknown"
                                 type: object
                                 description: Selects the pods that match all criteria.
                               mode:
@@ -4696,7 +4807,7 @@ spec:
                                     message: "expected a duration with a unit, e.g. 100ms, 30s or 1h30m"
                               path:
                                 minLength: 1
-                                maxLength: 256
+                                maxLength: 200
                                 type: string
                                 description: "Path of the request, with at most one `*`. By default, all paths match."
                                 x-kubernetes-validations:
@@ -4704,7 +4815,7 @@ spec:
                                     message: "expected a path with at most one `*` and no query, e.g. /api/*"
                               method:
                                 minLength: 1
-                                maxLength: 32
+                                maxLength: 16
                                 type: string
                                 description: "Method of the request. By default, all methods match."
                                 x-kubernetes-validations:
@@ -4800,6 +4911,8 @@ spec:
                                 message: "an HTTPChaos needs either `abort: true` or a `delay`"
                               - rule: "!has(self.delay) || duration(self.delay) > duration('0s') && duration(self.delay) <= duration('60s')"
                                 message: "`delay` is out of range; expected more than 0 and at most 60s"
+                              - rule: "!has(self.path) || !self.path.contains('${')"
+                                message: "`path` has a `${...}` that no tool has replaced"
                             type: object
                             description: Aborts or delays the HTTP/1.1 requests that pods receive and send.
                           stressChaos: {x-kubernetes-preserve-unknown-fields: true}
@@ -4823,8 +4936,10 @@ spec:
                             message: "type DNSChaos needs `dnsChaos`"
                           - rule: "self.type != 'HTTPChaos' || has(self.httpChaos)"
                             message: "type HTTPChaos needs `httpChaos`"
-                          - rule: "!self.schedule.matches('@every (0+([.]0*)?[a-z]+)+$')"
-                            message: "the interval is 0; expected e.g. `@every 10m`"
+                          - rule: "!self.schedule.matches('@every ((0+([.]0*)?[a-z]+)+|[0-9]{1,3}ms|0[.][0-9]*s)$')"
+                            message: "the interval is less than 1s; expected e.g. `@every 10m`"
+                          - rule: "!(self.type == 'NetworkChaos' && has(self.networkChaos) && !has(self.networkChaos.duration) || self.type == 'DNSChaos' && has(self.dnsChaos) && !has(self.dnsChaos.duration) || self.type == 'HTTPChaos' && has(self.httpChaos) && !has(self.httpChaos.duration) || self.type == 'PodChaos' && has(self.podChaos) && !has(self.podChaos.duration) && self.podChaos.action == 'pod-failure')"
+                            message: "a scheduled fault needs its `duration`"
                         type: object
                         description: Repeats a fault until the deadline.
                       task:
@@ -4908,13 +5023,11 @@ spec:
                           http:
                             properties:
                               url:
+                                pattern: "^https?://[^ $/]+(/[^ ]*)?$"
                                 minLength: 1
                                 maxLength: 2048
                                 type: string
                                 description: Request URL.
-                                x-kubernetes-validations:
-                                  - rule: "self.matches(r'^https?://[^ ]+$')"
-                                    message: "expected a URL with http:// or https://, e.g. http://web:8080/health"
                               method:
                                 minLength: 1
                                 type: string
@@ -4965,7 +5078,7 @@ spec:
                             properties:
                               namespaces:
                                 maxItems: 4096
-                                items: {minLength: 1, type: string}
+                                items: {pattern: "^[a-z0-9][a-z0-9-]*$", minLength: 1, type: string}
                                 nullable: true
                                 type: array
                                 description: Pods in these namespaces. Defaults to the namespace of the object.
@@ -5014,7 +5127,7 @@ spec:
                                 additionalProperties:
                                   minItems: 1
                                   maxItems: 4096
-                                  items: {minLength: 1, type: string}
+                                  items: {pattern: "^[^/ ]+$", minLength: 1, type: string}
                                   type: array
                                 maxProperties: 4096
                                 type: object
@@ -5040,6 +5153,8 @@ spec:
                                 message: "the operators In and NotIn need `values`, and the others take none"
                               - rule: "!has(self.fieldSelectors) || size(self.fieldSelectors) == size(['metadata.name', 'metadata.namespace', 'spec.nodeName', 'status.phase', 'status.podIP'].filter(f, f in self.fieldSelectors))"
                                 message: "`fieldSelectors` may have metadata.name, metadata.namespace, spec.nodeName, status.phase and status.podIP"
+                              - rule: "!has(self.fieldSelectors) || !('status.phase' in self.fieldSelectors) || self.fieldSelectors['status.phase'] in ['Pending', 'Running', 'Succeeded', 'Failed', 'Unknown']"
+                                message: "status.phase may be Pending, Running, Succeeded, Failed or Unknown"
                             type: object
                             description: Selects the pods that match all criteria.
                           mode:
@@ -5070,7 +5185,10 @@ spec:
                                 properties:
                                   namespaces:
                                     maxItems: 4096
-                                    items: {minLength: 1, type: string}
+                                    items:
+                                      pattern: "^[a-z0-9][a-z0-9-]*$"
+                                      minLength: 1
+                                      type: string
                                     nullable: true
                                     type: array
                                     description: Pods in these namespaces. Defaults to the namespace of the object.
@@ -5119,7 +5237,7 @@ spec:
                                     additionalProperties:
                                       minItems: 1
                                       maxItems: 4096
-                                      items: {minLength: 1, type: string}
+                                      items: {pattern: "^[^/ ]+$", minLength: 1, type: string}
                                       type: array
                                     maxProperties: 4096
                                     type: object
@@ -5145,6 +5263,8 @@ spec:
                                     message: "the operators In and NotIn need `values`, and the others take none"
                                   - rule: "!has(self.fieldSelectors) || size(self.fieldSelectors) == size(['metadata.name', 'metadata.namespace', 'spec.nodeName', 'status.phase', 'status.podIP'].filter(f, f in self.fieldSelectors))"
                                     message: "`fieldSelectors` may have metadata.name, metadata.namespace, spec.nodeName, status.phase and status.podIP"
+                                  - rule: "!has(self.fieldSelectors) || !('status.phase' in self.fieldSelectors) || self.fieldSelectors['status.phase'] in ['Pending', 'Running', 'Succeeded', 'Failed', 'Unknown']"
+                                    message: "status.phase may be Pending, Running, Succeeded, Failed or Unknown"
                                 type: object
                                 description: Selects the pods that match all criteria.
                               mode:
@@ -5171,9 +5291,9 @@ spec:
                             enum: [to, from, both, ""]
                             description: "Packets to the target, from it, or both. Default: to."
                           externalTargets:
-                            maxItems: 1024
+                            maxItems: 512
                             items:
-                              pattern: "^([A-Za-z0-9_.-]+|[0-9.]+/[0-9]+|\\[[0-9A-Fa-f:./]+\\])(:[0-9]{1,5})?$|^[0-9A-Fa-f:.]+(/[0-9]+)?$"
+                              pattern: "^(([A-Za-z0-9_.-]*[A-Za-z_-][0-9]*\\.?|((25[0-5]|(2[0-4]|1?[0-9])?[0-9])\\.){3}(25[0-5]|(2[0-4]|1?[0-9])?[0-9])(/(3[0-2]|[12]?[0-9]))?|\\[[0-9A-Fa-f:./]+\\])(:([1-9][0-9]{0,3}|([1-5][0-9]|6[0-5])[0-9]{3}))?|([0-9A-Fa-f]*:){2}[0-9A-Fa-f:.]*(/[0-9]+)?)$"
                               minLength: 1
                               maxLength: 260
                               type: string
@@ -5219,7 +5339,7 @@ spec:
                                 type: string
                                 description: "Correlation with the previous packet, in percent."
                                 x-kubernetes-validations:
-                                  - rule: "self.matches(r'^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$')"
+                                  - rule: "self.matches(r'^(100(\\.0+)?|[0-9]{1,2}(\\.[0-9]+)?)$')"
                                     message: "expected a number from 0 to 100 without %, e.g. \"25\""
                               reorder:
                                 properties:
@@ -5228,14 +5348,14 @@ spec:
                                     type: string
                                     description: Percentage of packets that are sent ahead of the delayed ones.
                                     x-kubernetes-validations:
-                                      - rule: "self.matches(r'^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$')"
+                                      - rule: "self.matches(r'^(100(\\.0+)?|[0-9]{1,2}(\\.[0-9]+)?)$')"
                                         message: "expected a number from 0 to 100 without %, e.g. \"25\""
                                   correlation:
                                     maxLength: 32
                                     type: string
                                     description: "Correlation with the previous packet, in percent."
                                     x-kubernetes-validations:
-                                      - rule: "self.matches(r'^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$')"
+                                      - rule: "self.matches(r'^(100(\\.0+)?|[0-9]{1,2}(\\.[0-9]+)?)$')"
                                         message: "expected a number from 0 to 100 without %, e.g. \"25\""
                                   gap:
                                     minimum: 0
@@ -5265,14 +5385,14 @@ spec:
                                 type: string
                                 description: Percentage of packets.
                                 x-kubernetes-validations:
-                                  - rule: "self.matches(r'^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$')"
+                                  - rule: "self.matches(r'^(100(\\.0+)?|[0-9]{1,2}(\\.[0-9]+)?)$')"
                                     message: "expected a number from 0 to 100 without %, e.g. \"25\""
                               correlation:
                                 maxLength: 32
                                 type: string
                                 description: "Correlation with the previous packet, in percent."
                                 x-kubernetes-validations:
-                                  - rule: "self.matches(r'^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$')"
+                                  - rule: "self.matches(r'^(100(\\.0+)?|[0-9]{1,2}(\\.[0-9]+)?)$')"
                                     message: "expected a number from 0 to 100 without %, e.g. \"25\""
                             required: [loss]
                             x-kubernetes-validations:
@@ -5287,14 +5407,14 @@ spec:
                                 type: string
                                 description: Percentage of packets.
                                 x-kubernetes-validations:
-                                  - rule: "self.matches(r'^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$')"
+                                  - rule: "self.matches(r'^(100(\\.0+)?|[0-9]{1,2}(\\.[0-9]+)?)$')"
                                     message: "expected a number from 0 to 100 without %, e.g. \"25\""
                               correlation:
                                 maxLength: 32
                                 type: string
                                 description: "Correlation with the previous packet, in percent."
                                 x-kubernetes-validations:
-                                  - rule: "self.matches(r'^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$')"
+                                  - rule: "self.matches(r'^(100(\\.0+)?|[0-9]{1,2}(\\.[0-9]+)?)$')"
                                     message: "expected a number from 0 to 100 without %, e.g. \"25\""
                             required: [duplicate]
                             x-kubernetes-validations:
@@ -5309,14 +5429,14 @@ spec:
                                 type: string
                                 description: Percentage of packets.
                                 x-kubernetes-validations:
-                                  - rule: "self.matches(r'^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$')"
+                                  - rule: "self.matches(r'^(100(\\.0+)?|[0-9]{1,2}(\\.[0-9]+)?)$')"
                                     message: "expected a number from 0 to 100 without %, e.g. \"25\""
                               correlation:
                                 maxLength: 32
                                 type: string
                                 description: "Correlation with the previous packet, in percent."
                                 x-kubernetes-validations:
-                                  - rule: "self.matches(r'^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$')"
+                                  - rule: "self.matches(r'^(100(\\.0+)?|[0-9]{1,2}(\\.[0-9]+)?)$')"
                                     message: "expected a number from 0 to 100 without %, e.g. \"25\""
                             required: [corrupt]
                             x-kubernetes-validations:
@@ -5406,6 +5526,8 @@ spec:
                             message: "traffic within a pod cannot be selected by the device `lo`; expected another, e.g. eth0"
                           - rule: "!(has(self.delay) || has(self.loss) || has(self.duplicate) || has(self.corrupt) || has(self.rate)) || has(self.rate) || has(self.loss) && double(self.loss.loss) > 0.0 || has(self.duplicate) && double(self.duplicate.duplicate) > 0.0 || has(self.corrupt) && double(self.corrupt.corrupt) > 0.0 || has(self.delay) && (duration(self.delay.latency) > duration('0s') || has(self.delay.jitter) && duration(self.delay.jitter) > duration('0s'))"
                             message: "all percentages and durations are 0, so the fault has no effect"
+                          - rule: "!has(self.loss) || double(self.loss.loss) < 100.0 || !(has(self.rate) || has(self.duplicate) && double(self.duplicate.duplicate) > 0.0 || has(self.corrupt) && double(self.corrupt.corrupt) > 0.0 || has(self.delay) && duration(self.delay.latency) > duration('0s'))"
+                            message: "a loss of 100 drops all packets, so it cannot be combined with another effect"
                         type: object
                         description: A network fault between pods.
                       podChaos:
@@ -5418,7 +5540,7 @@ spec:
                             properties:
                               namespaces:
                                 maxItems: 4096
-                                items: {minLength: 1, type: string}
+                                items: {pattern: "^[a-z0-9][a-z0-9-]*$", minLength: 1, type: string}
                                 nullable: true
                                 type: array
                                 description: Pods in these namespaces. Defaults to the namespace of the object.
@@ -5467,7 +5589,7 @@ spec:
                                 additionalProperties:
                                   minItems: 1
                                   maxItems: 4096
-                                  items: {minLength: 1, type: string}
+                                  items: {pattern: "^[^/ ]+$", minLength: 1, type: string}
                                   type: array
                                 maxProperties: 4096
                                 type: object
@@ -5493,6 +5615,8 @@ spec:
                                 message: "the operators In and NotIn need `values`, and the others take none"
                               - rule: "!has(self.fieldSelectors) || size(self.fieldSelectors) == size(['metadata.name', 'metadata.namespace', 'spec.nodeName', 'status.phase', 'status.podIP'].filter(f, f in self.fieldSelectors))"
                                 message: "`fieldSelectors` may have metadata.name, metadata.namespace, spec.nodeName, status.phase and status.podIP"
+                              - rule: "!has(self.fieldSelectors) || !('status.phase' in self.fieldSelectors) || self.fieldSelectors['status.phase'] in ['Pending', 'Running', 'Succeeded', 'Failed', 'Unknown']"
+                                message: "status.phase may be Pending, Running, Succeeded, Failed or Unknown"
                             type: object
                             description: Selects the pods that match all criteria.
                           mode:
@@ -5555,7 +5679,7 @@ spec:
                             properties:
                               namespaces:
                                 maxItems: 4096
-                                items: {minLength: 1, type: string}
+                                items: {pattern: "^[a-z0-9][a-z0-9-]*$", minLength: 1, type: string}
                                 nullable: true
                                 type: array
                                 description: Pods in these namespaces. Defaults to the namespace of the object.
@@ -5604,7 +5728,7 @@ spec:
                                 additionalProperties:
                                   minItems: 1
                                   maxItems: 4096
-                                  items: {minLength: 1, type: string}
+                                  items: {pattern: "^[^/ ]+$", minLength: 1, type: string}
                                   type: array
                                 maxProperties: 4096
                                 type: object
@@ -5630,6 +5754,8 @@ spec:
                                 message: "the operators In and NotIn need `values`, and the others take none"
                               - rule: "!has(self.fieldSelectors) || size(self.fieldSelectors) == size(['metadata.name', 'metadata.namespace', 'spec.nodeName', 'status.phase', 'status.podIP'].filter(f, f in self.fieldSelectors))"
                                 message: "`fieldSelectors` may have metadata.name, metadata.namespace, spec.nodeName, status.phase and status.podIP"
+                              - rule: "!has(self.fieldSelectors) || !('status.phase' in self.fieldSelectors) || self.fieldSelectors['status.phase'] in ['Pending', 'Running', 'Succeeded', 'Failed', 'Unknown']"
+                                message: "status.phase may be Pending, Running, Succeeded, Failed or Unknown"
                             type: object
                             description: Selects the pods that match all criteria.
                           mode:
@@ -5697,7 +5823,7 @@ spec:
                             properties:
                               namespaces:
                                 maxItems: 4096
-                                items: {minLength: 1, type: string}
+                                items: {pattern: "^[a-z0-9][a-z0-9-]*$", minLength: 1, type: string}
                                 nullable: true
                                 type: array
                                 description: Pods in these namespaces. Defaults to the namespace of the object.
@@ -5746,7 +5872,7 @@ spec:
                                 additionalProperties:
                                   minItems: 1
                                   maxItems: 4096
-                                  items: {minLength: 1, type: string}
+                                  items: {pattern: "^[^/ ]+$", minLength: 1, type: string}
                                   type: array
                                 maxProperties: 4096
                                 type: object
@@ -5772,6 +5898,8 @@ spec:
                                 message: "the operators In and NotIn need `values`, and the others take none"
                               - rule: "!has(self.fieldSelectors) || size(self.fieldSelectors) == size(['metadata.name', 'metadata.namespace', 'spec.nodeName', 'status.phase', 'status.podIP'].filter(f, f in self.fieldSelectors))"
                                 message: "`fieldSelectors` may have metadata.name, metadata.namespace, spec.nodeName, status.phase and status.podIP"
+                              - rule: "!has(self.fieldSelectors) || !('status.phase' in self.fieldSelectors) || self.fieldSelectors['status.phase'] in ['Pending', 'Running', 'Succeeded', 'Failed', 'Unknown']"
+                                message: "status.phase may be Pending, Running, Succeeded, Failed or Unknown"
                             type: object
                             description: Selects the pods that match all criteria.
                           mode:
@@ -5811,7 +5939,7 @@ spec:
                                 message: "expected a duration with a unit, e.g. 100ms, 30s or 1h30m"
                           path:
                             minLength: 1
-                            maxLength: 256
+                            maxLength: 200
                             type: string
                             description: "Path of the request, with at most one `*`. By default, all paths match."
                             x-kubernetes-validations:
@@ -5819,7 +5947,7 @@ spec:
                                 message: "expected a path with at most one `*` and no query, e.g. /api/*"
                           method:
                             minLength: 1
-                            maxLength: 32
+                            maxLength: 16
                             type: string
                             description: "Method of the request. By default, all methods match."
                             x-kubernetes-validations:
@@ -5915,6 +6043,8 @@ spec:
                             message: "an HTTPChaos needs either `abort: true` or a `delay`"
                           - rule: "!has(self.delay) || duration(self.delay) > duration('0s') && duration(self.delay) <= duration('60s')"
                             message: "`delay` is out of range; expected more than 0 and at most 60s"
+                          - rule: "!has(self.path) || !self.path.contains('${')"
+                            message: "`path` has a `${...}` that no tool has replaced"
                         type: object
                         description: Aborts or delays the HTTP/1.1 requests that pods receive and send.
                       stressChaos: {x-kubernetes-preserve-unknown-fields: true}
@@ -6005,7 +6135,7 @@ spec:
                   properties:
                     namespaces:
                       maxItems: 4096
-                      items: {minLength: 1, type: string}
+                      items: {pattern: "^[a-z0-9][a-z0-9-]*$", minLength: 1, type: string}
                       nullable: true
                       type: array
                       description: Pods in these namespaces. Defaults to the namespace of the object.
@@ -6054,7 +6184,7 @@ spec:
                       additionalProperties:
                         minItems: 1
                         maxItems: 4096
-                        items: {minLength: 1, type: string}
+                        items: {pattern: "^[^/ ]+$", minLength: 1, type: string}
                         type: array
                       maxProperties: 4096
                       type: object
@@ -6080,6 +6210,8 @@ spec:
                       message: "the operators In and NotIn need `values`, and the others take none"
                     - rule: "!has(self.fieldSelectors) || size(self.fieldSelectors) == size(['metadata.name', 'metadata.namespace', 'spec.nodeName', 'status.phase', 'status.podIP'].filter(f, f in self.fieldSelectors))"
                       message: "`fieldSelectors` may have metadata.name, metadata.namespace, spec.nodeName, status.phase and status.podIP"
+                    - rule: "!has(self.fieldSelectors) || !('status.phase' in self.fieldSelectors) || self.fieldSelectors['status.phase'] in ['Pending', 'Running', 'Succeeded', 'Failed', 'Unknown']"
+                      message: "status.phase may be Pending, Running, Succeeded, Failed or Unknown"
                   type: object
                   description: Selects the pods that match all criteria.
                 mode:
@@ -6171,7 +6303,7 @@ spec:
                   properties:
                     namespaces:
                       maxItems: 4096
-                      items: {minLength: 1, type: string}
+                      items: {pattern: "^[a-z0-9][a-z0-9-]*$", minLength: 1, type: string}
                       nullable: true
                       type: array
                       description: Pods in these namespaces. Defaults to the namespace of the object.
@@ -6220,7 +6352,7 @@ spec:
                       additionalProperties:
                         minItems: 1
                         maxItems: 4096
-                        items: {minLength: 1, type: string}
+                        items: {pattern: "^[^/ ]+$", minLength: 1, type: string}
                         type: array
                       maxProperties: 4096
                       type: object
@@ -6246,6 +6378,8 @@ spec:
                       message: "the operators In and NotIn need `values`, and the others take none"
                     - rule: "!has(self.fieldSelectors) || size(self.fieldSelectors) == size(['metadata.name', 'metadata.namespace', 'spec.nodeName', 'status.phase', 'status.podIP'].filter(f, f in self.fieldSelectors))"
                       message: "`fieldSelectors` may have metadata.name, metadata.namespace, spec.nodeName, status.phase and status.podIP"
+                    - rule: "!has(self.fieldSelectors) || !('status.phase' in self.fieldSelectors) || self.fieldSelectors['status.phase'] in ['Pending', 'Running', 'Succeeded', 'Failed', 'Unknown']"
+                      message: "status.phase may be Pending, Running, Succeeded, Failed or Unknown"
                   type: object
                   description: Selects the pods that match all criteria.
                 mode:
@@ -6344,7 +6478,7 @@ spec:
                   properties:
                     namespaces:
                       maxItems: 4096
-                      items: {minLength: 1, type: string}
+                      items: {pattern: "^[a-z0-9][a-z0-9-]*$", minLength: 1, type: string}
                       nullable: true
                       type: array
                       description: Pods in these namespaces. Defaults to the namespace of the object.
@@ -6393,7 +6527,7 @@ spec:
                       additionalProperties:
                         minItems: 1
                         maxItems: 4096
-                        items: {minLength: 1, type: string}
+                        items: {pattern: "^[^/ ]+$", minLength: 1, type: string}
                         type: array
                       maxProperties: 4096
                       type: object
@@ -6419,6 +6553,8 @@ spec:
                       message: "the operators In and NotIn need `values`, and the others take none"
                     - rule: "!has(self.fieldSelectors) || size(self.fieldSelectors) == size(['metadata.name', 'metadata.namespace', 'spec.nodeName', 'status.phase', 'status.podIP'].filter(f, f in self.fieldSelectors))"
                       message: "`fieldSelectors` may have metadata.name, metadata.namespace, spec.nodeName, status.phase and status.podIP"
+                    - rule: "!has(self.fieldSelectors) || !('status.phase' in self.fieldSelectors) || self.fieldSelectors['status.phase'] in ['Pending', 'Running', 'Succeeded', 'Failed', 'Unknown']"
+                      message: "status.phase may be Pending, Running, Succeeded, Failed or Unknown"
                   type: object
                   description: Selects the pods that match all criteria.
                 mode:
@@ -6455,7 +6591,7 @@ spec:
                       message: "expected a duration with a unit, e.g. 100ms, 30s or 1h30m"
                 path:
                   minLength: 1
-                  maxLength: 256
+                  maxLength: 200
                   type: string
                   description: "Path of the request, with at most one `*`. By default, all paths match."
                   x-kubernetes-validations:
@@ -6463,7 +6599,7 @@ spec:
                       message: "expected a path with at most one `*` and no query, e.g. /api/*"
                 method:
                   minLength: 1
-                  maxLength: 32
+                  maxLength: 16
                   type: string
                   description: "Method of the request. By default, all methods match."
                   x-kubernetes-validations:
@@ -6559,6 +6695,8 @@ spec:
                   message: "an HTTPChaos needs either `abort: true` or a `delay`"
                 - rule: "!has(self.delay) || duration(self.delay) > duration('0s') && duration(self.delay) <= duration('60s')"
                   message: "`delay` is out of range; expected more than 0 and at most 60s"
+                - rule: "!has(self.path) || !self.path.contains('${')"
+                  message: "`path` has a `${...}` that no tool has replaced"
               type: object
               description: Aborts or delays the HTTP/1.1 requests that pods receive and send.
               # END chaos

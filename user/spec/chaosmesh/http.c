@@ -49,11 +49,11 @@ static const struct option_def http_options[] = {
 	FIELD("delay", CUSTOM, chaosmesh_fault, http.delay_ns, .parse = chaosmesh__read_duration,
 	      CHAOSMESH_DURATION_SCHEMA, .help = "Delay of the request or of the response."),
 	FIELD("path", STRING, chaosmesh_fault, http.path, .unit = "a path, e.g. /api/*",
-	      .pattern = "^((/|http)[^ ?#*]*\\*?|\\*)[^ ?#*]*$", .hi = 256,
+	      .pattern = "^((/|http)[^ ?#*]*\\*?|\\*)[^ ?#*]*$", .hi = 200,
 	      .expected = "a path with at most one `*` and no query, e.g. /api/*",
 	      .help = "Path of the request, with at most one `*`. By default, all paths match."),
 	FIELD("method", STRING, chaosmesh_fault, http.method, .unit = "a method, e.g. GET",
-	      .pattern = "^[A-Z]+$", .hi = 32, .expected = "a method in upper case, e.g. GET",
+	      .pattern = "^[A-Z]+$", .hi = 16, .expected = "a method in upper case, e.g. GET",
 	      .help = "Method of the request. By default, all methods match."),
 	FIELD("request_headers", CUSTOM, chaosmesh_fault, http.header, .parse = read_headers,
 	      .unit = "headers, e.g. {name: value}", .value_type = OPTION_TEXT, .forms = FORM_NAMED,
@@ -78,6 +78,8 @@ static const struct cel_rule http_rules[] = {
 	 "an HTTPChaos needs either `abort: true` or a `delay`"},
 	{"!has(self.delay) || duration(self.delay) > duration('0s') && duration(self.delay) <= duration('60s')",
 	 "`delay` is out of range; expected more than 0 and at most 60s"},
+	{"!has(self.path) || !self.path.contains('${')",
+	 "`path` has a `${...}` that no tool has replaced"},
 	{0},
 };
 const struct option_table chaosmesh_http_table =

@@ -30,7 +30,7 @@ static const char *const actions[] = {
 /* The schema of values in a CRD. As in Chaos Mesh, numbers are strings there. */
 #define PERCENT                                                     \
 	.parse = read_percent, .value_type = OPTION_TEXT, .hi = 32, \
-	.pattern = "^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$",        \
+	.pattern = "^(100(\\.0+)?|[0-9]{1,2}(\\.[0-9]+)?)$",        \
 	.expected = "a number from 0 to 100 without %, e.g. \"25\""
 #define GO_TIME .parse = chaosmesh__read_latency, CHAOSMESH_DURATION_SCHEMA
 #define CORRELATION .help = "Correlation with the previous packet, in percent."
@@ -308,6 +308,13 @@ static const char *const behavior_names[] = {"drop", "reject", NULL};
 #define REPETITION \
 	"the kind Schedule, with `schedule: \"@every 10m\"`, `type: NetworkChaos`, and this spec as `networkChaos`"
 
+#define OCTET "(25[0-5]|(2[0-4]|1?[0-9])?[0-9])"
+#define IPV4 "(" OCTET "\\.){3}" OCTET "(/(3[0-2]|[12]?[0-9]))?"
+#define IPV6 "([0-9A-Fa-f]*:){2}[0-9A-Fa-f:.]*(/[0-9]+)?"
+#define HOST "[A-Za-z0-9_.-]*[A-Za-z_-][0-9]*\\.?"
+#define PORT_NUMBER "([1-9][0-9]{0,3}|([1-5][0-9]|6[0-5])[0-9]{3})"
+#define EXTERNAL_PATTERN "^((" HOST "|" IPV4 "|\\[[0-9A-Fa-f:./]+\\])(:" PORT_NUMBER ")?|" IPV6 ")$"
+
 static const struct option_def spec_options[] = {
 	FIELD("action", ENUM, chaosmesh_fault, action, .required = true, .choices = actions,
 	      .help = "Type of the fault."),
@@ -320,9 +327,7 @@ static const struct option_def spec_options[] = {
 	ARRAY_FIELD(
 		"externalTargets", "addresses", chaosmesh_fault, externals, n_externals,
 		read_external, .value_type = OPTION_STRING, .forms = FORM_LIST | FORM_NULL,
-		.pattern =
-			"^([A-Za-z0-9_.-]+|[0-9.]+/[0-9]+|\\[[0-9A-Fa-f:./]+\\])(:[0-9]{1,5})?$|^[0-9A-Fa-f:.]+(/[0-9]+)?$",
-		.hi = 260, .items_max = 1024,
+		.pattern = EXTERNAL_PATTERN, .hi = 260, .items_max = 512,
 		.expected =
 			"an address, a network or a host name, with an optional port, e.g. 10.0.0.0/8 or example.org:443",
 		.help = "Addresses, networks and host names outside the cluster."),
@@ -372,6 +377,9 @@ static const struct cel_rule spec_rules[] = {
 	 " || has(self.delay) && (duration(self.delay.latency) > duration('0s')"
 	 " || has(self.delay.jitter) && duration(self.delay.jitter) > duration('0s'))",
 	 "all percentages and durations are 0, so the fault has no effect"},
+	{"!has(self.loss) || double(self.loss.loss) < 100.0 || !(has(self.rate) || " IS_SET("duplicate") " || " IS_SET("corrupt")
+	 " || has(self.delay) && duration(self.delay.latency) > duration('0s'))",
+	 "a loss of 100 drops all packets, so it cannot be combined with another effect"},
 	{0},
 };
 /* clang-format on */

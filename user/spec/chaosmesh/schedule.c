@@ -25,13 +25,19 @@ struct chaosmesh_schedule {
 static void read_every(struct reader *r, const struct yaml_node *n, void *every_ns)
 {
 	static const char every[] = "@every ";
+	const bool is_interval = n->kind == YAML_SCALAR && !strncmp(n->text, every, strlen(every));
 	char found[DESCRIPTION_SIZE];
 	int64_t ns = 0;
 
-	if (n->kind == YAML_SCALAR && !strncmp(n->text, every, strlen(every)) &&
-	    !units__go_duration(n->text + strlen(every), &ns) && ns >= NS_PER_S &&
+	if (is_interval && !units__go_duration(n->text + strlen(every), &ns) && ns >= NS_PER_S &&
 	    ns <= UNBOUNDED_NS) {
 		*(int64_t *)every_ns = ns / NS_PER_S * NS_PER_S;
+		return;
+	}
+	if (is_interval) {
+		reader__invalid(
+			r, n,
+			"is not a valid interval; expected a time from 1s to 720h, e.g. \"@every 10m\"");
 		return;
 	}
 	reader__error(
@@ -83,7 +89,8 @@ static void read_policy(struct reader *r, const struct yaml_node *n, void *obj)
 	CRON_FIELD("0?[0-6]|(?i:sun|mon|tue|wed|thu|fri|sat)") " *)$"
 
 #define EVERY_RULE \
-	{"!self.schedule.matches('@every (0+([.]0*)?[a-z]+)+$')", "the interval is 0; expected e.g. `@every 10m`"}
+	{"!self.schedule.matches('@every ((0+([.]0*)?[a-z]+)+|[0-9]{1,3}ms|0[.][0-9]*s)$')", \
+	 "the interval is less than 1s; expected e.g. `@every 10m`"}
 
 #define SCHEDULE_OPTIONS(types, regex, form, text) \
 	FIELD("schedule", CUSTOM, chaosmesh_schedule, every_ns, .required = true, \
@@ -125,7 +132,16 @@ static const struct option_def step_options[] = {
 		"an interval, e.g. `@every 10m`; a step of a Workflow takes no cron expression",
 		"Interval, e.g. `@every 10m`."),
 };
-static const struct cel_rule step_rules[] = {CHAOSMESH_KIND_RULES("type"), EVERY_RULE, {0}};
+static const struct cel_rule step_rules[] = {
+	CHAOSMESH_KIND_RULES("type"),
+	EVERY_RULE,
+	{"!(self.type == 'NetworkChaos' && has(self.networkChaos) && !has(self.networkChaos.duration)"
+	 " || self.type == 'DNSChaos' && has(self.dnsChaos) && !has(self.dnsChaos.duration)"
+	 " || self.type == 'HTTPChaos' && has(self.httpChaos) && !has(self.httpChaos.duration)"
+	 " || self.type == 'PodChaos' && has(self.podChaos) && !has(self.podChaos.duration) && self.podChaos.action == 'pod-failure')",
+	 "a scheduled fault needs its `duration`"},
+	{0},
+};
 const struct option_table chaosmesh_step_schedule_table = KEYS(
 	"a Schedule", "Repeats a fault until the deadline.", step_options, .rules = step_rules);
 

@@ -121,6 +121,7 @@ static const char *const phases[] = {"Pending", "Running", "Succeeded", "Failed"
 
 static const struct option_def selector_options[] = {
 	FIELD("namespaces", CUSTOM, chaosmesh_side, pods, .parse = read_namespaces, STRINGS,
+	      .pattern = "^[a-z0-9][a-z0-9-]*$",
 	      .help = "Pods in these namespaces. Defaults to the namespace of the object."),
 	FIELD("labelSelectors", CUSTOM, chaosmesh_side, pods, .parse = read_labels, PAIRS,
 	      .help = "Pods with all these labels."),
@@ -136,7 +137,8 @@ static const struct option_def selector_options[] = {
 	FIELD("nodes", CUSTOM, chaosmesh_side, nodes, .parse = chaosmesh_strings__read, STRINGS,
 	      .unit = "names of nodes", .help = "Pods on one of these nodes."),
 	FIELD("pods", CUSTOM, chaosmesh_side, pods, .parse = read_pods, .value_type = OPTION_STRING,
-	      .forms = FORM_NAMED | FORM_LIST, .help = "Pod names by namespace."),
+	      .forms = FORM_NAMED | FORM_LIST, .pattern = "^[^/ ]+$",
+	      .help = "Pod names by namespace."),
 	OPTION("nodeSelectors", CUSTOM, .parse = chaosmesh__check_string_map, PAIRS,
 	       .unit = "node labels, e.g. {key: value}",
 	       .help = "Pods on nodes with all these labels."),
@@ -156,6 +158,8 @@ static const struct cel_rule selector_rules[] = {
 	 "the operators In and NotIn need `values`, and the others take none"},
 	{"!has(self.fieldSelectors) || size(self.fieldSelectors) == size(['metadata.name', 'metadata.namespace', 'spec.nodeName', 'status.phase', 'status.podIP'].filter(f, f in self.fieldSelectors))",
 	 "`fieldSelectors` may have metadata.name, metadata.namespace, spec.nodeName, status.phase and status.podIP"},
+	{"!has(self.fieldSelectors) || !('status.phase' in self.fieldSelectors) || self.fieldSelectors['status.phase'] in ['Pending', 'Running', 'Succeeded', 'Failed', 'Unknown']",
+	 "status.phase may be Pending, Running, Succeeded, Failed or Unknown"},
 	{0},
 };
 /* clang-format on */

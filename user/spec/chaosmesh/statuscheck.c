@@ -68,8 +68,9 @@ static const struct option_table criteria_table =
 static const char *const methods[] = {"GET", "POST", NULL};
 
 static const struct option_def http_options[] = {
-	FIELD("url", STRING, chaosmesh_check, url, .required = true, .pattern = "^https?://[^ ]+$",
-	      .hi = 2048, .expected = "a URL with http:// or https://, e.g. http://web:8080/health",
+	FIELD("url", STRING, chaosmesh_check, url, .required = true,
+	      .pattern = "^https?://[^ $/]+(/[^ ]*)?$", .hi = 2048,
+	      .expected = "a URL with http:// or https://, e.g. http://web:8080/health",
 	      .example = "http://web.shop.svc:8080/health", .help = "Request URL."),
 	FIELD("method", STRING, chaosmesh_check, method, .choices = methods, .def = "GET",
 	      .help = "Request method."),
@@ -128,6 +129,16 @@ void chaosmesh_check__reset(struct chaosmesh_check *c)
 
 /* --- translation ------------------------------------------------------------------------------ */
 
+/* Chaos Mesh sends @text as it is, but a probe would expand it. Returns NULL for NULL. */
+static json_t *literal(const char *text)
+{
+	_cleanup_(cleanup_text) struct text t = {0};
+
+	for (const char *s = text; s && *s; s++)
+		text__put(&t, *s == '$' ? "$$" : s, *s == '$' ? 2 : 1);
+	return text ? json_string(t.v ?: "") : NULL;
+}
+
 /* Returns NULL if there are none. */
 static json_t *headers(const struct yaml_node *n)
 {
@@ -143,7 +154,7 @@ static json_t *headers(const struct yaml_node *n)
 				text__add(&all, "%s%s", all.n ? ", " : "",
 					  reader__item(v, k)->text);
 		if (all.v && n->items[i]->kind == YAML_SCALAR)
-			json_object_set_new(map, n->items[i]->text, json_string(all.v));
+			json_object_set_new(map, n->items[i]->text, literal(all.v));
 	}
 	return map;
 }
@@ -165,9 +176,9 @@ void chaosmesh_check__emit(struct chaosmesh_output *out, const struct chaosmesh_
 	json_object_set_new(probe, "name", json_string_nocheck(unique));
 	if (out->r->ctx->scope != EXPERIMENT_LOCAL)
 		json_object_set_new(probe, "endpoints", json_string(CHAOSMESH_CHECK_ENDPOINT));
-	http = json_pack("{s:s,s:s*,s:s*,s:o*,s:s,s:b}", "url", c->url, "method", c->method, "body",
-			 c->body, "headers", headers(c->headers), "status", c->status,
-			 "follow_redirects", true);
+	http = json_pack("{s:o,s:s*,s:o*,s:o*,s:s,s:b}", "url", literal(c->url), "method",
+			 c->method, "body", literal(c->body), "headers", headers(c->headers),
+			 "status", c->status, "follow_redirects", true);
 	json_object_set_new(probe, "http", http);
 	json_object_set_new(probe, "every", chaosmesh__duration_json(c->interval_s * NS_PER_S));
 	json_object_set_new(probe, "timeout", chaosmesh__duration_json(c->timeout_s * NS_PER_S));

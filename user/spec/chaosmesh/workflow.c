@@ -185,6 +185,8 @@ enum { TEMPLATE_NAME_MAX = 253 };
 
 static const struct option_def template_options[] = {
 	FIELD("name", STRING, workflow_template, name, .required = true, .hi = TEMPLATE_NAME_MAX,
+	      .pattern = "^[A-Za-z0-9][A-Za-z0-9_.-]*$",
+	      .expected = "letters, digits, `-`, `_` and `.`, e.g. network-delay",
 	      .help = "Name that `entry` and `children` refer to."),
 	OPTION("templateType", CUSTOM, .required = true, .parse = template_type,
 	       .value_type = OPTION_STRING, .hi = 32, .help = "Type of the step."),

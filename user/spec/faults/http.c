@@ -12,6 +12,14 @@
 static const char *const methods[] = {"GET",	 "HEAD",  "POST",    "PUT", "DELETE",
 				      "OPTIONS", "PATCH", "CONNECT", NULL};
 
+static bool is_too_long(struct reader *r, const struct yaml_node *n, size_t size)
+{
+	if (n->kind != YAML_SCALAR || strlen(n->text) < size)
+		return false;
+	reader__invalid(r, n, "is too long; expected at most %zu characters", size - 1);
+	return true;
+}
+
 static void read_method(struct reader *r, const struct yaml_node *n, void *obj)
 {
 	struct http_match *h = obj;
@@ -20,9 +28,11 @@ static void read_method(struct reader *r, const struct yaml_node *n, void *obj)
 	const size_t len = strlen(text);
 	size_t capitals = 0;
 
+	if (is_too_long(r, n, sizeof(h->method)))
+		return;
 	while (text[capitals] >= 'A' && text[capitals] <= 'Z')
 		capitals++;
-	if (len && capitals == len && len < sizeof(h->method)) {
+	if (len && capitals == len) {
 		memcpy(h->method, text, len + 1);
 		return;
 	}
@@ -36,10 +46,10 @@ static void read_path(struct reader *r, const struct yaml_node *n, void *obj)
 	const char *text = n->kind == YAML_SCALAR ? n->text : "";
 	const size_t len = strlen(text);
 
-	if (reader__reject_variables(r, n))
+	if (reader__reject_variables(r, n) || is_too_long(r, n, sizeof(h->path)))
 		return;
-	if (!len || len >= sizeof(h->path) || (!strchr("/*", *text) && strncmp(text, "http", 4)) ||
-	    strpbrk(text, " ?#") || strchr(text, '*') != strrchr(text, '*')) {
+	if (!len || (!strchr("/*", *text) && strncmp(text, "http", 4)) || strpbrk(text, " ?#") ||
+	    strchr(text, '*') != strrchr(text, '*')) {
 		reader__invalid(
 			r, n,
 			"is not a valid path; expected an absolute path without a query string, with at most one `*`, e.g. /api/*");

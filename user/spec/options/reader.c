@@ -44,6 +44,11 @@ void reader__error(struct reader *r, struct pos pos, const char *fmt, ...)
 		error->text = xasprintf("%s: %s", r->path, message);
 	}
 	replace_control_chars(error->text);
+	/* One field of Chaos Mesh may become several faults, which have the same error. */
+	for (const struct input_error *e = r->errors; e < error; e++)
+		if (e->pos.file == pos.file && e->pos.line == pos.line && e->pos.col == pos.col &&
+		    !strcmp(e->text, error->text))
+			return free(TAKE_PTR(error->text));
 	r->n_errors++;
 }
 

@@ -47,7 +47,8 @@ static int check_text(const char *text, size_t len, struct pos *ret_pos, struct 
 		step = utf8__decode(text + i, len - i, NULL);
 		if (control || !step) {
 			*ret_pos = pos;
-			return err__set(err, -EINVAL, "byte 0x%02x is not UTF-8 text", s[i]);
+			return err__set(err, -EINVAL, "byte 0x%02x is %s", s[i],
+					control ? "a control character" : "not UTF-8 text");
 		}
 		pos.col++;
 		if (s[i] == '\n')

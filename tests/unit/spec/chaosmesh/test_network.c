@@ -393,6 +393,8 @@ static const struct {
 	{"apiVersion: chaos-mesh.org/v1\nkind: NetworkChaos\nmetadata: {}\nspec: {}", "f.yaml:1:13: apiVersion `chaos-mesh.org/v1`; expected chaos-mesh.org/v1alpha1"},
 	{"apiVersion: chaos-mesh.org/v1alpha1\nkind: StressChaos\nmetadata: {}\nspec: {}", "f.yaml:2:7: StressChaos is CPU and memory stress, which chaos does not support; expected NetworkChaos, PodChaos, DNSChaos, HTTPChaos, Schedule or Workflow"},
 	{KIND("PodChaos") "action: container-kill}", "f.yaml:4:7: spec: action container-kill needs `containerNames`"},
+	{KIND("HTTPChaos") "target: Request, port: 80, abort: true, method: ABCDEFGHIJKLMNOPQ}", "f.yaml:4:7: `ABCDEFGHIJKLMNOPQ` is too long; expected at most 16 characters"},
+	{SCHEDULE("'@every 500ms'", "Forbid", ", duration: 1s"), "f.yaml:5:13: spec.schedule: `@every 500ms` is not a valid interval; expected a time from 1s to 720h, e.g. \"@every 10m\""},
 	{KIND("HTTPChaos") "target: Request, port: 80, replace: {path: /x}}", "f.yaml:4:82: spec: `replace` is not supported; use `abort` or `delay`: requests and responses cannot be modified"},
 	{"apiVersion: chaos-mesh.org/v1alpha1\nkind: NetworkChaos\nmetadata: {nme: x}\nspec: {action: partition, mode: all, selector: {}}", "f.yaml:3:12: metadata: unknown key `nme`; did you mean `name`?"},
 	{"apiVersion: chaos-mesh.org/v1alpha1\nkind: NetworkChaos\nmetadata: {name: x, annotations: {netchaos.dev/seed: y}}\nspec: {action: partition, mode: all, selector: {}}", "f.yaml:3:54: metadata.annotations.netchaos.dev/seed: `y` is not a valid integer; expected 0 to 9223372036854775807"},

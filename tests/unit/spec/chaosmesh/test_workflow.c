@@ -269,6 +269,21 @@ static void test_stored_defaults(void **state)
 	experiment__free(stored);
 }
 
+/* Chaos Mesh has no variables. */
+static void test_dollar_in_a_check(void **state)
+{
+	struct experiment *e = parse(
+		WORKFLOW
+		"  - {name: a, templateType: Serial, children: [b, cut]}\n"
+		"  - {name: b, templateType: StatusCheck, statusCheck: {http: {url: 'http://web/${x}', "
+		"method: POST, body: '${ip} $$ $HOME', headers: {A: ['${TOKEN}']}, "
+		"criteria: {statusCode: '200'}}}}\n" CHAOS("cut", "deadline: 20s, "));
+
+	(void)state;
+	assert_string_equal(e->probes[0].health.exchange.http.headers[0].value, "$${TOKEN}");
+	experiment__free(e);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -276,6 +291,7 @@ int main(void)
 		cmocka_unit_test(test_status_check),
 		cmocka_unit_test(test_repeated_check),
 		cmocka_unit_test(test_task),
+		cmocka_unit_test(test_dollar_in_a_check),
 		cmocka_unit_test(test_stored_defaults),
 		cmocka_unit_test(test_hostile_workflow),
 		cmocka_unit_test(test_steps_with_many_names),

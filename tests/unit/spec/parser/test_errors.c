@@ -22,7 +22,7 @@ static const struct error_case cases[] = {
 	{"a: \"\\0\"\n",
 	 "f.yaml:1:5: an escape yields a NUL byte or invalid Unicode"},
 	{"\001\n",
-	 "f.yaml:1:1: byte 0x01 is not UTF-8 text"},
+	 "f.yaml:1:1: byte 0x01 is a control character"},
 	{"- 1\n",
 	 "f.yaml:1:1: found a list; expected an experiment, e.g. what `chaos init` prints"},
 	{"just text\n",

@@ -302,7 +302,9 @@ static void a_namespace_with_spaces_is_ignored(void **state)
 	json_t *obj = object(w, "{}"),
 	       *selector = json_object_get(json_object_get(obj, "spec"), "selector");
 
-	json_object_set_new(selector, "namespaces", json_pack("[s]", "a b"));
+	json_object_set_new(selector, "namespaces", json_array());
+	json_object_set_new(selector, "pods", json_pack("{s:[s]}", "a b", "web"));
+	json_object_del(selector, "labelSelectors");
 	put_settled(w, obj);
 	assert_true(runs__watch_scope(w->runs).pods);
 	assert_string_equal(runs__watch_scope(w->runs).ns, "");
