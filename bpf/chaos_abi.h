@@ -154,8 +154,16 @@ struct chaos_control {
 	 * exempt, which invalidates the flow cache. It starts at 1.
 	 */
 	__u32 epoch;
+	/*
+	 * fq limits only the number of packets, and only for one peer. So the bytes on all peers are
+	 * counted here, with CHAOS_PACKET_OVERHEAD for each packet, unless the limit is 0.
+	 */
+	__s64 queued_bytes, queued_bytes_max;
 };
-_Static_assert(sizeof(struct chaos_control) == 32, "ABI");
+_Static_assert(sizeof(struct chaos_control) == 48, "ABI");
+
+/* About what the kernel allocates for a packet in addition to its data. */
+#define CHAOS_PACKET_OVERHEAD 1024
 
 /*
  * Owners: when faults select processes, a packet's identity depends on the owner of its socket. An
@@ -370,7 +378,7 @@ struct chaos_stats {
 	__u64 map_full;	       /* not counted because edges[] or rule_states[] was full */
 	__u64 redirect_failed; /* passed without a fault because the redirect to the delay line failed */
 	__u64 stray;	       /* dropped on the delay line because it came from no hook of ours */
-	__u64 lost;	       /* dropped because it could not be passed to the TAP queue */
+	__u64 lost;	       /* dropped because it could not be passed to the queue */
 	__u64 delay_line_busy_ns; /* time in which packets were in transit through the delay line */
 	__u64 sender_lost; /* another run's delay line took the socket, and no lookup found it */
 };

@@ -218,18 +218,15 @@ static __always_inline int delay_line__deliver(struct __sk_buff *skb,
 	return TC_VERDICT_PASS;
 }
 
-/* Runs at the peer's egress. */
-SEC("tc")
-int line_apply(struct __sk_buff *skb)
+static __always_inline int delay_line__apply(struct __sk_buff *skb, struct chaos_control *ctl)
 {
 	__u32 tag = skb->tc_index, is_duplicate = tag & CHAOS_DELAY_LINE_COPY ? 1 : 0;
-	struct chaos_control *ctl = control__get();
 	struct chaos_port *port = port__get(tag);
 	struct scratch *p;
 	__u64 t0_ns, due_ns, now_ns;
 	bool drop;
 
-	if (!ctl || !port)
+	if (!port)
 		return verdict__drop(CHAOS_EGRESS);
 	t0_ns = *(volatile __u64 *)&ctl->t0_ns;
 	if ((tag & CHAOS_DELAY_LINE_RELEASED) || !t0_ns) {
@@ -264,6 +261,31 @@ int line_apply(struct __sk_buff *skb)
 			       : verdict;
 	}
 	return delay_line__deliver(skb, ctl, p, tag);
+}
+
+static __always_inline __s64 delay_line__packet_cost(const struct __sk_buff *skb)
+{
+	return (__s64)skb->len + CHAOS_PACKET_OVERHEAD;
+}
+
+/* Runs at the peer's egress. Each packet that passes counts as queued until line_return. */
+SEC("tc")
+int line_apply(struct __sk_buff *skb)
+{
+	struct chaos_control *ctl = control__get();
+	int verdict;
+
+	if (!ctl)
+		return verdict__drop(CHAOS_EGRESS);
+	verdict = delay_line__apply(skb, ctl);
+	if (verdict != TC_VERDICT_PASS || !ctl->queued_bytes_max)
+		return verdict;
+	if (ctl->queued_bytes + delay_line__packet_cost(skb) > ctl->queued_bytes_max) {
+		stats__count(offsetof(struct chaos_stats, lost));
+		return verdict__drop(CHAOS_EGRESS);
+	}
+	__sync_fetch_and_add(&ctl->queued_bytes, delay_line__packet_cost(skb));
+	return verdict;
 }
 
 /* --- redirects -------------------------------------------------------------------------------- */
@@ -307,6 +329,8 @@ int line_return(struct __sk_buff *skb)
 	port = port__get(skb->tc_index);
 	if (!port)
 		return TC_VERDICT_SHOT;
+	if (ctl && ctl->queued_bytes_max)
+		__sync_fetch_and_add(&ctl->queued_bytes, -delay_line__packet_cost(skb));
 	/* The receiver must see neither our departure time (SO_TIMESTAMP) nor the random hash. */
 	skb->tstamp = 0;
 	bpf_set_hash_invalid(skb);

@@ -49,6 +49,8 @@ spec:
               valueFrom: {fieldRef: {fieldPath: spec.nodeName}}
             - name: POD_NAME
               valueFrom: {fieldRef: {fieldPath: metadata.name}}
+            - name: MEMORY_LIMIT
+              valueFrom: {resourceFieldRef: {resource: limits.memory}}
           ports:
             - {name: http, containerPort: 9797}
           # Liveness: the event loop is running. Readiness: the Experiments have been listed, and the BPF programs can be
@@ -64,8 +66,9 @@ spec:
             timeoutSeconds: 5
           resources:
             requests: {cpu: 50m, memory: 64Mi}
-            # The maximum of 64 concurrent runs used 350 MiB; see "Resource usage on a node" in chaos/docs/kubernetes.md.
-            limits: {memory: 512Mi}
+            # This is the default quota of eight namespaces, and 448 MiB for the agent;
+            # see "Resource usage on a node" in chaos/docs/kubernetes.md.
+            limits: {memory: 2048Mi}
           securityContext:
             privileged: false
             allowPrivilegeEscalation: false

@@ -433,6 +433,35 @@ static void test_reorder(void **state)
 	}
 }
 
+/* fq has no limit in bytes, so line_apply drops what exceeds that of the plan. */
+static void test_queue_bytes(void **state)
+{
+	const struct chaos_rule rule = delay_rule(1000 * MS, 0, 1);
+	const struct frame f = packet();
+	_fixture_ struct fixture b;
+	struct chaos_control c;
+	const uint32_t zero = 0;
+	int fd;
+
+	(void)state;
+	open_rule(&b, &rule);
+	fd = bpf_map__fd(b.skel->maps.control);
+	assert_int_equal(bpf_map_lookup_elem(fd, &zero, &c), 0);
+	c.queued_bytes_max = 3 * (int64_t)(f.len + CHAOS_PACKET_OVERHEAD);
+	assert_int_equal(bpf_map_update_elem(fd, &zero, &c, BPF_ANY), 0);
+	for (int i = 0; i < 5; i++)
+		assert_int_equal(fixture__lost(&b, &f), i >= 3);
+	assert_int_equal(fixture__stats(&b).lost, 2);
+	assert_int_equal(bpf_prog_test_run_opts(
+				 bpf_program__fd(b.line->progs.line_return),
+				 &(struct bpf_test_run_opts){.sz = sizeof(struct bpf_test_run_opts),
+							     .data_in = f.data,
+							     .data_size_in = (uint32_t)f.len}),
+			 0);
+	assert_false(fixture__lost(&b, &f));
+	assert_true(fixture__lost(&b, &f));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -449,6 +478,7 @@ int main(void)
 		bpf_test(test_in_order),
 		bpf_test(test_jitter_reorders),
 		bpf_test(test_reorder),
+		bpf_test(test_queue_bytes),
 	};
 
 	packets = harness__times(PACKETS_MAX);

@@ -149,6 +149,7 @@ static int command(int argc, char **argv)
 
 	a.opts.node = getenv("NODE_NAME");
 	a.opts.pod = getenv("POD_NAME");
+	a.opts.memory_limit = strtoull(getenv("MEMORY_LIMIT") ?: "0", NULL, 10);
 	a.keep.bucket = getenv("CHAOS_BUCKET");
 	cli__parse(&argp, argc, argv, &a);
 	if (a.stdio)

@@ -53,6 +53,8 @@ int injector__new(const struct injector_config *cfg, struct injector **ret, stru
 		return r;
 	plan->dp.mode = cfg->mode;
 	plan->dp.queue = cfg->queue;
+	if (plan->selection->members)
+		plan->dp.queue_bytes = plan->selection->members->limits.queue;
 	plan->dp.streams_fd = cfg->streams_fd;
 	plan->dp.expedite_rcu_from = cfg->expedite_rcu_from;
 	/* Counting costs time for each packet, so count traffic only if it is recorded. */

@@ -22,6 +22,7 @@ struct observer_config {
 	const struct step_time *step_times; /* for each step; the caller keeps them up to date */
 	const char *node;		    /* this node of a cluster, or NULL */
 	uint64_t run_number; /* of struct run_coordinator; 0: use the agreed start time */
+	uint64_t heap_bytes; /* see struct memory_limits */
 	/* As in struct load_peers (observe/workload/load.h); may be NULL. */
 	const json_t *(*exchange_reads)(void *arg, const char *workload, json_t *own);
 	bool (*lock_reads)(void *arg, const _Atomic int *stop);

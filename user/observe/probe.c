@@ -349,6 +349,7 @@ int probe__start(const struct probe_config *cfg, struct journal *journal, struct
 							   ? cfg->exchange->via == VIA_COMMAND
 							   : cfg->custom && cfg->custom->command,
 				  .exempt = !p->is_health,
+				  .memory_max = cfg->memory_max,
 				  .open = probe_open,
 				  .run = probe_run,
 				  .arg = p,

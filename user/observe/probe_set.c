@@ -169,6 +169,7 @@ static int start_probe(struct probe_set *ps, struct instance_probe *pr, struct e
 	cfg.host = instance__host(instance);
 	cfg.outside = instance->netns_fd < 0;
 	cfg.port = cfg.port ?: role_port(spec, instance);
+	cfg.memory_max = ps->cfg->heap_bytes;
 	cfg.url = url;
 	cfg.identity = identity;
 	if (probe_spec__is_health(spec))

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "observe/workload_set.h"
+#include "spec/experiment/footprint.h"
 #include "lib/array.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
@@ -273,6 +274,7 @@ static int open_workload(struct workload_set *ws, struct active_workload *aw, in
 		.in_lab = ws->cfg->lab,
 		.seed = ws->cfg->e->seed,
 		.max_run_ns = max_run_ns(ws->cfg->e),
+		.memory_max = footprint__workload(w, aw->n_instances, ws->cfg->heap_bytes),
 		.ready_by_ns = deadline_ns,
 		.stop = ws->cfg->cancel,
 	};

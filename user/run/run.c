@@ -178,6 +178,7 @@ static int create_injector_and_observer(struct run *run, struct error *err)
 		.selection = injector__plan(run->injector)->selection,
 		.step_times = step_tracker__times(run->steps),
 		.node = run->opts->node,
+		.heap_bytes = members_file(run) ? members_file(run)->limits.heap : 0,
 		.run_number = coordinator ? coordinator->run_number : 0,
 		.exchange_reads = coordinator ? coordinator->exchange_reads : NULL,
 		.lock_reads = coordinator ? coordinator->lock_reads : NULL,

@@ -29,6 +29,7 @@ struct probe_config {
 	const char *vip;	 /* vrrp */
 	const struct custom_system *custom; /* with its templates expanded for this node */
 	int64_t every_ns;
+	uint64_t memory_max; /* as in struct worker_job */
 
 	/* Options that only some systems need. NULL = the system's default, or none. */
 	const char *url; /* http://HOST:PORT in place of @ip and @port */

@@ -9,7 +9,7 @@ imagePullSecrets: []
 # For the agents. The default resources are those of chaos/k8s/daemonset.yaml.
 resources:
   requests: {cpu: 50m, memory: 64Mi}
-  limits: {memory: 512Mi}
+  limits: {memory: 2048Mi}
 # Faults cannot act on pods of a node without an agent.
 tolerations: [{operator: Exists}]
 nodeSelector: {}

@@ -160,6 +160,7 @@ struct dp_plan {
 	int streams_fd; /* the byte counts to continue, from dp_maps__open_streams(); 0: none */
 	enum dp_attach_mode mode; /* AUTO: tcx where the kernel has it, else clsact */
 	enum dp_queue_mode queue; /* AUTO: fq where the kernel has it, else the TAP queue */
+	uint64_t queue_bytes;	  /* the memory for queued packets; 0: the default of the queue */
 	/* Called by dataplane__open() after attaching to each device. May be NULL. */
 	void (*progress)(void *arg, const char *what, size_t done, size_t of);
 	/* Reports a change to a host-wide setting to the user. May be NULL. */

@@ -213,6 +213,8 @@ static int apply(struct members_file *m, json_t *root, struct error *err)
 	m->n_exempt = parser.n_exempt;
 	m->start_ns = json__integer(root, "start_ns", 0);
 	m->off_since_ns = json__integer(json_object_get(root, "off"), "since_ns", 0);
+	m->limits.queue = (uint64_t)json__integer(json_object_get(root, "limits"), "queue", 0);
+	m->limits.heap = (uint64_t)json__integer(json_object_get(root, "limits"), "heap", 0);
 	m->generation++;
 	parser.n_pods = 0;
 	return 0;

@@ -16,6 +16,7 @@
  * {"since_ns": ..., "why": "its process was killed"} is present if an earlier process of this run
  * exited prematurely. "logs": {"shop": true} has the namespaces whose logs may be recorded.
  * "view" has what this node needs to know of the others (run/coordination.h).
+ * "limits": {"queue": BYTES, "heap": BYTES} is a struct memory_limits.
  * "spawned_ns" is the run time at which this process was started, if that was after the start.
  * A pod with "exempt_ports": true sends its HTTP probes from ports that no fault affects.
  *
@@ -29,7 +30,7 @@
 
 #include "inject/datapath/dataplane.h"
 #include "lib/algo/intern.h"
-#include "spec/experiment/experiment.h"
+#include "spec/experiment/footprint.h"
 #include "lib/error.h"
 
 #include <jansson.h>
@@ -72,6 +73,7 @@ struct members_file {
 	size_t n_exempt;
 	int64_t start_ns;     /* 0 until the nodes have agreed on it */
 	int64_t off_since_ns; /* when an earlier process of this run exited, or 0 */
+	struct memory_limits limits;
 
 	struct intern label_ids;
 	char **labels; /* the plan borrows them, so they are freed only on close */

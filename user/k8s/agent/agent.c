@@ -773,6 +773,7 @@ static int open_all(struct agent *a, struct error *err)
 		.agent_ns = a->o->pod ? a->o->kube.ns : NULL,
 		.dir = a->o->dir,
 		.lead_ns = a->o->lead_ns,
+		.memory_limit = a->o->memory_limit,
 		.ops = &agent_ops,
 		.arg = a,
 	};

@@ -27,6 +27,7 @@ struct agent_options {
 	bool opt_in;	   /* see access__require_opt_in() */
 	bool expedite_rcu; /* --rcu-expedited on */
 	int64_t lead_ns;
+	uint64_t memory_limit;	 /* see struct runs_config */
 	const _Atomic int *stop; /* set by signal handlers */
 	int wake_fd;		 /* becomes readable when *stop is set */
 };

@@ -10,22 +10,35 @@
 
 #include "k8s/resource/object.h"
 #include "k8s/pods/pods.h"
+#include "spec/experiment/footprint.h"
 
 #define QUOTA_ANNOTATION "netchaos.dev/quota"
 
 enum quota {
 	QUOTA_RUNS,    /* active at a time */
-	QUOTA_MEMORY,  /* MiB on each node, for all runs together */
 	QUOTA_DISK,    /* MiB on each node, for the records of all objects */
 	QUOTA_FAULTS,  /* this and the following limits are for one object */
 	QUOTA_PODS,    /* that its selectors match */
-	QUOTA_PROBES,  /* `roles` and `probes` on these pods; each is a process */
+	QUOTA_PROBES,  /* `roles` and `probes` on the pods of one node; each is a process */
 	QUOTA_CLIENTS, /* of its workloads */
 	QUOTA_RATE,    /* operations per second of these clients */
+	QUOTA_QUEUE,   /* MiB on each node, see struct memory_limits */
+	QUOTA_HEAP,    /* likewise */
+	QUOTA_MEMORY,  /* MiB on each node, which also apply to all runs together */
 };
 
 /* Returns the limit @q of namespace @ns. With @pods NULL it is the default. */
 unsigned long quota__of(const struct pods *pods, const char *ns, enum quota q);
+
+/* The limits of a run of namespace @ns. */
+struct memory_limits quota__memory_limits(const struct pods *pods, const char *ns);
+
+/*
+ * The bytes to reserve on @node for a run of @e with @limits. @members lists its pods as in struct
+ * resolution.
+ */
+uint64_t quota__reservation(const struct experiment *e, const json_t *members, const char *node,
+			    struct memory_limits limits);
 
 /*
  * Check @o against the quotas of its namespace. It selects @n_pods pods, which @members lists as in

@@ -151,7 +151,7 @@ size_t retain__bytes(const json_t *v)
 
 const char *retain__refusal(struct retain_usage u)
 {
-	/* With the margin of retain__is_exhausted(), the totals are below half of the pod's limit. */
+	/* With the margin of retain__is_exhausted(), the totals are half of AGENT_MEMORY_MIB. */
 	static const struct {
 		size_t own, total;
 		const char *message;

@@ -27,6 +27,7 @@ static const char *const allowlist[] = {
 	"TZ",
 	"NODE_NAME",
 	"POD_NAME",
+	"MEMORY_LIMIT",
 	"HTTPS_PROXY",
 	"https_proxy",
 	"NO_PROXY",

@@ -366,6 +366,7 @@ int rtnl__on_queue(const struct nlmsghdr *h, void *arg)
 				continue;
 			memcpy(&q, mnl_attr_get_payload(b), sizeof(q));
 			sum->packets += q.qlen;
+			sum->bytes += q.backlog;
 			sum->drops += q.drops;
 		}
 	}

@@ -89,7 +89,7 @@ int rtnl__add_netem(struct mnl_socket *nl, int ifindex);
 
 /* All qdiscs of the namespace together. */
 struct rtnl_queues {
-	uint64_t packets; /* currently queued */
+	uint64_t packets, bytes; /* currently queued */
 	uint64_t drops;
 };
 int rtnl__queues(struct mnl_socket *nl, struct rtnl_queues *ret);

@@ -3,6 +3,7 @@
 #include "lib/array.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
+#include "lib/file.h"
 #include "lib/os/sandbox.h"
 #include "lib/log.h"
 #include "lib/os/netns.h"
@@ -12,6 +13,8 @@
 #include "lib/os/wait.h"
 
 #include <fcntl.h>
+#include <malloc.h>
+#include <pthread.h>
 #include <signal.h>
 #include <stdarg.h>
 #include <string.h>
@@ -19,10 +22,20 @@
 #include <sys/mman.h>
 #include <sys/pidfd.h>
 #include <sys/prctl.h>
+#include <sys/resource.h>
 #include <sys/wait.h>
 
 /* How late the kernel may wake a sleeping thread. The default is 50 us. */
 #define TIMER_SLACK_NS 1000
+/* The stack of each thread of a worker with worker_job.memory_max. */
+#define LIMITED_STACK_BYTES (256 << 10)
+
+/* AddressSanitizer maps far more memory than the program allocates. */
+#ifdef __SANITIZE_ADDRESS__
+#define CAN_LIMIT_MEMORY false
+#else
+#define CAN_LIMIT_MEMORY true
+#endif
 
 /* --- halt ------------------------------------------------------------------------------------- */
 
@@ -87,6 +100,26 @@ static int enter(const struct worker_job *job, struct error *err)
 	return r ? err__set(err, r, "entering the network namespace: %s", strerror(-r)) : 0;
 }
 
+/*
+ * RLIMIT_DATA counts private writable mappings, whether or not they are used. So threads get small
+ * stacks and share one arena, and what was inherited from the caller is added to the limit.
+ */
+static int limit_memory(uint64_t bytes, struct error *err)
+{
+	const int64_t inherited_kib = file__process_status(getpid(), "\nVmData:");
+	const rlim_t max = (uint64_t)inherited_kib * 1024 + bytes;
+	pthread_attr_t attr;
+
+	if (inherited_kib < 0 || setrlimit(RLIMIT_DATA, &(struct rlimit){max, max}) < 0)
+		return err__set(err, -EIO, "cannot limit its memory");
+	mallopt(M_ARENA_MAX, 1);
+	pthread_attr_init(&attr);
+	pthread_attr_setstacksize(&attr, LIMITED_STACK_BYTES);
+	pthread_setattr_default_np(&attr);
+	pthread_attr_destroy(&attr);
+	return 0;
+}
+
 static int setup(const struct worker_job *job, struct error *err)
 {
 	int r = enter(job, err);
@@ -98,6 +131,9 @@ static int setup(const struct worker_job *job, struct error *err)
 		if (r)
 			return r;
 	}
+	r = job->memory_max && CAN_LIMIT_MEMORY ? limit_memory(job->memory_max, err) : 0;
+	if (r)
+		return r;
 	if (!job->runs_commands)
 		return sandbox__enter_client();
 	/* The commands of root may write their results below another user's home directory. */

@@ -46,6 +46,8 @@ struct worker_job {
 	bool host_mounts;
 	/* It must reach its server under any fault on that process, as a role probe must. */
 	bool exempt;
+	/* The bytes that @run may allocate, including the stacks of its threads; 0: no limit. */
+	uint64_t memory_max;
 	/*
 	 * Called first, with all privileges, so it must not parse data from a server. May be NULL.
 	 */

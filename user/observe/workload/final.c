@@ -244,6 +244,7 @@ static void start_reader(struct final_reader *rd)
 		.netns_fd = rd->owner->instance.netns_fd,
 		.keep_fds = {journal__fd(l->journal), rd->popped_fd},
 		.runs_commands = l->cfg.custom && custom__runs_commands(l->cfg.custom),
+		.memory_max = l->cfg.memory_max,
 		.open = open_reader,
 		.run = read_instance,
 		.arg = rd,

@@ -3,6 +3,7 @@
  * load.c: starts and stops a workload. client.c (stores) and loop.c (HTTP) have its clients,
  * final.c the final reads. Clients and reads run in processes of their own (state.h).
  */
+#include "spec/experiment/footprint.h"
 #include "lib/cleanup.h"
 #include "lib/algo/hash.h"
 #include "lib/memory.h"
@@ -20,8 +21,6 @@
 #include <string.h>
 
 #define CLIENTS_MAX 10000
-/* In a cluster, the default of max_clients does not exceed the default quota of clients. */
-#define CLUSTER_CLIENTS 100
 #define NAME_LETTERS "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_.-"
 /*
  * How long clients may take to stop on a busy host, in addition to the timeout of their attempts.
@@ -239,6 +238,7 @@ static int start_at(struct load *l, struct load_worker *p, struct error *err)
 		.netns_fd = p->instance.netns_fd,
 		.keep_fds = {journal__fd(l->journal)},
 		.runs_commands = l->cfg.custom && custom__runs_commands(l->cfg.custom),
+		.memory_max = l->cfg.memory_max,
 		.open = open_clients,
 		.run = run_clients,
 		.arg = p,
@@ -299,8 +299,8 @@ int load__open(const struct load_config *cfg, struct load **ret, struct error *e
 	l->sessions = cfg->w.check && !strcmp(cfg->w.check, "session");
 	l->run = request_variables__new_run();
 	l->cfg = *cfg;
-	if (cfg->shared_run_id && !cfg->w.max_clients_given && cfg->w.max_clients > CLUSTER_CLIENTS)
-		l->cfg.w.max_clients = CLUSTER_CLIENTS;
+	if (cfg->shared_run_id)
+		l->cfg.w.max_clients = footprint__clients(&cfg->w);
 	if (cfg->w.mode == LOAD_CLOSED || l->cfg.w.max_clients < cfg->w.clients)
 		l->cfg.w.max_clients = cfg->w.clients;
 	if (l->ops && !l->cfg.w.port)

@@ -187,7 +187,7 @@ static void test_quota(void **state)
 	       *more = json("{'metadata': {'name': 'shop', 'annotations': {'netchaos.dev/quota': "
 			    "'runs=9, rate=3000 pods=4'}}}"),
 	       *few = json("{'metadata': {'name': 'shop', 'annotations': {'netchaos.dev/quota': "
-			   "'probes=9'}}}"),
+			   "'probes=5'}}}"),
 	       *clients = json("{'metadata': {'name': 'shop', 'annotations': "
 			       "{'netchaos.dev/quota': 'rate=3000 clients=99'}}}");
 	PODS p = cluster();
@@ -208,7 +208,7 @@ static void test_quota(void **state)
 	      "'probes': [{'name': 'b', 'http': "
 	      "\"http://web/\", "
 	      "'endpoints': ['web']}]}",
-	      -EPERM, "spec.observe: " QUOTA("10", "probes", "9", "probes=10"));
+	      -EPERM, "spec.observe: " QUOTA("6", "probes on one node", "5", "probes=6"));
 	assert_int_equal(quota__of(p, "shop", QUOTA_RUNS), 8);
 	assert_true(access__update_grants(grants, more, false));
 	assert_int_equal(quota__of(p, "shop", QUOTA_RUNS), 9);
@@ -220,6 +220,23 @@ static void test_quota(void **state)
 	json_decref(more);
 	json_decref(few);
 	json_decref(grants);
+}
+
+/* Each of these workloads may grow to 100 clients, in three processes on n1. */
+static void test_memory_quota(void **state)
+{
+	_cleanup_(cleanup_text) struct text t = {0};
+	PODS p = cluster();
+
+	text__add(&t, ", 'observe': {'workloads': [");
+	for (int i = 0; i < 7; i++)
+		text__add(
+			&t,
+			"%s{'name': 'w%d', 'system': 'http', 'url': 'http://web/', 'clients': 5, 'endpoints': ['web']}",
+			i ? "," : "", i);
+	text__add(&t, "]}");
+	fails(p, WEB, t.v, -EPERM,
+	      "spec: " QUOTA("218", "MiB of memory on one node", "200", "memory=218"));
 }
 
 /* Selecting a pod, even one of the object's own namespace, gives no access to its logs. */
@@ -264,9 +281,8 @@ static void test_logs(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(test_foreign),
-		cmocka_unit_test(test_quota),
-		cmocka_unit_test(test_members),
+		cmocka_unit_test(test_foreign),	     cmocka_unit_test(test_quota),
+		cmocka_unit_test(test_memory_quota), cmocka_unit_test(test_members),
 		cmocka_unit_test(test_logs),
 	};
 

@@ -18,6 +18,7 @@
 #include <linux/sockios.h>
 #include <poll.h>
 #include <sys/ioctl.h>
+#include <sys/param.h>
 #include <sys/random.h>
 #include <sys/socket.h>
 
@@ -27,10 +28,12 @@ enum {
 	 * than a second at 10 Gbit/s with full-size ones. fq uses memory only for queued packets.
 	 */
 	LINE_PACKETS_MAX = 2000000,
-	/* Frame memory of the TAP queue. */
+	/* Frame memory of the TAP queue, unless the plan has a limit. */
 	LINE_BYTES_MAX = 1 << 30,
 	/* txqueuelen of the TAP device, for when the process is not running: at most 512 MiB. */
 	LINE_TAP_QUEUE = 8192,
+	/* With less frame memory, the device queues one frame for this many bytes of it. */
+	LINE_BYTES_PER_TAP_FRAME = 16384,
 	LINE_DRAIN_POLL_MS = 2,
 	LINE_NAME_DIGITS = 8,
 	PACKET_BYTES_MAX = 65536,
@@ -200,7 +203,9 @@ static int attach_own(const struct delay_line *l, int netns, int ifindex, const 
 
 static int start_tap(struct delay_line *l, struct error *err)
 {
-	const struct tapq_limits limits = {.packets = LINE_PACKETS_MAX, .bytes = LINE_BYTES_MAX};
+	const struct tapq_limits limits = {.packets = LINE_PACKETS_MAX,
+					   .bytes = l->cfg.plan->queue_bytes ?: LINE_BYTES_MAX};
+	const unsigned int frames = MIN(LINE_TAP_QUEUE, limits.bytes / LINE_BYTES_PER_TAP_FRAME);
 	const struct attach_progs progs = {.fd = {l->cfg.progs[LINE_FROM_TAP], -1}};
 	_cleanup_(netns__leave) int old = -1;
 	_cleanup_close_ int tap = -1;
@@ -208,7 +213,7 @@ static int start_tap(struct delay_line *l, struct error *err)
 
 	if (r)
 		return err__set(err, r, "cannot enter the delay line's network namespace: %m");
-	tap = tapq__open_tap("hold", LINE_TAP_QUEUE, &l->tap_ifindex, err);
+	tap = tapq__open_tap("hold", frames, &l->tap_ifindex, err);
 	if (tap < 0)
 		return tap;
 	r = attach_own(l, l->netns, l->tap_ifindex, "the delay line", &progs, &l->tap_attach, err);
@@ -264,6 +269,8 @@ int delay_line__open(const struct delay_line_config *config, struct delay_line *
 	r = l->tap ? start_tap(l, err) : 0;
 	if (r)
 		return r;
+	if (l->needs.queued && !l->tap)
+		l->cfg.maps->control->queued_bytes_max = (int64_t)config->plan->queue_bytes;
 	/* The TAP queue exits with us, so a delay line that uses it is not pinned. */
 	l->pinned = !l->tap && pins__enabled(l->cfg.pins) &&
 		    !pins__add_netns(l->cfg.pins, "line", l->netns);
@@ -479,6 +486,29 @@ int delay_line__connect(struct delay_line *l, const struct compiled_hook *h, str
 
 /* --- statistics and teardown ------------------------------------------------------------------ */
 
+/*
+ * Reads the qdiscs of the peers, and corrects chaos_control.queued_bytes by them, because a packet
+ * that the kernel drops never returns. All those of a pod that is deleted do not. Packets move
+ * meanwhile, so any count between the one before and the one after is taken as correct.
+ */
+static int read_queues(struct delay_line *l, struct mnl_socket *nl, struct rtnl_queues *ret)
+{
+	__s64 *counted = &l->cfg.maps->control->queued_bytes;
+	const int64_t before = __atomic_load_n(counted, __ATOMIC_RELAXED);
+	const int r = rtnl__queues(nl, ret);
+	const int64_t after = __atomic_load_n(counted, __ATOMIC_RELAXED);
+	int64_t actual;
+
+	if (r || !l->cfg.maps->control->queued_bytes_max)
+		return r;
+	actual = (int64_t)(ret->bytes + ret->packets * CHAOS_PACKET_OVERHEAD);
+	if (actual < MIN(before, after))
+		__atomic_sub_fetch(counted, MIN(before, after) - actual, __ATOMIC_RELAXED);
+	else if (actual > MAX(before, after))
+		__atomic_add_fetch(counted, actual - MAX(before, after), __ATOMIC_RELAXED);
+	return 0;
+}
+
 /* Gets the packets that are queued on the peers, and those dropped because a queue was full. */
 static int peer_stats(struct delay_line *l, struct rtnl_queues *ret)
 {
@@ -489,7 +519,7 @@ static int peer_stats(struct delay_line *l, struct rtnl_queues *ret)
 	r = rtnl__open(l->netns, &nl);
 	if (r)
 		return r;
-	r = rtnl__queues(nl, ret);
+	r = read_queues(l, nl, ret);
 	if (r)
 		return r;
 	for (size_t i = 0; i < l->n_pairs; i++) {

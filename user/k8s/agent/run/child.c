@@ -98,32 +98,30 @@ bool child__has_exited(struct agent_child *c, int *ret_status)
 	return c->exited;
 }
 
-/* An estimate for its probes and clients. With 200 probes, each process used 1.3 MiB. */
-static size_t workers_memory(pid_t pid)
+static size_t anonymous_memory(pid_t pid)
 {
-	_cleanup_fclose_ FILE *f = NULL;
-	char path[60];
-	size_t n = 0;
-	pid_t worker;
+	const int64_t kib = file__process_status(pid, "\nRssAnon:");
 
-	snprintf(path, sizeof(path), "/proc/%d/task/%d/children", pid, pid);
-	f = fopen(path, "re");
-	while (f && fscanf(f, "%d", &worker) == 1)
-		n++;
-	return n * (1300 << 10);
+	return kib > 0 ? (size_t)kib << 10 : 0;
 }
 
+/* A fork shares the pages of its parent, so only its growth is counted. */
 size_t child__memory(const struct agent_child *c)
 {
+	const size_t own = anonymous_memory(c->pid);
 	_cleanup_fclose_ FILE *f = NULL;
-	unsigned long resident, shared;
-	char path[40];
+	size_t sum = own;
+	char path[60];
+	pid_t worker;
 
-	snprintf(path, sizeof(path), "/proc/%d/statm", c->pid);
+	snprintf(path, sizeof(path), "/proc/%d/task/%d/children", c->pid, c->pid);
 	f = fopen(path, "re");
-	if (!f || fscanf(f, "%*u %lu %lu", &resident, &shared) != 2 || resident < shared)
-		return 0;
-	return (resident - shared) * (size_t)sysconf(_SC_PAGESIZE) + workers_memory(c->pid);
+	while (f && fscanf(f, "%d", &worker) == 1) {
+		const size_t bytes = anonymous_memory(worker);
+
+		sum += bytes > own ? bytes - own : 0;
+	}
+	return sum;
 }
 
 json_t *child__read_state(struct agent_child *c)

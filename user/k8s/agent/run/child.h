@@ -39,7 +39,7 @@ void child__terminate(struct agent_child *c, bool force);
 bool child__has_exited(struct agent_child *c, int *ret_status);
 /* True if the OOM killer has killed any process on this host since the child started. */
 bool child__oom_killed(const struct agent_child *c);
-/* Memory of the child in bytes, with an estimate for its probes and clients. */
+/* The bytes that the child and its workers have allocated and used. */
 size_t child__memory(const struct agent_child *c);
 /* The child's state file if it has changed since the last call, else NULL. */
 json_t *child__read_state(struct agent_child *c);

@@ -27,8 +27,9 @@ struct runs_config {
 	 */
 	const char *pins;
 	struct launcher *launcher;
-	const json_t *grants; /* see access.h; borrowed, and always up to date */
-	int64_t lead_ns;      /* the time between scheduling a start and the start */
+	const json_t *grants;  /* see access.h; borrowed, and always up to date */
+	int64_t lead_ns;       /* the time between scheduling a start and the start */
+	uint64_t memory_limit; /* in bytes, of the agent together with its runs; 0: none */
 	const struct runs_ops *ops;
 	void *arg;
 };

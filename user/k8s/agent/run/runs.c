@@ -33,6 +33,7 @@
 #include "run/run.h"
 
 #include <string.h>
+#include <sys/param.h>
 #include <sys/stat.h>
 
 enum {
@@ -44,6 +45,8 @@ enum {
 	RELEASE_AFTER_S = 10,  /* a running Chaos Mesh has this long to remove its own finalizer */
 	OVERFLOW_EVERY_S = 10, /* between two Events about a namespace with too many objects */
 	PREPARING_TIMEOUT_S = 20, /* a child that takes longer no longer counts */
+	/* For the agent itself: its objects (retain.h), children that prepare, and reports. */
+	AGENT_MEMORY_MIB = 448,
 };
 
 /* The result of resolving the selectors of a run against the pod cache. */
@@ -71,6 +74,8 @@ struct agent_run {
 	bool was_unguarded;		  /* see abort_after_unguarded_time() */
 	bool aborted;			  /* the stop at object.stop_seen_ns was a user's abort */
 	size_t json_bytes, members_bytes; /* see memory_usage() */
+	struct memory_limits limits;	  /* of its child */
+	uint64_t reserved;		  /* bytes, while it has a child; see reserve_memory() */
 	const char
 		*over_limit; /* the refusal of retain.h for which its spec was dropped, or NULL */
 	bool foreign;	     /* the object is left alone; see foreign.h */
@@ -367,12 +372,64 @@ static void wake_next_waiter(const struct agent_run *r)
 
 static uint64_t usage(const struct agent_run *r, enum quota q)
 {
-	return q == QUOTA_DISK ? r->local->disk : r->local->child ? r->local->memory : 0;
+	if (q == QUOTA_DISK)
+		return r->local->disk;
+	if (!r->local->child)
+		return 0;
+	/* The peak of a child that prepares is part of AGENT_MEMORY_MIB. */
+	return is_preparing(r) ? r->reserved : MAX(r->reserved, r->local->memory);
+}
+
+static bool is_ending(const struct agent_run *r)
+{
+	return r->phase != AGENT_RUN_RUNNING ||
+	       (r->object.end_ns && run_object__realtime(&r->object) >= r->object.end_ns);
+}
+
+/*
+ * Reserve the memory that the child of @r may take with @members, before it learns of them. The
+ * reservation of a child never shrinks. Returns -EDQUOT if it exceeds the quota of the namespace,
+ * and -EAGAIN if it has to wait for other namespaces, or for runs that are ending.
+ */
+static int reserve_memory(struct agent_run *r, const json_t *members, struct error *err)
+{
+	const unsigned long quota = quota__of(r->runs->pods, r->object.ns, QUOTA_MEMORY);
+	const uint64_t limit = r->runs->c.memory_limit;
+	const uint64_t for_runs = limit - MIN(limit / 2, (uint64_t)AGENT_MEMORY_MIB << 20);
+	const uint64_t bytes =
+		quota__reservation(r->object.spec.e, members, r->object.config->node, r->limits);
+	uint64_t all = bytes, own = bytes, lasting = bytes;
+
+	if (r->local->child && bytes <= r->reserved)
+		return 0;
+	for (const struct agent_run *x = r->runs->first; x; x = x->next) {
+		const uint64_t used = x == r ? 0 : usage(x, QUOTA_MEMORY);
+
+		all += used;
+		if (!used || strcmp(x->object.ns, r->object.ns) != 0)
+			continue;
+		own += used;
+		lasting += is_ending(x) ? 0 : used;
+	}
+	if (howmany(own, 1 << 20) > quota)
+		return err__set(
+			err, howmany(lasting, 1 << 20) > quota ? -EDQUOT : -EAGAIN,
+			"the runs of this namespace would need %lu MiB of memory on this node, and may have %lu (annotation " QUOTA_ANNOTATION
+			": memory=%lu)",
+			(unsigned long)howmany(own, 1 << 20), quota, quota);
+	if (limit && all > for_runs)
+		return err__set(
+			err, bytes > for_runs ? -EDQUOT : -EAGAIN,
+			"this run needs %lu MiB of memory on this node, and the agent has %lu for the runs of all namespaces",
+			(unsigned long)howmany(bytes, 1 << 20), (unsigned long)(for_runs >> 20));
+	r->reserved = bytes;
+	return 0;
 }
 
 /*
  * If the runs of this namespace exceed its quota on this node, fail the largest one. Its record
- * stays on disk, so with QUOTA_DISK further runs may have to fail too.
+ * stays on disk, so with QUOTA_DISK further runs may have to fail too. With QUOTA_MEMORY, either
+ * the quota was lowered or a run has outgrown its reservation, as the history for its guards can.
  */
 static void enforce_usage_quota(struct agent_run *r, enum quota q, const char *what,
 				const char *key)
@@ -638,7 +695,14 @@ static void select_pods(struct agent_run *r)
 static bool members_fit(struct agent_run *r, const json_t *members)
 {
 	const size_t before = r->members_bytes;
+	struct error err = {0};
 
+	if (r->local->child && reserve_memory(r, members, &err)) {
+		err__prefix(&err, "ended");
+		if (!has_failed(r))
+			fail_locally(r, "OverQuota", err.msg);
+		return false;
+	}
 	r->members_bytes = retain__bytes(members);
 	if (!before || r->members_bytes <= before ||
 	    !retain__is_exhausted(memory_usage(r->runs, r->object.ns)))
@@ -680,6 +744,11 @@ static void refresh_members(struct agent_run *r)
 	if (rc < 0 || !members_fit(r, res.members))
 		return supervisor__deny_logs(r->supervisor);
 	update_placement(r, &res);
+	if (!r->local->child)
+		r->limits = quota__memory_limits(r->runs->pods, r->object.ns);
+	json_object_set_new(res.members, "limits",
+			    json_pack("{s:I,s:I}", "queue", (json_int_t)r->limits.queue, "heap",
+				      (json_int_t)r->limits.heap));
 	if (res.n_local || r->local->members || r->local->segments)
 		supervisor__set_members(r->supervisor, json_incref(res.members));
 }
@@ -689,14 +758,20 @@ static void refresh_members(struct agent_run *r)
 static void start_child(struct agent_run *r)
 {
 	struct error err = {0};
-	char message[100];
-	int rc;
+	int rc = runs__children(r->runs) < RUNS_CHILDREN_MAX
+			 ? reserve_memory(r, r->local->members, &err)
+			 : err__set(&err, -EAGAIN,
+				    "%d runs are active on this node, which is the limit",
+				    RUNS_CHILDREN_MAX);
 
-	if (runs__children(r->runs) >= RUNS_CHILDREN_MAX) {
-		snprintf(message, sizeof(message),
-			 "%d runs are active on this node, which is the limit", RUNS_CHILDREN_MAX);
-		if (!r->object.message || strcmp(r->object.message, message) != 0)
-			run_object__set_message(&r->object, message);
+	if (rc == -EDQUOT) {
+		fail_locally(r, "OverQuota", err.msg);
+		advance(r, AGENT_RUN_ON_FINISH);
+		return;
+	}
+	if (rc) {
+		if (!r->object.message || strcmp(r->object.message, err.msg) != 0)
+			run_object__set_message(&r->object, err.msg);
 		run_object__requeue_at(&r->object, run_object__now(&r->object) + NS_PER_S);
 		return;
 	}

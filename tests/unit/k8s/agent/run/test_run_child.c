@@ -561,8 +561,7 @@ static void a_run_fails_over_the_disk_quota(void **state)
 	json_decref(grants);
 }
 
-/* The script forks a process, as a run does for each probe. A thousand would exhaust the agent. */
-static void processes_of_a_run_count_as_its_memory(void **state)
+static void a_run_fails_if_the_memory_quota_is_lowered(void **state)
 {
 	struct world *w = *state;
 	json_t *grants = NULL;
@@ -575,6 +574,93 @@ static void processes_of_a_run_count_as_its_memory(void **state)
 	assert_non_null(strstr(w->events, "MiB of memory on this node, and may have 0"));
 	pods__set_grants(w->pods, NULL);
 	json_decref(grants);
+}
+
+/* Run number @n, with a delay. With one pod, it needs 23.25 MiB. */
+static json_t *delay_run(struct world *w, int n)
+{
+	json_t *obj = started(w, ""), *spec = json_object_get(obj, "spec");
+
+	if (n)
+		json_object_set_new(json_object_get(obj, "metadata"), "uid",
+				    json_sprintf("%08d-2222-3333-4444-555555555555", n));
+	json_object_set_new(spec, "action", json_string("delay"));
+	json_object_set_new(spec, "direction", json_string("to"));
+	json_object_set_new(spec, "delay", json("{'latency':'60s'}"));
+	return obj;
+}
+
+static void the_default_quota_has_memory_for_the_queues_of_all_runs(void **state)
+{
+	struct world *w = *state;
+	const json_t *limits;
+	uint64_t bytes;
+
+	start_run(w, delay_run(w, 0));
+	limits = json_object_get(w->runs->first->local->members, "limits");
+	assert_int_equal(json__integer(limits, "queue", 0), 16 << 20);
+	assert_int_equal(json__integer(limits, "heap", 0), 4 << 20);
+	bytes = usage(w->runs->first, QUOTA_MEMORY);
+	assert_in_range(bytes, 16 << 20,
+			(quota__of(NULL, "", QUOTA_MEMORY) << 20) /
+				quota__of(NULL, "", QUOTA_RUNS));
+}
+
+static void a_run_over_the_memory_quota_never_starts(void **state)
+{
+	struct world *w = *state;
+	json_auto_t *grants = NULL;
+
+	allow(w, &grants, "netchaos.dev/quota", "memory=46");
+	start_run(w, delay_run(w, 0));
+	put_settled(w, delay_run(w, 1));
+	assert_int_equal(w->runs->first->local->segments, 0);
+	assert_non_null(
+		strstr(w->events, "OverQuota: the runs of this namespace would need 47 MiB"));
+	assert_int_equal(runs__count(w->runs).failed, 1);
+	assert_int_equal(runs__count(w->runs).children, 1);
+	pods__set_grants(w->pods, NULL);
+}
+
+static void a_run_waits_for_the_memory_of_the_node(void **state)
+{
+	struct world *w = *state;
+	json_auto_t *first = delay_run(w, 0);
+
+	w->runs->c.memory_limit = 80 << 20; /* of which the runs get half */
+	start_run(w, json_incref(first));
+	put_settled(w, delay_run(w, 1));
+	assert_int_equal(runs__count(w->runs).children, 1);
+	runs__remove(w->runs, first);
+	settle(w);
+	wait_no_child(w);
+	advance_time(w, NS_PER_S);
+	assert_int_equal(runs__count(w->runs).children, 1);
+	assert_int_equal(runs__count(w->runs).failed, 0);
+}
+
+static void a_child_is_not_told_of_pods_that_exceed_the_quota(void **state)
+{
+	struct world *w = *state;
+	json_auto_t *grants = NULL, *m = NULL;
+	const json_t *entry;
+
+	allow(w, &grants, "netchaos.dev/quota", "memory=24");
+	start_run(w, delay_run(w, 0));
+	for (int i = 2; i <= 5; i++) {
+		char name[16], ip[16];
+
+		assert_int_equal(runs__count(w->runs).failed, 0);
+		snprintf(name, sizeof(name), "web-%d", i);
+		snprintf(ip, sizeof(ip), "10.1.0.1%d", i);
+		put_pod(w, name, "n1", ip);
+		settle(w);
+	}
+	assert_non_null(strstr(w->events, "OverQuota: ended: "));
+	m = work_dir__read_json(w->directory, "members.json");
+	entry = json_array_get(json_object_get(m, "endpoints"), 0);
+	assert_int_equal(json_array_size(json_object_get(entry, "pods")), 4);
+	pods__set_grants(w->pods, NULL);
 }
 
 /* A forbidden Secret is requested again, after a backoff. */
@@ -618,5 +704,9 @@ UNIT_TESTS(TEST(members_are_written_with_what_is_exempt_and_follow_the_pods),
 	   TEST(a_network_is_selected_only_while_it_is_allowed),
 	   TEST(a_withdrawal_takes_effect_although_the_selection_fails),
 	   TEST(a_withdrawal_ends_the_deletions_that_outlast_the_child),
-	   TEST(a_run_fails_over_the_disk_quota), TEST(processes_of_a_run_count_as_its_memory),
+	   TEST(a_run_fails_over_the_disk_quota), TEST(a_run_fails_if_the_memory_quota_is_lowered),
+	   TEST(the_default_quota_has_memory_for_the_queues_of_all_runs),
+	   TEST(a_run_over_the_memory_quota_never_starts),
+	   TEST(a_run_waits_for_the_memory_of_the_node),
+	   TEST(a_child_is_not_told_of_pods_that_exceed_the_quota),
 	   TEST(a_forbidden_secret_is_retried_with_backoff))
