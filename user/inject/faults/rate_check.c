@@ -2,6 +2,7 @@
 #include "inject/faults/rate_check.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
+#include "lib/compare.h"
 #include "lib/file.h"
 #include "lib/json.h"
 #include "lib/memory.h"
@@ -55,10 +56,20 @@ struct rate_check {
 	double idle_s;
 };
 
-/* The lowest bandwidth that @f allows, in bytes per second, or 0 if it has no rate. */
-static double requested_rate(const struct fault *f)
+/* The bandwidth of @fs at the run time @t_ns, in bytes per second, or 0 if it has no rate. */
+static double rate_at(const struct fault_state *fs, int64_t t_ns)
 {
-	return fmin(f->rate.bytes_per_s.from, f->rate.bytes_per_s.to);
+	const struct ramp r = fs->f->rate.bytes_per_s;
+	const double progress =
+		fs->f->ramp_ns ? (double)(t_ns - fs->started_ns) / (double)fs->f->ramp_ns : 1;
+
+	return r.from + (r.to - r.from) * CLAMP(progress, 0, 1);
+}
+
+/* The lowest bandwidth that @fs has allowed from @from_ns to @to_ns. */
+static double requested_rate(const struct fault_state *fs, int64_t from_ns, int64_t to_ns)
+{
+	return fmin(rate_at(fs, from_ns), rate_at(fs, to_ns));
 }
 
 struct rate_check *rate_check__new(const struct inject_context *ctx)
@@ -88,29 +99,29 @@ static double gbit_per_s(double bytes_per_s)
 	return bytes_per_s * 8 / 1e9;
 }
 
-static void record_limit(const struct rate_check *c, const struct fault *f,
+static void record_limit(const struct rate_check *c, const struct fault_state *fs,
 			 const struct limited_samples *s, int64_t now)
 {
 	const struct impairment event = {.kind = IMPAIRMENT_RATE_NOT_REACHED,
-					 .fault = f->name,
+					 .fault = fs->f->name,
 					 .from_ns = s->from_ns,
 					 .to_ns = now};
 
 	journal__impair(c->ctx->journal, &event,
-			"%s: requested %.3g Gbit/s; this machine shaped %.2g Gbit/s", f->name,
-			gbit_per_s(requested_rate(f)),
+			"%s: requested %.3g Gbit/s; this machine shaped %.2g Gbit/s", fs->f->name,
+			gbit_per_s(requested_rate(fs, s->from_ns, now)),
 			gbit_per_s(per_second(s->bytes, now - s->from_ns)));
 }
 
 /* This is no impairment, because the sender may have had no more to send. */
-static void warn_of_busy_host(const struct rate_check *c, const struct fault *f,
+static void warn_of_busy_host(const struct rate_check *c, const struct fault_state *fs,
 			      const struct limited_samples *s, int64_t now)
 {
 	journal__note(
 		c->ctx->journal, NOTE_WARNING,
 		"%s: the link carried %.2g of %.3g Gbit/s while all CPUs were busy; this machine may be the limit",
-		f->name, gbit_per_s(per_second(s->bytes, now - s->from_ns)),
-		gbit_per_s(requested_rate(f)));
+		fs->f->name, gbit_per_s(per_second(s->bytes, now - s->from_ns)),
+		gbit_per_s(requested_rate(fs, s->from_ns, now)));
 }
 
 /* Returns the time for which the CPUs have been idle, as a sum, or NAN. */
@@ -205,25 +216,27 @@ static void sample_fault(struct rate_check *c, const struct fault_state *faults,
 			 const struct fault_state *fs, struct saturation saturated, int64_t now)
 {
 	struct checked_fault *x = &c->faults[fs->i];
+	const double requested = requested_rate(fs, c->sampled_ns, now);
 	bool below, fast;
 	uint64_t bytes;
 	double throughput;
 
-	if (x->by_delay_line.n == LIMITED_SAMPLES || requested_rate(fs->f) <= SHAPEABLE_BYTES_PER_S)
+	if (x->by_delay_line.n == LIMITED_SAMPLES ||
+	    fmax(fs->f->rate.bytes_per_s.from, fs->f->rate.bytes_per_s.to) <= SHAPEABLE_BYTES_PER_S)
 		return;
 	bytes = busiest_link(c, fs);
 	throughput = per_second(bytes, now - c->sampled_ns);
 	fast = throughput >= SHAPEABLE_BYTES_PER_S;
 	below = fs->active && fs->started_ns <= c->sampled_ns &&
-		throughput < REACHED_RATIO * requested_rate(fs->f);
+		requested > SHAPEABLE_BYTES_PER_S && throughput < REACHED_RATIO * requested;
 	if (add_sample(&x->by_delay_line,
 		       below && saturated.delay_line &&
 			       (fast || !has_other_active_fault(faults, fs)),
 		       c->sampled_ns, bytes))
-		record_limit(c, fs->f, &x->by_delay_line, now);
+		record_limit(c, fs, &x->by_delay_line, now);
 	else if (add_sample(&x->on_busy_host, below && saturated.cpus && fast, c->sampled_ns,
 			    bytes))
-		warn_of_busy_host(c, fs->f, &x->on_busy_host, now);
+		warn_of_busy_host(c, fs, &x->on_busy_host, now);
 }
 
 void rate_check__tick(struct rate_check *c, const struct fault_state *faults, int64_t now)
@@ -240,7 +253,7 @@ void rate_check__tick(struct rate_check *c, const struct fault_state *faults, in
 		(double)(line.overdue_ns - c->overdue_ns) >= OVERDUE_RATIO * elapsed_ns;
 	saturated.cpus = (idle_s - c->idle_s) * NS_PER_S < IDLE_RATIO * elapsed_ns;
 	for (const struct fault_state *fs = faults; fs->f; fs++)
-		if (requested_rate(fs->f))
+		if (fs->f->rate.bytes_per_s.to)
 			sample_fault(c, faults, fs, saturated, now);
 		else if (!fault__is_process(fs->f) && !(fs->f->types & CHAOS_BIT_PARTITION))
 			sample_unlimited(c, fs, saturated.delay_line, now);

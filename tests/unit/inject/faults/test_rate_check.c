@@ -27,7 +27,7 @@ static struct impairment recorded;
 static int n_recorded, n_warnings;
 static double idle_s;
 static uint64_t bytes;
-static double requested = REQUESTED;
+static struct ramp requested = {REQUESTED, REQUESTED};
 
 int dataplane__delay_line_stats(struct dataplane *dp, struct dp_delay_line_stats *ret)
 {
@@ -69,8 +69,8 @@ int file__read_at(int dir, const char *name, size_t max, bool truncate, char **r
  */
 static int impairments_of(const char *samples, bool other)
 {
-	struct fault f = {.name = (char[]){"slow"},
-			  .rate.bytes_per_s = {.from = requested, .to = requested}};
+	struct fault f = {
+		.name = (char[]){"slow"}, .rate.bytes_per_s = requested, .ramp_ns = STEP_NS};
 	struct fault cut = {.types = CHAOS_BIT_PARTITION};
 	struct experiment e = {.faults = &f, .n_faults = 1};
 	struct fault_state states[3] = {{.f = &f, .active = true}, {.f = &cut, .active = other}};
@@ -118,12 +118,19 @@ static void a_busy_host_is_warned_of_once(void **state)
 
 static void a_fault_without_a_rate_is_warned_of(void **state)
 {
-	requested = 0;
+	requested = (struct ramp){0};
 	assert_int_equal(impairments_of("ixxxxxxxx", false), 0);
 	assert_int_equal(n_warnings, 1);
 	impairments_of("iiiixxixxllllll", false);
 	assert_int_equal(n_warnings, 0);
-	requested = REQUESTED;
+}
+
+static void a_ramp_is_compared_with_its_present_rate(void **state)
+{
+	requested = (struct ramp){REQUESTED / 1000, REQUESTED};
+	assert_int_equal(impairments_of("lxxx", false), 1);
+	requested = (struct ramp){REQUESTED, REQUESTED / 2};
+	assert_int_equal(impairments_of("xxxx", false), 0);
 }
 
 int main(void)
@@ -133,6 +140,7 @@ int main(void)
 		cmocka_unit_test(other_limits_are_no_impairment),
 		cmocka_unit_test(a_busy_host_is_warned_of_once),
 		cmocka_unit_test(a_fault_without_a_rate_is_warned_of),
+		cmocka_unit_test(a_ramp_is_compared_with_its_present_rate),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
