@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "judge/steady.h"
 #include "judge/analysis/analysis.h"
+#include "judge/analysis/traffic.h"
 #include "judge/judge.h"
 #include "judge/verdict/expect.h"
 #include "judge/verdict/paths.h"
@@ -193,4 +194,46 @@ bool judge__is_steady(const struct history *h)
 	summary = judge__summary(h);
 	return !needs_more_time(json_object_get(summary, "expectations"), true) &&
 	       !needs_more_time(json_object_get(summary, "defaults"), false);
+}
+
+/* A link that carries no packet for this long at the end has stopped. */
+#define SILENT_NS (3 * NS_PER_S)
+
+static bool has_role(const struct history *h, int node)
+{
+	for (size_t r = 0; r < h->n_resources; r++)
+		for (size_t i = 0; i < h->resources[r].nodes.n; i++)
+			if (h->resources[r].nodes.v[i] == node)
+				return true;
+	return false;
+}
+
+bool judge__calls_have_resumed(const struct history *h)
+{
+	_cleanup_(timing__free) struct timing t = {0};
+	_cleanup_free_ struct {
+		bool before, at_end;
+	} *links = xcalloc(h->nodes.n * h->nodes.n + 1, sizeof(*links));
+
+	timing__compute(h, &t);
+	for (const struct history_bins *b = h->bins; b && b < h->bins + h->n_bins; b++) {
+		if (b->client < 0 || b->server < 0 || has_role(h, b->client) ||
+		    has_role(h, b->server))
+			continue;
+		for (size_t i = 0; b->counts[BINS_PACKETS] && i < b->n; i++) {
+			const int64_t at_ns = bins__middle(b, i);
+			typeof(links) x =
+				&links[(size_t)b->client * h->nodes.n + (size_t)b->server];
+
+			if (!b->counts[BINS_PACKETS][i])
+				continue;
+			/* The calls at the start may be the only ones. */
+			x->before |= at_ns > t.first_fault_ns / 2 && at_ns < t.first_fault_ns;
+			x->at_end |= at_ns > t.end_ns - SILENT_NS;
+		}
+	}
+	for (size_t i = 0; i < h->nodes.n * h->nodes.n; i++)
+		if (links[i].before && !links[i].at_end)
+			return false;
+	return true;
 }

@@ -22,4 +22,11 @@ struct history;
  */
 bool judge__is_steady(const struct history *h);
 
+/*
+ * Returns whether each node that called another one before the first fault of the run @h still does
+ * so at its end. Otherwise, as with an open circuit breaker, a further fault there would have no
+ * effect. Nodes with a role are left out, because their calls change with it.
+ */
+bool judge__calls_have_resumed(const struct history *h);
+
 #endif

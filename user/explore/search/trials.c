@@ -210,7 +210,7 @@ static bool needs_fresh_lab(const struct trials *t, const struct trial_entry *en
 
 /*
  * A server that was restarted may not be ready yet, although the others serve all requests. Only a
- * role probe shows that it has rejoined them.
+ * role probe shows that it has rejoined them. A server may also be up, but no longer be called.
  */
 static bool servers_are_back(const struct trials *t, size_t id)
 {
@@ -230,10 +230,10 @@ static bool servers_are_back(const struct trials *t, size_t id)
 			return false;
 		restarted = true;
 	}
-	if (!restarted)
-		return true;
 	dir = xasprintf("%s/%s", t->o->out, trial_log__dir(entry, id, name, sizeof(name)));
-	return !history__load(dir, &h, &ignored) && judge__is_steady(h);
+	if (history__load(dir, &h, &ignored))
+		return !restarted;
+	return judge__calls_have_resumed(h) && (!restarted || judge__is_steady(h));
 }
 
 static bool leaves_lab_reusable(const struct trials *t, size_t id,

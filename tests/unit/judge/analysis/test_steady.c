@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /* test_steady.c: a trial ends early only if the system has been steady since its faults ended. */
-#include "events.h"
+#include "herd.h"
 #include "judge/steady.h"
 
 #define PROBES \
@@ -88,9 +88,48 @@ static void test_steady(void **state)
 			fail_msg("%s", cases[i].name);
 }
 
+static int always(int i)
+{
+	return i >= 0;
+}
+
+static int until_the_fault(int i)
+{
+	return i < 100;
+}
+
+static int at_the_start(int i)
+{
+	return !i;
+}
+
+static bool calls_have_resumed(int (*packets)(int i), const char *resources)
+{
+	_cleanup_(cleanup_history) struct history *h = NULL;
+	struct ev_record e;
+
+	ev__run(&e, (struct ev_run){.resources = resources});
+	ev__armed(&e, "cut", 10000);
+	ev__cleared(&e, "cut", 20000, 5);
+	bins(&e, (struct herd_series){"n1", "n2", 80, 100, 300, .packets = packets});
+	ev__phase(&e, 30000, "end");
+	h = ev__history(&e);
+	return judge__calls_have_resumed(h);
+}
+
+static void test_calls(void **state)
+{
+	(void)state;
+	assert_true(calls_have_resumed(always, ""));
+	assert_false(calls_have_resumed(until_the_fault, ""));
+	assert_true(calls_have_resumed(at_the_start, ""));
+	assert_true(calls_have_resumed(until_the_fault, NULL));
+}
+
 int main(void)
 {
-	const struct CMUnitTest tests[] = {cmocka_unit_test(test_steady)};
+	const struct CMUnitTest tests[] = {cmocka_unit_test(test_steady),
+					   cmocka_unit_test(test_calls)};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }
