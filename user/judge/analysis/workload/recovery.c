@@ -770,15 +770,15 @@ static void analyze_inner_heal(const struct history *h, const struct timing *t,
 			       const struct goodput_bins *b, const struct inner_heal *heal,
 			       struct recovery *r)
 {
-	const struct window w = window__intersect(heal->after, (struct window){0, t->end_ns});
-	const bool last = w.end_ns == t->end_ns;
-
-	for (size_t i = 0; i < b->n && window__length(w) >= TAIL_MIN_NS; i++) {
+	for (size_t i = 0; i < b->n; i++) {
 		const struct window active = timing__active(h, t, i / 2);
 		const struct window before = window__intersect(heal->before, active);
+		const struct window w =
+			window__intersect(heal->after, (struct window){0, active.end_ns});
+		const bool last = w.end_ns == t->end_ns;
 		struct recovery_time x;
 
-		if (!b->v[i].bins || active.end_ns < w.end_ns)
+		if (!b->v[i].bins || window__length(w) < TAIL_MIN_NS)
 			continue;
 		/* Even if the background was never alone, a full recovery under it is one. */
 		if (window__length(before) < HEALTHY_NS) {
