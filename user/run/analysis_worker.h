@@ -47,7 +47,7 @@ int analysis_worker__evaluate(struct analysis_worker *a, const json_t *counts);
  * Returns 0 while the evaluation is in progress, -ESRCH if a process has died, or -EBADMSG if the
  * record is unreadable. Returns 1 when it is complete, with the index of the first guard whose
  * condition is true (or -1) and the CPU time it took. Returns -ENODATA with the index of a guard whose
- * metric has lost its source, and -ETIME with that of one whose limit is beyond the requests' timeout.
+ * metric has lost its source, and -ETIME with that of one whose requests time out too soon.
  */
 int analysis_worker__poll(struct analysis_worker *a, int *ret_guard, int64_t *ret_elapsed_ns);
 

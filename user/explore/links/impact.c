@@ -59,7 +59,7 @@ static bool is_delay(const struct history_fault *f)
 	return f->types.n && !strcmp(f->types.v[0], "delay");
 }
 
-/* A request that is pending at the heal has waited for two thirds of the fault, and most for longer. */
+/* A pending request has waited for two thirds of the fault, which may not fit the baseline. */
 static int64_t long_wait(const struct link_episode *x)
 {
 	return MIN(window__length(x->w) * 2 / 3, x->fault_start_ns / 2);

@@ -259,7 +259,7 @@ static void add_missed(json_t *list, const char *kind, const char *name, int64_t
 			kind, name, (double)first_ns / NS_PER_S, advice));
 }
 
-/* Add a sentence to @list for each workload or probe that ends before the first fault of every trial. */
+/* Add a sentence to @list for each workload or probe that ends before any trial has a fault. */
 static void describe_missed(const struct trials *t, json_t *list)
 {
 	const struct experiment *e = t->e;

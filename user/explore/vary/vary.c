@@ -97,7 +97,7 @@ static int load(const struct vary_options *vary, struct grid_point p, uint64_t s
 	return 0;
 }
 
-/* Return a hash of when those faults of @e end that have a `for`, and of the time that they leave. */
+/* Return a hash of the schedule of the faults of @e that have a `for`. */
 static uint64_t hash_schedule(const struct experiment *e)
 {
 	uint64_t hash = HASH_INIT;

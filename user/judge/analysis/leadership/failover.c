@@ -15,11 +15,11 @@
  *
  * Each pulse of a fault counts as a fault. A pulse that begins while there is no leader extends the
  * previous pulse's failover, unless that pulse belonged to another fault and the leader outlasted
- * it. A fault hits the leader if it stops its processes, or cuts it off from its quorum. It then takes
- * precedence over other faults than partitions. A fault that is on from the start, such as the delay
- * of a WAN, yields to any later one. Other faults that overlap count as one, until one of them hits
- * a leader that the others did not. If none does so, a later one may have caused the failover, and
- * the times from the first are upper bounds.
+ * it. A fault hits the leader if it stops its processes, or cuts it off from its quorum. It then
+ * takes precedence over other faults than partitions. A fault that is on from the start, such as
+ * the delay of a WAN, yields to any later one. Other faults that overlap count as one, until one of
+ * them hits a leader that the others did not. If none does so, a later one may have caused the
+ * failover, and the times from the first are upper bounds.
  */
 #include "judge/analysis/leadership/failover.h"
 #include "judge/analysis/connectivity.h"

@@ -159,9 +159,9 @@ struct split_builder {
 };
 
 /*
- * Adds to @ret the time from the end of each of @faults until the next one, but only if that fault had
- * an overlap, since a later overlap has not outlived it. A fault that overlaps one of @except is
- * left out. @error_ns is that of the heal.
+ * Adds to @ret the time from the end of each of @faults until the next one, but only if that fault
+ * had an overlap, since a later overlap has not outlived it. A fault that overlaps one of @except
+ * is left out. @error_ns is that of the heal.
  */
 static void add_healed(const struct windows *faults, const struct windows *except,
 		       const struct windows *must, int64_t error_ns, struct windows *ret)

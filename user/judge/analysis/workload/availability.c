@@ -7,11 +7,12 @@
  *                   the first request was due that no replica refused, or from the cut if that is
  *                   earlier. Idle time counts only after a failure, and until the last demand
  *                   (demand.h)
- *   heal tail       the longer of two times after the worst heal: until the possible end of the claim
- *                   that existed at the cut, and until the first acknowledgement on the slowest
- *                   side, or of a workload that certainly took longer there. A side that only has replicas counts until they refuse writes instead of
- *                   failing. If the requests of a side fail until the end, it is "never", or a
- *                   lower bound (recovery.h)
+ *   heal tail       the longer of two times after the worst heal: until the possible end of the
+ *                   claim that existed at the cut, and until the first acknowledgement on the
+ *                   slowest side, or of a workload that certainly took longer there. A side that
+ *                   only has replicas counts until they refuse writes instead of failing. If the
+ *                   requests of a side fail until the end, it is "never", or a lower bound
+ *                   (recovery.h)
  */
 #include "judge/analysis/workload/availability.h"
 #include "judge/analysis/intervals.h"
@@ -205,7 +206,7 @@ static void add_tails(const struct history *h, const struct timing *t, const str
 			add_unfinished(d, w, w.end_ns == HISTORY_T_MAX, tails);
 		} else if (tail.end_ns) {
 			min_ns = window__length(tail) - demand__last_idle(d, tail);
-			/* A sparse workload would make a coarse bound of what the others have measured. */
+			/* A sparse workload would only make the result coarse. */
 			tails->ns =
 				max_ns(tails->ns,
 				       workload == ALL_WORKLOADS ? window__length(tail) : min_ns);

@@ -105,7 +105,7 @@ static const struct history_final *leader_final(const struct history *h, size_t 
 	return found;
 }
 
-/* An exit that a fault has caused may be recorded after the restart, so it counts from that fault. */
+/* An exit by a fault may be recorded after the restart, so it counts from that fault. */
 static int64_t exit_time(const struct history *h, const struct history_node_event *e)
 {
 	for (const struct history_fault *f = h->faults; e->fault && f < h->faults + h->n_faults;
