@@ -334,8 +334,8 @@ static void measure_end(const struct history *h, const struct timing *t,
  *
  * The run is divided into buckets of at least one second and at least ten responses. A bucket also
  * ends when no response arrives for three times its minimum length, which is an outage. The
- * baseline is the fastest bucket before the first fault or, if there is none, of those that no
- * fault affects; just after one, a circuit breaker may respond faster than the service. A bucket is
+ * baseline is the fastest bucket before the first fault or, with no three responses before it, of
+ * those that no fault affects; just after one, a circuit breaker may respond faster. A bucket is
  * slow if it is ten times and at least 100 ms above the baseline; anything less is normal on a busy
  * host. All of these times are median service times of successful attempts. The reads and the
  * writes of a workload are evaluated separately, because only writes may wait for a disk. The test
@@ -380,6 +380,7 @@ struct slow_series {
 	struct slow_bucket *v;
 	size_t n;
 	int64_t baseline_ns; /* INT64_MAX if there is none */
+	int64_t n_before;    /* the responses before the first fault */
 	int64_t load_end_ns;
 	int64_t last_due_ns; /* of the requests that succeeded by then */
 	struct slow_streak streak;
@@ -427,6 +428,7 @@ static void init_series(const struct history *h, const struct timing *t, struct 
 
 		if (!n[x - c]++)
 			x->load_end_ns = timing__load_end(h, t, (size_t)o.workload);
+		x->n_before += o.outcome == OP_OK && o.return_ns < t->first_fault_ns;
 		if (o.outcome == OP_OK && o.return_ns <= x->load_end_ns &&
 		    o.scheduled_ns > x->last_due_ns)
 			x->last_due_ns = o.scheduled_ns;
@@ -470,7 +472,8 @@ static void find_slow(struct slow_series *c, int workload, const struct windows 
 	int64_t baseline = INT64_MAX, from = HISTORY_NONE, slowest = 0;
 	int64_t quartile = INT64_MAX;
 
-	if (c->n && c->v[0].to_ns > first_fault)
+	/* A few responses before it are the baseline of find_streaks(). */
+	if (c->n_before < STREAK_SAMPLES)
 		first_fault = INT64_MAX;
 	for (size_t i = 0; i < c->n && c->v[i].to_ns <= first_fault; i++) {
 		const struct slow_bucket *p = &c->v[i];
