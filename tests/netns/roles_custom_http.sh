@@ -26,7 +26,7 @@ class Handler(BaseHTTPRequestHandler):
 ThreadingHTTPServer(("", 80), Handler).serve_forever()
 PYTHON
 
-declare -A expected=([401-denied]=error [403-denied]=error [429-later]=error [500-broken]=error [429-standby]=none [503-replica]=none [200-leader]=leader)
+declare -A expected=([401-denied]=error [403-denied]=error [429-later]=error [500-broken]=error [429-standby]=follower [503-replica]=follower [200-leader]=leader)
 {
 	cat <<YAML
 apiVersion: netchaos.dev/v1alpha1
