@@ -52,7 +52,7 @@ spec:
             wsrep_provider_options=${options}
         run:
           - >-
-            sh -c 'mariadb-install-db --no-defaults --datadir=${dir}/data
+            sh -c 'mariadb-install-db --no-defaults --datadir=${dir}/data --tmpdir=${dir}
             --auth-root-authentication-method=normal --innodb-log-file-size=8M >install.log 2>&1 &&
             exec mariadbd --defaults-file=${dir}/my.cnf --wsrep-new-cluster'
         ready: &ready
