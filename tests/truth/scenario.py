@@ -55,6 +55,12 @@ def generate(seed, name, real):
     return s
 
 
+def emptied(s, **changes):
+    """Returns a copy of `s` for a property to fill: without behaviour, load, faults and expectations."""
+    return {**copy.deepcopy(s), 'script': [], 'workloads': [], 'faults': [], 'probes': [], 'impairments': [], 'expect': [],
+            'allow': [], 'busy_host': None, **changes}
+
+
 def uniform(rng, low, high):
     """A number that is short to print, and a whole number of milliseconds."""
     return round(rng.uniform(low, high), 3)

@@ -3,7 +3,6 @@
 Gaps, outages, slowdowns and goodput. Most functions return the lowest and the highest value that the truth allows, from
 which both the metric and its finding follow.
 """
-import copy
 import math
 from bisect import bisect_right
 from itertools import pairwise
@@ -12,7 +11,7 @@ from statistics import fmean as mean
 import chaos
 from areas.requests import downtime, last_requests_succeed, failed, has_backlog, is_down_for_good, failures_are_unambiguous, refusals, served
 from compare import ANY, NEVER, UNKNOWN, at_least, at_most, between, defect, finding, metric, near, one_of, prop
-from scenario import FOREVER, add_episode, add_fault, add_nodes, add_workload, family, isolate, nodes, uniform
+from scenario import FOREVER, add_episode, add_fault, add_nodes, add_workload, emptied, family, isolate, nodes, uniform
 from truth import active, fact, fault_windows, merge, operations
 
 NONE_OR_ZERO = one_of(UNKNOWN, 0)
@@ -501,8 +500,7 @@ for path, name, function, limit in (('outage_s', 'outage', outage, 10), ('interr
 
 
 def one_server(t, duration):
-    s = copy.deepcopy(t.s)
-    s.update(duration=duration, script=[], workloads=[], faults=[], probes=[], impairments=[], expect=[], allow=[], busy_host=None)
+    s = emptied(t.s, duration=duration)
     add_nodes(s, 1, 1)
     return s
 

@@ -1,6 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-only
 """Writes, reads and replicas."""
-import copy
 import math
 import random
 from collections import Counter, defaultdict
@@ -9,7 +8,7 @@ from types import SimpleNamespace
 import chaos
 from compare import (ANY, NEVER, OTHERS, UNKNOWN, Expected, at_least, at_most, between, defect, finding, is_number, metric,
                      metrics, one_of, prop)
-from scenario import add_episode, add_fault, add_nodes, add_workload, family, isolate, uniform
+from scenario import add_episode, add_fault, add_nodes, add_workload, emptied, family, isolate, uniform
 from truth import fact, fault_windows, operations
 
 SAMPLING = 0.16  # the sampling interval, plus the batch of writes that one sampled value represents
@@ -429,8 +428,7 @@ def a_silent_replica_has_not_converged(t, _):
     """A replica is cut off, and both reject reads from then until 0.7 s after the heal."""
     if t.real or t.s['family'] != 'replication' or t.s['seed'] % 8:
         return
-    s = copy.deepcopy(t.s)
-    s.update(script=[], workloads=[], faults=[], probes=[], impairments=[], expect=[], allow=[], busy_host=None)
+    s = emptied(t.s)
     add_store(random.Random(s['seed']), s, 2)
     add_fault(s, 'partition', 1, 2, sides=isolate(s, 'n1'))
     add_episode(s, 'errors', s['servers'], 2, 3.7, api='kv', op='read', status=503)

@@ -8,7 +8,7 @@ from collections import Counter, namedtuple
 
 import chaos
 from compare import ANY, NEVER, UNKNOWN, at_least, between, defect, finding, metric, near, one_of, prop
-from scenario import FOREVER, add_episode, add_fault, add_nodes, add_workload, edges, family, isolate, nodes, uniform
+from scenario import FOREVER, add_episode, add_fault, add_nodes, add_workload, edges, emptied, family, isolate, nodes, uniform
 from truth import fact, fault_windows
 from virtual.harness import extension
 from virtual.probes import RESOURCE, ROLE_TIMEOUT
@@ -708,10 +708,8 @@ def a_total_loss_is_a_partition(t, run):
         yield f'as a partition: {leadership_of(run.summary)}; as a loss: {found}'
 
 
-def three_nodes_like(t):
-    s = copy.deepcopy(t.s)
-    s.update(duration=14, script=[], workloads=[], faults=[], probes=[], impairments=[], expect=[], allow=[], busy_host=None,
-             roles=0.1)
+def three_servers(t):
+    s = emptied(t.s, duration=14, roles=0.1)
     add_nodes(s, 3)
     return s
 
@@ -724,7 +722,7 @@ def a_background_fault_hides_nothing(t, _):
     """
     if t.real or t.s['family'] != 'failover' or t.s['seed'] % 8:
         return
-    s = three_nodes_like(t)
+    s = three_servers(t)
     start = [0, 2, 2][t.s['seed'] // 8 % 3]
     if t.s['seed'] // 8 % 3 == 2:
         add_fault(s, 'partition', start, 4, sides=[['n2'], ['n3']])
@@ -745,7 +743,7 @@ def a_leader_that_outlasts_a_cut_has_not_stepped_down(t, _):
     """The first leader steps down at once. The second does not, and its successor yields after the heal."""
     if t.real or t.s['family'] != 'failover' or t.s['seed'] % 8 != 1:
         return
-    s = three_nodes_like(t)
+    s = three_servers(t)
     add_fault(s, 'partition', 1, 2, sides=isolate(s, 'n1'))
     add_fault(s, 'partition', 5, 5, sides=isolate(s, 'n2'))
     for epoch, (node, start, end) in enumerate([('n1', 0, 1.4), ('n2', 2, FOREVER), ('n3', 6, 10.5)], 1):
@@ -758,7 +756,7 @@ def a_leader_that_outlasts_a_cut_has_not_stepped_down(t, _):
 def a_forgotten_term_has_two_leaders(t, _):
     if t.real or t.s['family'] != 'failover' or t.s['seed'] % 8 != 2:
         return
-    s = three_nodes_like(t)
+    s = three_servers(t)
     for node, start, end, epoch in ('n1', 0, 2, 1), ('n2', 3, 5, 2), ('n1', 6, FOREVER, 1), ('n2', 7, 10, 1):
         add_episode(s, 'lead', [node], start, end, epoch=epoch)
     if not chaos.run_virtual(s)[1].summary['split_brain']['resources'][0]['same_epoch']:

@@ -9,7 +9,7 @@ from itertools import pairwise
 
 import chaos
 from compare import ANY, NEVER, OTHERS, UNKNOWN, agrees, at_least, at_most, between, defect, finding, metric, metrics, near, one_of, prop
-from scenario import FOREVER, add_episode, add_fault, add_nodes, add_workload, family, isolate, uniform
+from scenario import FOREVER, add_episode, add_fault, add_nodes, add_workload, emptied, family, isolate, uniform
 from truth import active, fact, fault_windows, operations
 
 
@@ -404,8 +404,7 @@ def a_run_that_ends_while_requests_fail_does_not_pass(t, run):
     """A few requests fail from the heal on, and the run ends before they would count against the service."""
     if t.s['family'] != 'comeback' or t.s['seed'] % 4 != 2:
         return
-    s = copy.deepcopy(t.s)
-    s.update(duration=9, script=[], workloads=[], faults=[], probes=[], impairments=[], expect=[], allow=[], busy_host=None)
+    s = emptied(t.s, duration=9)
     add_nodes(s, 1, 1)
     add_fault(s, 'delay', 3, 2, source='c1', target='n1', latency=0.05)
     add_workload(s, 'http', ['c1'], 'n1', rate=80)
@@ -420,8 +419,7 @@ def unsent_requests_do_not_pass(t, run):
     """A single client is a little too slow for its rate, so that some requests of a run without faults are not sent."""
     if t.s['family'] != 'comeback' or t.s['seed'] % 4 != 1:
         return
-    s = copy.deepcopy(t.s)
-    s.update(duration=20, script=[], workloads=[], faults=[], probes=[], impairments=[], expect=[], allow=[], busy_host=None)
+    s = emptied(t.s, duration=20)
     add_nodes(s, 1, 1)
     add_workload(s, 'http', ['c1'], 'n1', rate=20, timeout=0.5, max_clients=1)
     add_episode(s, 'slow', ['n1'], seconds=0.053)
@@ -459,8 +457,7 @@ def clients_that_hang_beyond_the_run_have_not_recovered(t, run):
     """About half of the clients of a closed loop hang from the heal on, with a timeout that outlasts the run."""
     if t.s['family'] != 'comeback' or t.s['seed'] % 4 != 1:
         return
-    s = copy.deepcopy(t.s)
-    s.update(duration=16, script=[], workloads=[], faults=[], probes=[], impairments=[], expect=[], allow=[], busy_host=None)
+    s = emptied(t.s, duration=16)
     add_nodes(s, 1, 1)
     add_fault(s, 'delay', 4, 2, source='c1', target='n1', latency=0.05)
     add_workload(s, 'http', ['c1'], 'n1', mode='closed', clients=20, think=0.5, timeout=15)
@@ -475,9 +472,7 @@ def a_heal_that_no_request_follows_is_not_measured(t, run):
     """An earlier heal, from which the service has recovered, must not hide that."""
     if t.s['family'] != 'comeback' or t.s['seed'] % 8 != 4:
         return
-    s = copy.deepcopy(t.s)
-    s.update(duration=12, script=[], workloads=[], faults=[], probes=[], impairments=[], expect=[], allow=[], busy_host=None,
-             roles=None)
+    s = emptied(t.s, duration=12, roles=None)
     add_nodes(s, 1, 1)
     for at in (2, 6):
         add_fault(s, 'delay', at, 2, source='c1', target='n1', latency=0.01)
@@ -544,8 +539,7 @@ def clients_in_step_see_no_outage(t, run):
     """The clients of a closed loop all wait for a server that is always slow."""
     if t.s['family'] != 'comeback' or t.s['seed'] % 4 != 3:
         return
-    s = copy.deepcopy(t.s)
-    s.update(duration=10, script=[], workloads=[], faults=[], probes=[], impairments=[], expect=[], allow=[], busy_host=None)
+    s = emptied(t.s, duration=10)
     add_workload(s, 'http', ['c1'], 'n1', mode='closed', clients=20, think=0.001, timeout=5)
     add_episode(s, 'slow', ['n1'], seconds=1.2)
     summary = chaos.run_virtual(s)[1].summary
