@@ -33,6 +33,7 @@ struct scenario {
 	int rare_latency_ms; /* a second workload sends two requests; that in the fault takes so long */
 	int only;	     /* above 0: the fault affects only the first so many requests */
 	bool tail;	     /* every eighth request takes 3.5 s, with or without a fault */
+	bool prompt;	     /* a pending request ends 10 ms after the fault */
 };
 
 static void write_request(FILE *f, const struct scenario *x, int at_ms, int i)
@@ -42,7 +43,7 @@ static void write_request(FILE *f, const struct scenario *x, int at_ms, int i)
 	const int end_ms = x->tail && i % 8 == 1 ? at_ms + 3500
 			   : !affected		 ? at_ms + 20
 			   : x->latency_ms	 ? at_ms + x->latency_ms
-						 : END_MS + 500;
+						 : END_MS + (x->prompt ? 10 : 500);
 
 	fprintf(f,
 		"{\"t_ns\":%d000000,\"type\":\"op\",\"workload\":\"visit\",\"client\":%d,\"node\":"
@@ -138,6 +139,10 @@ static void impact_is_classified(void **state)
 		{"a rare workload that hangs", 20, "ok", 1, false, "hangs", 1,
 		 .rare_latency_ms = 3400},
 		{"a rare call without a timeout", 0, "ok", 0, false, "hangs", 1, .only = 2},
+		{"no timeout, and back at once", 0, "ok", 0, false, "hangs", 1, .every = 2,
+		 .prompt = true},
+		{"a rare call with a timeout", 2900, "ok", 0, false, "unaffected", 1, .every = 2,
+		 .only = 4},
 		{"one late response", 0, "ok", 0, false, "unaffected", 1, .only = 1},
 		{"one error", 300, "fail", 0, false, "unaffected", 1, .only = 1},
 		{"a slow tail of its own", 20, "ok", 0, false, "unaffected", 1, .tail = true},

@@ -162,7 +162,7 @@ static double slow_fraction(const struct link_episode *x)
 
 /*
  * Returns whether @k events in @n requests are too many for chance, if the baseline and the control
- * run had none: the probability that all fall on these requests is below 1 % (Fisher's exact test).
+ * run had none: the probability that all fall on these requests is below 1 % (binomial test).
  */
 static bool is_beyond_chance(const struct link_episode *x, size_t k, size_t n)
 {
@@ -177,7 +177,9 @@ static bool hangs(const struct link_episode *x)
 {
 	const json_t *times = json_object_get(json_object_get(x->control, "latency"), "service_ms");
 
-	/* A shorter wait may have ended by a timeout. */
+	if (x->pending > 1 && 2 * x->pending > x->early)
+		return true;
+	/* Among few calls, a shorter wait may have ended by a timeout that no other one showed. */
 	if (x->longest_pending_ns < window__length(x->w))
 		return false;
 	if (2 * x->pending > x->early)

@@ -394,9 +394,8 @@ void trial_result__require_recovery(struct trial_result *r, const json_t *summar
 	    !json__integer(json_object_get(summary, "requests"), "failed", 0))
 		return;
 	r->verdict = RESULT_UNKNOWN;
-	snprintf(
-		r->reason, sizeof(r->reason),
-		"requests failed, and there was no time after the faults to judge a recovery; set a longer `duration`");
+	snprintf(r->reason, sizeof(r->reason),
+		 "requests failed, and no recovery was measured; a longer `duration` may show it");
 }
 
 json_t *trial_result__to_json(const struct trial_result *s)
