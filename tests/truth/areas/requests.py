@@ -362,7 +362,11 @@ def _(t):
     if is_down_for_good(t):
         almost_all = at_least(between(t.s['duration'] - 8, t.end - 6))
         return ANY if last_requests_succeed(t) else one_of(NEVER, almost_all) if has_backlog(t) else NEVER
-    return between(downtime(t) - 0.6, downtime(t) + 1.2)
+    value, back = between(downtime(t) - 0.6, downtime(t) + 1.2), 6 + downtime(t)
+    due = [o[0].due for o in operations(t)]
+    # If no request was due for a while around the comeback, the clients know only by when it had happened.
+    idle = min((x for x in due if x >= back), default=back) - max(x for x in due if x < back)
+    return one_of(value, at_most(between(downtime(t), downtime(t) + 1.2))) if idle > 0.25 else value
 
 
 @finding('recovery.never')

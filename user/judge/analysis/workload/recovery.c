@@ -668,7 +668,7 @@ static struct recovery_time record_heal(struct goodput_series *s, struct window 
 					struct recovery_time x)
 {
 	const struct window w = demand__observed(s->demand, seen);
-	int64_t max_ns;
+	struct recovery_time most;
 
 	if (x.ns == HISTORY_NONE)
 		return x;
@@ -689,9 +689,10 @@ static struct recovery_time record_heal(struct goodput_series *s, struct window 
 		return x;
 	x.ns = x.ns == HISTORY_NEVER ? window__length(w) : x.ns;
 	/* The service may have been down for all of the idle time that follows. */
-	max_ns = until_next_demand(s->demand, w.start_ns, w.start_ns + x.ns).ns;
-	return (struct recovery_time){x.ns, .is_bound = max_ns >= DOWN_MIN_NS &&
-							window__length(seen) >= DOWN_MIN_NS};
+	most = until_next_demand(s->demand, w.start_ns, w.start_ns + x.ns);
+	if (window__length(seen) < DOWN_MIN_NS)
+		return (struct recovery_time){x.ns};
+	return most.ns < DOWN_MIN_NS ? most : (struct recovery_time){x.ns, .is_bound = true};
 }
 
 static void analyze_heal(const struct history *h, const struct timing *t,
