@@ -24,7 +24,8 @@ class Injector:
         """Returns its entry in the event "run"."""
         spec = self.spec
         entry = {'name': self.name, 'parts': [spec['kind']], 'windows': [[ns(a), ns(b)] for a, b in self.truth.windows],
-                 'edges': self.edges, 'sides': spec.get('sides', []), 'mechanism': MECHANISM}
+                 'edges': self.edges, 'sides': spec.get('sides', []), 'mechanism': MECHANISM,
+                 **({'filtered': True} if spec.get('filtered') else {})}
         if not self.edges:
             entry.update(processes_of=[spec['target']], mechanism='command' if spec['kind'] == 'command' else 'signals')
         return entry

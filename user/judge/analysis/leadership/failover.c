@@ -11,7 +11,8 @@
  * reports its old timeline for a moment.
  *
  * If one fault caused a failover, and a longer one that hit the leader did not, the length of that
- * one is a lower bound.
+ * one is a lower bound. A partition with a `match` may have spared the ports on which the servers
+ * talk, so then only the time of the failover is.
  *
  * Each pulse of a fault counts as a fault. A pulse that begins while there is no leader extends the
  * previous pulse's failover, unless that pulse belonged to another fault and the leader outlasted
@@ -128,7 +129,7 @@ static const struct claim *successor(const struct claims *c, const struct claim 
 
 struct disruption {
 	int64_t start_ns, end_ns;
-	bool partition;
+	bool partition, filtered;
 	int hit;	   /* the leader that it hit, or -1 */
 	int64_t joined_ns; /* when the first fault began that was merged into it later, or 0 */
 };
@@ -155,7 +156,8 @@ static struct disruption disruption_of(const struct connectivity *net, const str
 	for (size_t i = 0; leader && !f->command && i < f->processes_of.n; i++)
 		hits |= f->processes_of.v[i] == leader->node ||
 			f->processes_of.v[i] == net->h->endpoint_of[leader->node];
-	return (struct disruption){w.start_ns, w.end_ns, f->partition, hits ? leader->node : -1, 0};
+	return (struct disruption){
+		w.start_ns, w.end_ns, f->partition, f->filtered, hits ? leader->node : -1, 0};
 }
 
 static bool is_background(const struct disruption *d)
@@ -173,6 +175,8 @@ static bool merge_disruption(struct disruption *to, const struct disruption *d)
 		to->joined_ns = d->start_ns;
 	to->end_ns = max_ns(to->end_ns, d->end_ns);
 	to->partition |= d->partition;
+	if (d->hit >= 0)
+		to->filtered = d->filtered && (to->filtered || to->hit < 0);
 	to->hit = to->hit >= 0 ? to->hit : d->hit;
 	return true;
 }
@@ -276,15 +280,6 @@ static void measure_failover(const struct claims *c, const struct timing *t,
 	}
 }
 
-/* Raises the maximum *@ns, if there is one, to the lower bound @bound_ns. Returns whether it did. */
-static bool raise_to_bound(int64_t *ns, int64_t bound_ns)
-{
-	if (*ns == HISTORY_NONE || *ns >= bound_ns)
-		return false;
-	*ns = bound_ns;
-	return true;
-}
-
 /* A change is seen up to one interval late. Returns whether that is a notable part of @ns. */
 static bool is_coarse(int64_t ns, int64_t every_ns)
 {
@@ -294,7 +289,24 @@ static bool is_coarse(int64_t ns, int64_t every_ns)
 /* The longest of the times that have ended, and of those whose start is certain. */
 struct longest_time {
 	int64_t ns, certain_ns;
+	/* The longest fault on the leader in which the time did not end; the same without a `match`. */
+	int64_t pending_ns, certainly_pending_ns;
 };
+
+static void longest_time__add_pending(struct longest_time *x, const struct disruption *d,
+				      int64_t ns)
+{
+	x->pending_ns = max_ns(x->pending_ns, ns);
+	if (!d->filtered)
+		x->certainly_pending_ns = max_ns(x->certainly_pending_ns, ns);
+}
+
+/* Returns the longest time, if any has ended. @ret_at_least says that it is a lower bound. */
+static int64_t longest_time__get(const struct longest_time *x, bool *ret_at_least)
+{
+	*ret_at_least = x->ns != HISTORY_NONE && x->ns < x->pending_ns;
+	return *ret_at_least ? max_ns(x->ns, x->certainly_pending_ns) : x->ns;
+}
 
 /* Adds a time that is measured from the start of @d. */
 static void longest_time__add(struct longest_time *x, const struct disruption *d, int64_t ns)
@@ -308,7 +320,6 @@ static void find_failovers(const struct history *h, const struct timing *t, cons
 			   size_t r, struct failovers *ret)
 {
 	struct longest_time stepdown = {HISTORY_NONE, HISTORY_NONE}, elect = stepdown;
-	int64_t without_stepdown_ns = 0, without_election_ns = 0;
 	size_t n;
 	_cleanup_free_ struct disruption *d = find_disruptions(h, c, r, &n);
 
@@ -329,10 +340,10 @@ static void find_failovers(const struct history *h, const struct timing *t, cons
 			const bool elected = v.elect_ns != HISTORY_NONE;
 
 			if (!elected)
-				without_election_ns = max_ns(without_election_ns, end_ns - v.at_ns);
+				longest_time__add_pending(&elect, &d[i], end_ns - v.at_ns);
 			if (v.stepdown_ns == HISTORY_NONE && v.partition &&
 			    (!elected || (old && last_part(c, old)->inner.end_ns >= end_ns)))
-				without_stepdown_ns = max_ns(without_stepdown_ns, end_ns - v.at_ns);
+				longest_time__add_pending(&stepdown, &d[i], end_ns - v.at_ns);
 		}
 		if (v.stepdown_ns == HISTORY_NONE && v.elect_ns == HISTORY_NONE)
 			continue;
@@ -341,10 +352,8 @@ static void find_failovers(const struct history *h, const struct timing *t, cons
 		longest_time__add(&elect, &d[i], v.elect_ns);
 		ret->old_end_ns = max_ns(ret->old_end_ns, v.old_end_ns);
 	}
-	ret->stepdown_ns = stepdown.ns;
-	ret->elect_ns = elect.ns;
-	ret->stepdown_at_least = raise_to_bound(&ret->stepdown_ns, without_stepdown_ns);
-	ret->elect_at_least = raise_to_bound(&ret->elect_ns, without_election_ns);
+	ret->stepdown_ns = longest_time__get(&stepdown, &ret->stepdown_at_least);
+	ret->elect_ns = longest_time__get(&elect, &ret->elect_at_least);
 	ret->stepdown_at_most = stepdown.certain_ns < stepdown.ns ||
 				is_coarse(ret->stepdown_ns, h->resources[r].every_ns);
 	ret->elect_at_most =
