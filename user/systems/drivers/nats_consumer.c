@@ -26,7 +26,8 @@ enum { NO_MESSAGES = 404, EXPIRED = 408 };
 struct nats_consumer {
 	struct nats_store nats;
 	char name[SUBSCRIPTION_SIZE];
-	int outstanding; /* messages that the current fetch may still deliver */
+	int outstanding;    /* messages that the current fetch may still deliver */
+	int64_t expires_ns; /* of that fetch, counted from when it was sent */
 	struct nats_reply
 		last; /* the message that is still to be acknowledged, if it has a reply */
 };
@@ -89,7 +90,7 @@ static bool acknowledge(struct nats_consumer *c, struct response *resp)
 	return ok;
 }
 
-/* A fetch ends with its last message, or with a status when it expires. */
+/* A fetch ends with its last message, or when it expires. */
 static bool ensure_fetch(struct nats_consumer *c, struct response *resp)
 {
 	char subject[NATS_SUBJECT_SIZE], request[64];
@@ -101,13 +102,19 @@ static bool ensure_fetch(struct nats_consumer *c, struct response *resp)
 	snprintf(request, sizeof(request), "{\"batch\":%d,\"expires\":%lld}", POLL_MESSAGES,
 		 POLL_WAIT_NS);
 	c->outstanding = POLL_MESSAGES;
+	c->expires_ns = clock__now() + POLL_WAIT_NS;
 	return nats__send(&c->nats, subject, request, true, resp);
 }
 
-/* NATS 2.9 sometimes lets a fetch expire without a status, so silence gets a second fetch. */
+/*
+ * The next fetch is sent so that it reaches the server when this one expires. Waiting for the status
+ * would delay messages by a round trip, and NATS 2.9 sometimes sends none.
+ */
 static bool receive(struct nats_consumer *c, struct response *resp)
 {
-	if (nats__receive(&c->nats, 2 * POLL_WAIT_NS / NS_PER_MS, &c->last, resp))
+	const int64_t left_ns = CLAMP(c->expires_ns - clock__now(), NS_PER_MS, POLL_WAIT_NS);
+
+	if (nats__receive(&c->nats, left_ns / NS_PER_MS, &c->last, resp))
 		return true;
 	c->outstanding = 0;
 	return resp->outcome == OUTCOME_OK && ensure_fetch(c, resp) &&
@@ -125,7 +132,8 @@ static void consumer_poll(void *store, struct poll_result *ret, struct response 
 		return;
 	/* During a fault, the extra round trip would stall the consumer or use up its timeout. */
 	idle = c->outstanding == POLL_MESSAGES && c->nats.store.draining;
-	c->outstanding = c->last.status ? 0 : c->outstanding - 1;
+	if (c->last.status != EXPIRED)
+		c->outstanding = c->last.status ? 0 : c->outstanding - 1;
 	*m = (struct log_message){0};
 	if (c->last.status == NO_MESSAGES || c->last.status == EXPIRED)
 		ret->drained = idle && is_drained(c, resp);
