@@ -242,6 +242,23 @@ kill -TERM $pid
 wait $pid
 is "a fault is applied by one machine only" '[1,1]' "$(jq -c '.[0] | [.matched, .hits.duplicated]' "$d/inject")"
 
+run each <<-'END'
+	duration: 3s
+	endpoints: {a: ssh:m1, b: ssh:m2}
+	faults: [{name: copy, at: 0s, to: [a, b], direction: both, duplicate: 100%, match: {proto: udp}}]
+	observe:
+	  workloads:
+	    - {name: ab, endpoints: [a], at: 200ms, command: bash -c 'echo >/dev/udp/10.77.0.2/9'}
+	    - {name: ba, endpoints: [b], at: 200ms, command: bash -c 'echo >/dev/udp/10.77.0.1/9'}
+END
+expect "also between two that each have it with everyone" each '.faults[0].hits.duplicated' 2
+experiment parts <<-'END'
+	duration: 1s
+	endpoints: {a: ssh:m1, b: {ssh: m2, ports: 6379}}
+	faults: [{name: slow, at: 0s, to: [a, b], direction: both, delay: 5ms}]
+END
+like "a part of a machine cannot be one of them" 'applied twice between them' "$(chaos check "$d/parts.yaml")"
+
 # The queue of 3 kB takes a few of these datagrams, and would take as many for each receiver if it were not shared.
 "${controller[@]}" "$CHAOS" inject rate 800bit --queue 3kb --per sender --proto udp --from ssh:m1 --to ssh:m2 --to ssh:m3 \
 	--json >"$d/inject" 2>&1 &
@@ -448,6 +465,13 @@ run address <<-'END'
 END
 expect "servers at an address report their roles" address '[.split_brain.resources[0].claims[].node] | unique' '["a","b"]'
 expect "clients use them" address '.writes | .acked > 0 and .lost == 0' true
+
+experiment union <<-'END'
+	duration: 1s
+	endpoints: {db: [ssh:m1, {cidr: 10.77.0.2}]}
+	observe: {roles: [{resource: redis, system: redis, endpoints: [db]}]}
+END
+like "an address is not left out of an endpoint silently" 'an endpoint of its own' "$(chaos check "$d/union.yaml")"
 
 run mixed <<-'END'
 	duration: 4s

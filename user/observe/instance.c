@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "observe/instance.h"
 #include "inject/selection/members_file.h"
+#include "inject/selection/plan.h"
 #include "lib/addr.h"
 #include "lib/array.h"
 #include "lib/cleanup.h"
@@ -465,19 +466,38 @@ static bool update_multiple(struct instances *set, size_t endpoint,
 	return changed;
 }
 
+/* Several addresses of one family may well be several servers, of which only one is observed. */
+static void warn_of_other_addresses(const struct instances *set, const struct instance *p,
+				    const struct dp_member *m, const struct dp_prefix *used)
+{
+	const struct experiment *e = set->e;
+	bool probed = false;
+	size_t n = 0;
+
+	for (size_t i = 0; i < e->n_roles; i++)
+		probed |= names__contain(e->roles[i].endpoints, e->roles[i].n_endpoints, p->name);
+	for (size_t k = 0; k < m->n_prefixes; k++)
+		n += addr__is_v4(&m->prefixes[k].addr) == addr__is_v4(&used->addr);
+	if (probed && n > 1 && !*p->ip && !p->remote)
+		journal__note(
+			set->journal, NOTE_WARNING,
+			"`%s` has %zu addresses, of which only one is asked for its role. If they are several servers, give each an endpoint.",
+			p->name, n);
+}
+
 /* An endpoint of `cidr` or `host` has no namespace, but may be the address of a server. */
 static bool update_address(const struct instances *set, struct instance *p)
 {
 	const struct selection *sel = set->selection;
 	const struct dp_prefix *found = NULL;
+	const struct dp_member *m = NULL;
 	char ip[sizeof(p->ip)] = "";
 	size_t n = 0;
 
 	for (size_t i = 0; i < sel->n; i++) {
-		const struct dp_member *m = &sel->dp->members[sel->v[i].member];
-
 		if (sel->v[i].endpoint != p->endpoint)
 			continue;
+		m = &sel->dp->members[sel->v[i].member];
 		n++;
 		/* All addresses of a DNS name lead to its server. The one in use is kept. */
 		for (size_t k = 0; k < m->n_prefixes && m->prefixes[k].len == 128; k++) {
@@ -490,6 +510,7 @@ static bool update_address(const struct instances *set, struct instance *p)
 	}
 	if (!found || n > 1)
 		return false;
+	warn_of_other_addresses(set, p, m, found);
 	addr__format(&found->addr, p->ip, sizeof(p->ip));
 	p->generation++;
 	return true;

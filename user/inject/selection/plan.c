@@ -271,6 +271,55 @@ static void keep_local_members(const struct plan *p, struct dp_fault *f, struct 
 	named->n_members = n;
 }
 
+/* True if the fault hits all packets between the endpoint of @m and everyone else. */
+static bool is_with_everyone(const struct edges *edges, const struct selection_member *m)
+{
+	return !edges->together && has_edge(edges, m->endpoint, EDGE_ANY) &&
+	       has_edge(edges, EDGE_ANY, m->endpoint);
+}
+
+static bool is_all_of_machine(const struct selector *s)
+{
+	return s->whole_machine && !s->ports.n && !s->proto;
+}
+
+/*
+ * Two members of fault @i that each have it with everyone else would both apply it to the packets
+ * between them. Of two whole machines, the one with the first name applies it for both. A part of a
+ * machine cannot be excluded elsewhere, but the packets between two servers use the port of only one.
+ */
+static int exclude_other_machines(const struct plan *p, size_t i, struct error *err)
+{
+	const struct selection_member *end = p->selection->v + p->selection->n;
+	const struct fault *f = &p->e->faults[i];
+	struct dp_fault *df = &p->dp.faults[i];
+
+	for (const struct selection_member *m = p->selection->v; m < end; m++) {
+		const struct selector *own = m->selector;
+
+		if (!selector__machine(own) || !experiment__is_here(p->e, own) ||
+		    !is_with_everyone(&p->edges[i], m))
+			continue;
+		for (const struct selection_member *x = p->selection->v; x < end; x++) {
+			const struct selector *other = x->selector;
+
+			if (!selector__machine(other) || experiment__is_here(p->e, other) ||
+			    x->endpoint == m->endpoint || (own->ports.n && other->ports.n) ||
+			    !is_with_everyone(&p->edges[i], x))
+				continue;
+			if (!is_all_of_machine(own) || !is_all_of_machine(other))
+				return err__set(
+					err, -EINVAL,
+					"%s:%d:%d: fault `%s`: `%s` and `%s` are on two machines, so the fault would be applied twice between them; expected both `from` and `to`, one direction, or the whole machines",
+					at(p, f), f->name, p->e->endpoints[m->endpoint].name,
+					p->e->endpoints[x->endpoint].name);
+			if (strcmp(selector__machine(other), selector__machine(own)) < 0)
+				*ARRAY_ADD(df->excluded, df->n_excluded) = x->member;
+		}
+	}
+	return 0;
+}
+
 /* A fault among several machines does not affect what one of them sends to itself. */
 static bool is_to_itself(const struct plan *p, const struct dp_edge *e, size_t from_member,
 			 size_t to_member)
@@ -404,7 +453,7 @@ static int check_applied_once(const struct plan *p, size_t i, struct error *err)
 					at(p, f), f->name, a->selector->value,
 					selector__machine(m->selector), instead);
 		}
-	return 0;
+	return exclude_other_machines(p, i, err);
 }
 
 /* ---- faults ---- */

@@ -56,13 +56,7 @@ bool endpoint__is_named_in(const char *name, const char *text)
 
 bool endpoint__is_address(const struct endpoint *ep)
 {
-	const struct selector *s = ep->selectors;
-
-	if (ep->n_selectors != 1)
-		return false;
-	return s->kind == SELECTOR_HOST ||
-	       (s->kind == SELECTOR_CIDR && s->query &&
-		s->query->prefixlen == (s->query->family == AF_INET ? 32 : 128));
+	return ep->n_selectors == 1 && selector__is_address(ep->selectors);
 }
 
 bool experiment__is_here(const struct experiment *e, const struct selector *s)

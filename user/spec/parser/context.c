@@ -199,6 +199,21 @@ void parse_check_own_server(struct reader *r, const struct yaml_node *n, char *c
 	}
 }
 
+bool parse_check_servers(struct reader *r, const struct yaml_node *n, size_t endpoint)
+{
+	const struct endpoint *ep = &r->e->endpoints[endpoint];
+
+	for (size_t i = 0; ep->n_selectors > 1 && i < ep->n_selectors; i++)
+		if (selector__is_address(&ep->selectors[i])) {
+			reader__error(
+				r, n->pos,
+				"`%s` has the address %s among other selectors, where it would not be probed or used; expected an endpoint of its own for that address",
+				ep->name, ep->selectors[i].value);
+			return false;
+		}
+	return true;
+}
+
 void parse_netns_endpoints(struct reader *r, const struct yaml_node *n, void *field)
 {
 	char ***names = field;
@@ -209,7 +224,7 @@ void parse_netns_endpoints(struct reader *r, const struct yaml_node *n, void *fi
 		const struct yaml_node *item = reader__item(n, i);
 		size_t index = endpoint_scope__find(r, item);
 
-		if (index == SIZE_MAX)
+		if (index == SIZE_MAX || !parse_check_servers(r, item, index))
 			continue;
 		/* A server at an address is reached from this machine. */
 		if (!has_netns(&r->e->endpoints[index]) &&

@@ -76,5 +76,7 @@ void parse_check_own_server(struct reader *r, const struct yaml_node *n, char *c
 	      .parse = parse_netns_endpoints, .value_type = OPTION_STRING,                     \
 	      .forms = FORM_SCALAR | FORM_LIST, __VA_ARGS__)
 void parse_netns_endpoints(struct reader *r, const struct yaml_node *n, void *names);
+/* Reports an error at @n, and returns false, if probes and clients would miss a server of @endpoint. */
+bool parse_check_servers(struct reader *r, const struct yaml_node *n, size_t endpoint);
 
 #endif

@@ -320,8 +320,13 @@ static const char *const check_names[] = {
 
 static void read_endpoint(struct reader *r, const struct yaml_node *n, void *name)
 {
-	if (reader__string(r, n, "an endpoint", name))
-		endpoint_scope__find(r, n);
+	size_t index;
+
+	if (!reader__string(r, n, "an endpoint", name))
+		return;
+	index = endpoint_scope__find(r, n);
+	if (index != SIZE_MAX)
+		parse_check_servers(r, n, index);
 }
 
 static const char *const sasl_mechanisms[] = {"PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512", NULL};

@@ -81,6 +81,13 @@ const char *selector__machine(const struct selector *s)
 	return s->ssh ?: MACHINE_LOCAL;
 }
 
+bool selector__is_address(const struct selector *s)
+{
+	return s->kind == SELECTOR_HOST ||
+	       (s->kind == SELECTOR_CIDR && s->query &&
+		s->query->prefixlen == (s->query->family == AF_INET ? 32 : 128));
+}
+
 void selector__fill(struct selector *s)
 {
 	const struct selector_query *t = s->query;

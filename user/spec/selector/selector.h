@@ -282,6 +282,8 @@ void selector__set_whole_machine(struct selector *s);
 /* The machine of @s. Addresses are the same everywhere, and have none. */
 const char *selector__machine(const struct selector *s);
 
+/* True if @s is a `host`, or a `cidr` with one address. */
+bool selector__is_address(const struct selector *s);
 /* True if @s is a valid DNS name. */
 bool selector__is_host(const char *s);
 /* Sets @s->value and @s->netns from @s->query. */
