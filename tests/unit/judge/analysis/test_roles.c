@@ -191,7 +191,7 @@ static void writes_that_name_one_leader_leave_no_doubt(void **state)
 	static const struct {
 		const char *second;
 		int unattributed;
-	} cases[] = {{"2", 0}, {"1", 2}, {"3", 1}};
+	} cases[] = {{"2", 0}, {"1", 2}, {"3", 0}};
 
 	(void)state;
 	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {

@@ -278,6 +278,27 @@ static struct claimant *named_by(struct claimants *p, size_t k, const struct his
 	return NULL;
 }
 
+/* Returns whether some client names its server as one of @names, so that the two can be compared. */
+static bool clients_use_names(const struct history *h, const char **names)
+{
+	for (size_t i = 0; i < h->n_ops; i++) {
+		const struct history_op o = history__op(h, i);
+
+		for (size_t k = 0; o.server && k < h->nodes.n; k++)
+			if (names[k] && !strcmp(names[k], o.server))
+				return true;
+	}
+	return false;
+}
+
+static bool all_have_names(const struct claimants *p, const char **names)
+{
+	for (size_t i = 0; i < p->n; i++)
+		if (!names[p->v[i].node])
+			return false;
+	return true;
+}
+
 /*
  * Named acknowledgements are harmless if no other claimant of the overlap has acknowledged anything.
  * Returns the number of the others.
@@ -338,10 +359,12 @@ static void find_served(struct split_builder *g, const struct clock_view *view,
 	const struct history *h = g->h;
 	_cleanup_free_ const char **names = NULL;
 	int64_t unattributed = 0, conflicting;
+	bool comparable;
 
 	if (!must->n)
 		return;
 	names = leader_names(h, g->resource);
+	comparable = all_have_names(p, names) && clients_use_names(h, names);
 	connectivity__compute(h, &h->resources[g->resource].nodes, &c);
 	for (size_t i = 0; i < h->n_ops; i++) {
 		const struct history_op op = history__op(h, i), *o = &op;
@@ -359,6 +382,9 @@ static void find_served(struct split_builder *g, const struct clock_view *view,
 			continue;
 		claimant = served_by(p, k, o, &c) ?: forwarded_to(g, p, k, o);
 		named = claimant ? NULL : named_by(p, k, o, names);
+		/* A server that is no claimant has acknowledged it as the leader of other data. */
+		if (!claimant && !named && comparable && o->server && o->kind == OP_ADD)
+			continue;
 		if (named) {
 			named->named_acks++;
 		} else if (!claimant) {
