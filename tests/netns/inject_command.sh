@@ -49,6 +49,8 @@ is "under sudo it runs as the invoking user" "0 65534 65534 CapPrm: 000000000000
 "$CHAOS" inject reset --to netns:no-such-$$ -- touch "$tmp/ran" 2>/dev/null
 is "a wrong selector is a usage error" 2 $?
 check "... and the command does not run" test ! -e "$tmp/ran"
+like "a pattern of arguments matches neither chaos, nor its caller, nor the waiting command" "no process with arguments" \
+	"$(timeout -k 1 60 "$CHAOS" inject kill --to "args:*no-such-$$*" -- true 2>&1)"
 like "a command that enters a namespace needs --from" "from netns:NAME" \
 	"$("$CHAOS" inject reset --to 192.0.2.2 -- ip netns exec "$A" true 2>&1)"
 "${reset[@]}" -- no-such-program 2>/dev/null

@@ -156,7 +156,11 @@ static bool process_matches(const struct discover_process *p, const struct selec
 		return false;
 	if (t->user && !user_matches(p, t->user))
 		return false;
-	return !t->args || glob__matches(t->args, discover_process__args(p, args, sizeof(args)));
+	if (!t->args)
+		return true;
+	discover_process__args(p, args, sizeof(args));
+	/* The selector matches its own text, on the command line of chaos, sudo or a shell. */
+	return glob__matches(t->args, args) && !(strstr(args, t->args) && strstr(args, "args:"));
 }
 
 static int match_processes(const struct snapshot *s, const struct selector_query *t,
