@@ -471,9 +471,10 @@ static void log_in_sync(struct probe_set *ps, struct instance_probe *pr,
 static void log_health(struct probe_set *ps, struct instance_probe *pr,
 		       const struct probe_state *st, int64_t now)
 {
-	const bool failing = st->samples && !strcmp(st->role, probe_role_names[PROBE_ERROR]);
+	const bool failing = !strcmp(st->role, probe_role_names[PROBE_ERROR]);
 
-	if (failing == pr->failing)
+	/* A probe that has just been started again has not changed its result yet. */
+	if (!st->samples || failing == pr->failing)
 		return;
 	pr->failing = failing;
 	journal__log(ps->cfg->journal, now, "%s %s%s%s: %s",

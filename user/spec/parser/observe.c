@@ -518,9 +518,10 @@ static bool is_word(const char *text)
 {
 	const char *s = text;
 
-	while (isalpha((unsigned char)*s))
+	while (isalnum((unsigned char)*s) || *s == '_' || *s == '-')
 		s++;
-	return !*s && s > text && s - text < PATTERN_MAX / 2;
+	return !*s && isalnum((unsigned char)*text) && isalnum((unsigned char)s[-1]) &&
+	       s - text < PATTERN_MAX / 2;
 }
 
 /*
@@ -541,8 +542,10 @@ static void match_as_value(const struct yaml_node *n, struct custom_exchange *x)
 		x->patterns[CUSTOM_OK] = xstrdup("^(true|True|TRUE|t|1)$");
 	else if (x->via == VIA_SQL && !strcasecmp(ok, "false"))
 		x->patterns[CUSTOM_OK] = xstrdup("^(false|False|FALSE|f|0)$");
+	else if (is_word(ok) && !ok[strspn(ok, "0123456789")])
+		x->patterns[CUSTOM_OK] = number_pattern(ok);
 	else if (is_word(ok))
-		x->patterns[CUSTOM_OK] = xasprintf("(^|\\W)%s($|\\W)", ok);
+		x->patterns[CUSTOM_OK] = xasprintf("(^|[^[:alnum:]_-])%s($|[^[:alnum:]_-])", ok);
 	else
 		x->patterns[CUSTOM_OK] = TAKE_PTR(ok);
 }
