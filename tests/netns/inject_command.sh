@@ -56,6 +56,13 @@ like "a command that enters a namespace needs --from" "from netns:NAME" \
 "${reset[@]}" -- no-such-program 2>/dev/null
 is "a command that does not exist" 127 $?
 
+nsenter --net="/run/netns/$A" setpriv --reuid 65534 sleep 120 &
+other=$!
+wait_until 60 grep -qx sleep "/proc/$other/comm"
+out=$("$CHAOS" inject delay 1ms --from "netns:/proc/$other/ns/net" -- ip netns exec "$A" bash -c "($connect)" 2>"$tmp/err")
+is "a namespace may be named by the process of another user" "0 hello" "$? $out" || diag "$(cat "$tmp/err")"
+kill "$other"
+
 # start_command: starts a command that writes its pid, and on SIGTERM tries to connect.
 start_command()
 {

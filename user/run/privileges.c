@@ -3,6 +3,7 @@
 #include "lib/os/privilege.h"
 #include "spec/experiment/commands.h"
 
+#include <ctype.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -29,8 +30,11 @@ static bool enters_other_netns(const struct experiment *e)
 	return false;
 }
 
-static bool is_pid(const char *s)
+/* Returns true if the namespace @s is given by a pid, or by a path such as /proc/PID/ns/net. */
+static bool is_of_process(const char *s)
 {
+	if (s && !strncmp(s, "/proc/", strlen("/proc/")))
+		return isdigit((unsigned char)s[strlen("/proc/")]);
 	return s && *s && strspn(s, "0123456789") == strlen(s);
 }
 
@@ -48,11 +52,11 @@ static bool selects_processes(const struct experiment *e, bool records)
 			case SELECTOR_HOST:
 				break;
 			case SELECTOR_NETNS:
-				if (records || is_pid(e->endpoints[i].selectors[k].value))
+				if (records || is_of_process(e->endpoints[i].selectors[k].value))
 					return true;
 				break;
 			case SELECTOR_INTERFACE:
-				if (is_pid(e->endpoints[i].selectors[k].netns))
+				if (is_of_process(e->endpoints[i].selectors[k].netns))
 					return true;
 				break;
 			default:
