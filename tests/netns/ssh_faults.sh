@@ -522,6 +522,14 @@ run jump <<-'END'
 END
 expect "the connection to a jump host survives a partition that is longer than the lease" jump .status '"complete"'
 
+printf 'Host beyond\nHostName 10.77.0.1\nProxyJump m2\n' >>"$d/ssh_config"
+run forwarder <<-END
+	duration: 8s
+	endpoints: {jump: {ssh: m2, process: {pid: ${machine_pid[m2]}, tree: true}}, a: {ssh: beyond}}
+	faults: [{name: stop, at: 0s, for: 7s, to: jump, pause: true}]
+END
+expect "and a pause of the processes of a jump host" forwarder .status '"complete"'
+
 # The control connection ends on the loopback device of m3, and only sshd knows the hop that carries it.
 printf 'Host itself\nHostName 127.0.0.1\nHostKeyAlias 10.77.0.3\nProxyJump m3\n' >>"$d/ssh_config"
 run itself <<-'END'

@@ -278,6 +278,11 @@ const struct discover_process *snapshot__process(const struct snapshot *s, pid_t
 	return i < s->n_processes && s->processes[i].pid == pid ? &s->processes[i] : NULL;
 }
 
+bool discover_process__is_ssh(const struct discover_process *p)
+{
+	return !strcmp(p->comm, "ssh") || !strncmp(p->comm, "sshd", strlen("sshd"));
+}
+
 const char *discover_process__args(const struct discover_process *p, char *buf, size_t size)
 {
 	size_t n = p->argv_len < size - 1 ? p->argv_len : size - 1;

@@ -30,8 +30,9 @@ struct process_faults {
 struct process_list {
 	pid_t *v;
 	size_t n;
-	int n_pods; /* pods that the agent deletes */
-	int error;  /* of a process that could not be killed */
+	int n_pods;	 /* pods that the agent deletes */
+	int error;	 /* of a process that could not be killed */
+	bool spares_ssh; /* such a process may carry a control connection, as on a jump host */
 };
 
 static bool has_type(const struct fault *f, enum process_fault_type type)
@@ -52,6 +53,9 @@ static void add_process(const struct snapshot *s, const struct discover_process 
 	/* Faults must not affect the ancestors of chaos, such as a shell, sudo or init. */
 	if (p->kernel || (comm && strncmp(p->comm, comm, 15)) ||
 	    process__is_ancestor(s, p, snapshot__process(s, s->self)))
+		return;
+	if (ret->spares_ssh && discover_process__is_ssh(p) && p->netns != DISCOVER_NONE &&
+	    s->netns[p->netns].self)
 		return;
 	fd = discover_process__open(p->pid, p->start);
 	if (fd < 0)
@@ -301,7 +305,7 @@ unsigned int process_faults__begin(struct process_faults *pf, size_t fault, int6
 {
 	struct process_fault_state *fs = &pf->faults[fault];
 	const struct fault *f = fs->f;
-	struct process_list outside = {0};
+	struct process_list outside = {.spares_ssh = pf->ctx->e->has_ssh};
 	char description[256];
 	int n, r;
 

@@ -164,11 +164,10 @@ static void add_ssh_hops(struct dp_plan *plan)
 	for (size_t i = 0; i < s.n_owners; i++) {
 		const struct discover_netns *n = &s.netns[s.owners[i].netns];
 		const struct discover_socket *k = &n->sockets[s.owners[i].socket];
-		const char *comm = s.processes[s.owners[i].process].comm;
 		struct chaos_addr addr;
 
 		if (!n->self || k->proto != DISCOVER_TCP || k->listening ||
-		    (strcmp(comm, "ssh") != 0 && strncmp(comm, "sshd", strlen("sshd")) != 0))
+		    !discover_process__is_ssh(&s.processes[s.owners[i].process]))
 			continue;
 		addr = addr__from(k->family, k->accepted ? k->remote : k->local);
 		append_ssh(plan, &addr, k->accepted ? k->remote_port : k->local_port);
