@@ -48,10 +48,15 @@ bool fault__hit_nothing(const struct history *h, size_t fault)
 	return !is_limit(&h->faults[fault]) || !has_matched(h, fault);
 }
 
+static bool is_on_side(int node, int side)
+{
+	return side == HISTORY_OTHER || node == side;
+}
+
 static bool is_between(const struct history_bins *b, const struct history_edge *e)
 {
-	return (b->client == e->from && b->server == e->to) ||
-	       (b->client == e->to && b->server == e->from);
+	return (is_on_side(b->client, e->from) && is_on_side(b->server, e->to)) ||
+	       (is_on_side(b->client, e->to) && is_on_side(b->server, e->from));
 }
 
 /* Returns why the HTTP match of the fault could not read its packets, or NULL. */

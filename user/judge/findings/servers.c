@@ -104,7 +104,9 @@ static void invariant_violated(struct finding *f)
 			     as_seconds(x->probe->within_ns).v);
 	finding__add(f, ": %.200s", first->error);
 	if (x->probe->purpose == PURPOSE_END)
-		finding__add(f, "; if it may still become true, set `settle:` or `within:`");
+		finding__add(
+			f,
+			"; if it may still become true, give it time with `settle:` or `within:`");
 }
 
 static void invariant_restored(struct finding *f)

@@ -344,6 +344,29 @@ static char *qualify_address(const char *s)
 	return xasprintf("cidr:%s%s%s", host, port ? "#" : "", port ? colon + 1 : s + n);
 }
 
+/* Refuses a URL, and names its server. The rest of it may contain a password. */
+static int check_not_url(const char *s, struct error *err)
+{
+	const char *start = s + strcspn(s, ":"), *at = strrchr(s, '@');
+	_cleanup_free_ char *server = NULL, *host = NULL, *address = NULL;
+	uint16_t port;
+	char ports[8] = "";
+
+	if (strncmp(start, "://", 3) != 0)
+		return 0;
+	start = at > start ? at + 1 : start + 3;
+	server = xstrndup(start, strcspn(start, "/?"));
+	address = qualify_address(server);
+	port = selector__split_port(server, &host);
+	if (port)
+		snprintf(ports, sizeof(ports), "#%u", port);
+	if (selector__is_local(host))
+		return check_has_kind(server, err);
+	return err__set(err, -EINVAL,
+			"a URL is not a selector; expected its server, e.g. `%s%.64s%s`",
+			address ? "" : "host:", address ? server : host, address ? "" : ports);
+}
+
 int selector__parse_short(const char *s, struct selector *ret, struct error *err)
 {
 	_cleanup_free_ char *address = qualify_address(s);
@@ -354,7 +377,8 @@ int selector__parse_short(const char *s, struct selector *ret, struct error *err
 
 	if (address)
 		return selector__parse_short(address, ret, err);
-	if (check_has_kind(s, err) || !is_kind(kind, err))
+	if ((!is_prefix(kind) && check_not_url(s, err)) || check_has_kind(s, err) ||
+	    !is_kind(kind, err))
 		return -EINVAL;
 	filter = split_filter(text);
 	if (!strcmp(kind, "host"))
