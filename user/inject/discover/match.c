@@ -285,17 +285,30 @@ static void flag_netns_members(const struct snapshot *s, struct match_flags *c)
 			s->processes[i].netns != DISCOVER_NONE && c->netns[s->processes[i].netns];
 }
 
+/* Returns the pid in @name, which is PID or /proc/PID/ns/net, or 0. */
+static pid_t pid_of_netns(const char *name)
+{
+	const char *digits =
+		strncmp(name, "/proc/", strlen("/proc/")) ? name : name + strlen("/proc/");
+	_cleanup_free_ char *number = xstrndup(digits, strcspn(digits, "/"));
+	uint64_t pid;
+
+	if (strcmp(digits + strlen(number), digits == name ? "" : "/ns/net") != 0)
+		return 0;
+	return units__unsigned(number, INT_MAX, &pid) ? (pid_t)pid : 0;
+}
+
 /* Flag the namespace that @name (a name, path or pid) refers to. */
 static int find_netns(const struct snapshot *s, const char *name, bool *netns, struct error *err)
 {
 	const struct discover_process *p;
-	uint64_t pid = 0;
+	const pid_t pid = pid_of_netns(name);
 	bool any = false;
 
-	if (units__unsigned(name, INT_MAX, &pid) && pid) {
-		p = snapshot__process(s, (pid_t)pid);
+	if (pid) {
+		p = snapshot__process(s, pid);
 		if (!p)
-			return no_process(s, (pid_t)pid, err);
+			return no_process(s, pid, err);
 		if (p->netns == DISCOVER_NONE)
 			return err__set(err, -EACCES,
 					"the network namespace of process %d may not be read",
