@@ -78,6 +78,13 @@ wait "$fault"
 is "a signal reaches the command, which handles it under the fault" 42 $?
 
 start_command
+kill -STOP "$fault"
+check "if chaos is suspended, the fault ends" wait_until 60 echoes "$A" 192.0.2.2 7000
+kill -CONT "$fault"
+kill -TERM "$fault"
+wait "$fault"
+
+start_command
 { kill -KILL "$fault" && wait "$fault"; } 2>/dev/null
 fault=''
 check "if chaos is killed, the command ends" wait_until 60 gone "$(cat "$tmp/pid")"

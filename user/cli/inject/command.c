@@ -3,6 +3,9 @@
 
 #include "cli/cli.h"
 #include "lab/lab.h"
+#include "lib/cleanup.h"
+#include "lib/clock.h"
+#include "lib/file.h"
 #include "lib/os/environment.h"
 #include "lib/os/process.h"
 #include "lib/os/wait.h"
@@ -80,6 +83,22 @@ void inject_command__release(struct inject_command *c)
 bool inject_command__has_exited(const struct inject_command *c)
 {
 	return wait__for(c->pidfd, POLLIN, 0) > 0;
+}
+
+static bool is_stopped(pid_t pid)
+{
+	_cleanup_free_ char *path = xasprintf("/proc/%d/status", pid), *text = NULL;
+	size_t n;
+
+	return !file__read_at(AT_FDCWD, path, 4096, true, &text, &n) && strstr(text, "\nState:\tT");
+}
+
+void inject_command__await_parent(const struct inject_command *c)
+{
+	/* If the controller stopped itself instead, nothing would wake it when the parent is killed. */
+	while (is_stopped(c->root) &&
+	       wait__for(c->pidfd, POLLIN, clock__now() + 50 * NS_PER_MS) <= 0)
+		;
 }
 
 /* ---- the parent of both ---- */

@@ -28,5 +28,10 @@ bool inject_command__fork(char *const *argv, bool keep_stdout, struct inject_com
 /* In the controller: lets the command start. Further calls do nothing. */
 void inject_command__release(struct inject_command *c);
 bool inject_command__has_exited(const struct inject_command *c);
+/*
+ * In the controller: blocks while the parent is stopped, as by Ctrl-Z, and the command has not
+ * exited. The lease of the fault then lapses as in any suspended run.
+ */
+void inject_command__await_parent(const struct inject_command *c);
 
 #endif

@@ -168,6 +168,7 @@ static void on_command_tick(void *command, const json_t *status)
 
 	if (json_is_true(json_object_get(fault, "active")))
 		inject_command__release(command);
+	inject_command__await_parent(command);
 	/* The parent sends the same signal at once, unless it is stopped. */
 	if (inject_command__has_exited(command))
 		raise(SIGTERM);
