@@ -72,6 +72,17 @@ static int next_value(const struct health_probe *probe, const struct text *respo
 	return 1;
 }
 
+/* Returns a copy in which `$` matches at the end of a line that had CR LF, for the caller to free. */
+static struct text without_crs(const struct text *response)
+{
+	struct text t = {0};
+
+	for (size_t i = 0; i < response->n; i++)
+		if (response->v[i] != '\r' || (i + 1 < response->n && response->v[i + 1] != '\n'))
+			text__put(&t, &response->v[i], 1);
+	return t;
+}
+
 /*
  * Each number of the response must satisfy the comparison, and there must be one. A line, a row or
  * a captured value that is no number may hide a violation, as "-1,200" does, so the result is
@@ -82,14 +93,15 @@ static void compare(const struct health_probe *probe, const struct match_result 
 {
 	const struct custom_exchange *x = probe->role.config->exchange;
 	const bool is_text = !probe->value && x->via != VIA_SQL;
-	_cleanup_free_ char *non_number = NULL;
+	const struct text response = without_crs(match->response);
+	_cleanup_free_ char *non_number = NULL, *owned = response.v;
 	bool found = false;
 	long double number;
 	size_t at = 0;
 
 	for (;;) {
 		_cleanup_free_ char *text = NULL;
-		const int r = next_value(probe, match->response, &at, &text);
+		const int r = next_value(probe, &response, &at, &text);
 
 		if (r < 0)
 			return sample__fail(s, CAUSE_OTHER, PATTERN_TOO_SLOW);

@@ -14,6 +14,7 @@
 #include <poll.h>
 #include <signal.h>
 #include <string.h>
+#include <sys/ioctl.h>
 #include <sys/stat.h>
 
 #define POLL_MS 100
@@ -279,6 +280,17 @@ static void read_rest(struct command_run *s, struct result_stream *in)
 	finish_stream(s, in);
 }
 
+/* A daemon that the command has left behind may write to its output for ever. */
+static void read_last_output(struct command_run *s, struct result_stream *output)
+{
+	int left = 0;
+
+	ioctl(output->fd, FIONREAD, &left);
+	for (ssize_t n; left > 0 && (n = read_chunk(s, output)) > 0;)
+		left -= (int)n;
+	finish_stream(s, output);
+}
+
 /* Returns -1 if there is no such file, or if an earlier run has left it. */
 static int open_results(const struct command_run *s, const char *path)
 {
@@ -457,7 +469,7 @@ void command__run(void *arg)
 	follow(&s, &output, &file);
 	exited_ns = clock__now();
 	status = program__kill(&s.program);
-	read_rest(&s, &output);
+	read_last_output(&s, &output);
 	follow_file(&s, &file);
 	read_rest(&s, &file);
 	if (file.fd >= 0)

@@ -59,9 +59,12 @@ static bool parse_operation(struct result_parser *p, const json_t *o, int64_t no
 			   ? end_of(p, json_number_value(start), x.duration_ns, now_ns)
 			   : now_ns;
 	if (json_is_false(ok)) {
-		x.cause = CAUSE_ERROR_RESPONSE;
+		x.cause = *cause ? CAUSE_NONE : CAUSE_ERROR_RESPONSE;
 		for (enum cause c = CAUSE_NOT_SENT; c <= CAUSE_WRONG_RESPONSE; c++)
 			x.cause = strcmp(cause, cause_names[c]) ? x.cause : c;
+		/* A misspelled `wrong_response` must not pass as an ordinary error. */
+		if (x.cause == CAUSE_NONE)
+			return false;
 		snprintf(x.error, sizeof(x.error), "%s%s%s", test ?: "", test ? ": " : "",
 			 json__text(o, "error", "failed"));
 	}

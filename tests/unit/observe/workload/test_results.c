@@ -85,11 +85,12 @@ static void json_lines(void **state)
 	assert_string_equal(c.v[4].error, "login: failed");
 	assert_false(
 		parse(&p, "{\"ok\": true, \"duration\": 1, \"start\": \"2026-01-01T00:00:00Z\"}"));
+	assert_false(parse(&p, "{\"ok\": false, \"duration\": 1, \"cause\": \"wrong\"}"));
 	p.needs_start = true;
 	p.has_results = false;
 	assert_false(parse(&p, "{\"ok\": true, \"duration\": 1}"));
 	assert_true(p.has_results);
-	assert_int_equal(p.malformed, 2);
+	assert_int_equal(p.malformed, 3);
 }
 
 static void malformed_lines_are_counted(void **state)
