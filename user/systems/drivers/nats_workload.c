@@ -54,10 +54,15 @@ static bool ensure_stream(struct nats_store *n, struct response *resp)
 static json_t *read_config(struct nats_store *n, struct response *resp)
 {
 	json_auto_t *o = nats__api(n, "STREAM.INFO", NULL, "", OUTCOME_FAIL, resp);
-	json_t *config = json_object_get(o, "config");
+	json_t *config = json_object_get(o, "config"), *cluster = json_object_get(o, "cluster");
 
 	if (!o || nats__error(o, OUTCOME_FAIL, resp))
 		return NULL;
+	/* The replicas of a new stream respond before they have elected one, and accept no write. */
+	if (json_object_get(cluster, "name") && !*json__text(cluster, "leader", "")) {
+		response__error(resp, OUTCOME_FAIL, "stream %.32s has no leader", n->stream);
+		return NULL;
+	}
 	if (!config)
 		response__errno(resp, -EPROTO, false);
 	return json_incref(config);
