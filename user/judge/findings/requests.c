@@ -417,10 +417,10 @@ static void slowdown(struct finding *f)
 	if (finding__misses_default(f, "availability.slow_s") || s->still_slow)
 		finding__add(
 			f,
-			"The median service time of %s rose from %s to %s for %s from %s, although no fault of this run was active",
+			"The median service time of %s rose from %s to %s%s for %s from %s, although no fault of this run was active",
 			f->h->workloads[s->slow_workload].name, as_seconds(s->baseline_ns).v,
-			as_seconds(s->slowest_ns).v, finding__seconds(f, "availability.slow_s").v,
-			as_time(s->slow_from_ns).v);
+			as_seconds(s->slowest_ns).v, s->slowest_at_least ? " or more" : "",
+			finding__seconds(f, "availability.slow_s").v, as_time(s->slow_from_ns).v);
 }
 
 /* The metrics of availability leave out the reads of a store, which may well have succeeded. */

@@ -454,10 +454,11 @@ static bool is_fault_free(const struct windows *faults, int64_t from, int64_t to
 }
 
 static void keep_slowdown(struct clients *s, int workload, struct window w, int64_t slowest_ns,
-			  int64_t baseline_ns)
+			  bool at_least, int64_t baseline_ns)
 {
 	if (w.end_ns - w.start_ns <= s->slow_ns)
 		return;
+	s->slowest_at_least = at_least;
 	s->slow_ns = w.end_ns - w.start_ns;
 	s->slow_from_ns = w.start_ns;
 	s->slow_workload = workload;
@@ -506,7 +507,8 @@ static void find_slow(struct slow_series *c, int workload, const struct windows 
 		/* One slow bucket at the end may be a pause of this host. */
 		s->still_slow |=
 			i + 1 == c->n && from < p->from_ns && end_ns - p->to_ns < 2 * c->width_ns;
-		keep_slowdown(s, workload, (struct window){from, p->to_ns}, slowest, baseline);
+		keep_slowdown(s, workload, (struct window){from, p->to_ns}, slowest, false,
+			      baseline);
 	}
 }
 
@@ -543,7 +545,7 @@ static void add_to_streak(struct slow_series *c, const struct windows *faults,
 		w.start_ns = faults->v[k - 1].end_ns + AFTER_NS;
 	x->is_slowdown = x->n >= STREAK_SAMPLES && w.end_ns - w.start_ns >= STREAK_MIN_NS;
 	if (x->is_slowdown)
-		keep_slowdown(s, o->workload, w, x->fastest_ns, c->baseline_ns);
+		keep_slowdown(s, o->workload, w, x->fastest_ns, true, c->baseline_ns);
 }
 
 /* The buckets are closed by now, so their histograms are free to collect the small baselines. */

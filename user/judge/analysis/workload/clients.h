@@ -25,6 +25,7 @@ struct clients {
 	int interrupted_workload;
 	int64_t slow_ns; /* longest slowdown while no fault was active */
 	int64_t slow_from_ns, slowest_ns, baseline_ns;
+	bool slowest_at_least; /* it is the fastest of the slow responses, not their median */
 	int slow_workload;
 	bool still_slow; /* a slowdown lasted until the end, so @slow_ns is a lower bound */
 	bool stalled;	 /* clients could not run, so times without a success are upper bounds */
