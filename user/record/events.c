@@ -120,6 +120,7 @@ static const struct field_spec workload_plan[] = {
 	{"target", NODE, .help = "The endpoint that all clients send to; without it, each uses its own node."},
 	{"read_from", STRING, SINCE(2), .help = "The endpoint that all clients send their reads to, if that is another."},
 	{"routes", BOOL, .help = "Its clients may use other servers than their own or the target."},
+	{"via", NODE, SINCE(2), .help = "With `routes`: the endpoint that all of its requests name, such as a load balancer."},
 	{"writes", BOOL, SINCE(2), .help = "Its HTTP requests may change the state of the server, as their method says."},
 	{"method", STRING, SINCE(2), .help = "That method."},
 	{"total", COUNT, SINCE(2), .help = "The sum of the balances of a bank."},

@@ -206,13 +206,63 @@ static bool names_other_endpoint(const struct experiment *e, const struct worklo
 	return false;
 }
 
-static bool routes_requests(const struct experiment *e, const struct workload *w)
+static const struct custom_workload *custom_of(const struct experiment *e, const struct workload *w)
 {
 	for (size_t i = 0; i < e->n_systems; i++)
 		if (!strcmp(e->systems[i].name, w->system) && e->systems[i].workload)
-			return custom__uses_endpoint_addresses(e->systems[i].workload) ||
-			       names_other_endpoint(e, w, e->systems[i].workload);
+			return e->systems[i].workload;
+	return NULL;
+}
+
+static bool is_own_url(const char *url)
+{
+	static const char *const own[] = {"${ip", "${node}", "//localhost", "//127.", "//[::1]"};
+
+	for (size_t i = 0; i < ARRAY_SIZE(own); i++)
+		if (strstr(url, own[i]))
+			return true;
+	return false;
+}
+
+static bool routes_requests(const struct experiment *e, const struct workload *w)
+{
+	const struct custom_workload *c = custom_of(e, w);
+
+	if (c)
+		return custom__uses_endpoint_addresses(c) || names_other_endpoint(e, w, c);
+	if (w->http.url)
+		return !w->target && !is_own_url(w->http.url);
 	return system__routes(w->system);
+}
+
+/* Returns the endpoint that @text names, or NULL if that is none or several. */
+static const char *only_endpoint_in(const struct experiment *e, const char *text)
+{
+	const char *found = NULL;
+	size_t n = 0;
+
+	for (const struct endpoint *ep = e->endpoints; text && ep < e->endpoints + e->n_endpoints;
+	     ep++)
+		if (endpoint__is_named_in(ep->name, text) && !n++)
+			found = ep->name;
+	return n == 1 ? found : NULL;
+}
+
+/* Returns the endpoint that all requests of @w name, such as a load balancer, or NULL. */
+static const char *named_server(const struct experiment *e, const struct workload *w)
+{
+	const struct custom_workload *c = custom_of(e, w);
+	const char *first;
+
+	if (!c)
+		return only_endpoint_in(e, w->http.url);
+	if (c->session)
+		return only_endpoint_in(e, c->session);
+	first = c->n_exchanges ? only_endpoint_in(e, c->exchanges[0].text) : NULL;
+	for (size_t i = 1; i < c->n_exchanges; i++)
+		if (only_endpoint_in(e, c->exchanges[i].text) != first)
+			return NULL;
+	return first;
 }
 
 /* Returns the method of the requests if it may change the state of the server, or else NULL. */
@@ -252,7 +302,9 @@ static json_t *workloads_json(const struct experiment *e)
 		if (w->read_from)
 			json_object_set_new(o, "read_from", json_string(w->read_from));
 		if (w->read_from || routes_requests(e, w))
-			json_object_set_new(o, "routes", json_true());
+			json_object_update_new(o,
+					       json_pack("{s:b,s:s*}", "routes", true, "via",
+							 w->read_from ? NULL : named_server(e, w)));
 		json_array_append_new(a, o);
 	}
 	return a;

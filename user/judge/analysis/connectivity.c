@@ -25,15 +25,13 @@ int workload__server(const struct history *h, size_t w, int node)
 	const struct history_workload *x = &h->workloads[w];
 
 	if (x->routes)
-		return -1;
+		return x->via;
 	return x->target >= 0 ? x->target : node;
 }
 
 int workload__location(const struct history *h, size_t w, int node)
 {
-	int server = workload__server(h, w, node);
-
-	return server >= 0 ? server : node;
+	return h->workloads[w].routes ? node : workload__server(h, w, node);
 }
 
 /* ---- the components under one set of partitions ---- */

@@ -46,7 +46,7 @@ int connectivity__component(const struct connectivity *c, const struct history_o
  * chooses the server by itself. That server may be a proxy, or may forward to a leader.
  */
 int workload__server(const struct history *h, size_t w, int node);
-/* Returns that server or, if it is not known, the client's @node. */
+/* Returns that server if it is the client's own or its target, and otherwise the client's @node. */
 int workload__location(const struct history *h, size_t w, int node);
 
 #endif

@@ -15,7 +15,7 @@ static void by_sides(struct finding *f, int64_t lost)
 	json_t *x;
 
 	for (size_t w = 0; w < f->h->n_workloads; w++)
-		if (f->h->workloads[w].routes)
+		if (f->h->workloads[w].routes && f->h->workloads[w].is_set)
 			by = "written by clients at";
 	json_object_foreach((json_t *)finding__value(f, "writes.lost_by_side"), side, x) {
 		int64_t n = json_integer_value(x);
