@@ -40,6 +40,7 @@ spec:
       - {name: text, http: "http://${web.ip}:8080/", ok: Directory listing, endpoints: web, timeout: 30s}
       - {name: holds, promql: {url: "http://${mon.ip}:9090", query: 'label_replace(vector(1), "a", "${mon.ip}", "", "") and label_replace(vector(1), "a", "10.99.0.2", "", "") < 2'}, endpoints: web, timeout: 30s}
       - {name: exceeded, promql: {url: "http://${mon.ip}:9090/", query: "vector(3) < 2"}, endpoints: web, timeout: 30s}
+      - {name: absent, http: "http://nosuch.shop.svc/", endpoints: web, timeout: 30s}
       - {name: here, command: "test ${ip} = 127.0.0.1", timeout: 30s}
       - {name: later, command: "false", sh: true, at: 6s, for: 2s}
       - {name: hangs, command: sleep 70, timeout: 70s}
@@ -55,12 +56,14 @@ spec:
     - probes[text].verdict == pass
     - probes[holds].verdict == pass
     - probes[exceeded].verdict == fail
+    - probes[absent].verdict == fail
     - probes[here].verdict == pass
     - probes[later].answers <= 2
     - probes[hangs].answers == 0
 END2
 "$CHAOS" run "$tmp/e.yaml" --out "$tmp/run" >"$tmp/out" 2>&1
 is "each probe has its verdict" pass "$(verdict_without_stalls "$tmp/run")" || diag "$(cat "$tmp/out")"
+check "a probe names the Service that does not exist" grep -q 'the Service nosuch.shop.svc does not resolve' "$tmp/run/events.jsonl"
 is "the run does not wait for a pending probe at its end" true "$(jq -s 'map(select(.type == "end"))[0].t_ns < 60e9' "$tmp/run/events.jsonl")"
 is "a probe that hangs until the end does not pass on its first result" "1 null" \
 	"$(jq -r '.probes[] | select(.name == "stops") | "\(.samples) \(.verdict)"' "$tmp/run/summary.json")"

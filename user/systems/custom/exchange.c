@@ -426,6 +426,16 @@ static void set_http_error(const struct http *h, enum cause cause, struct respon
 		       (int)n, start);
 }
 
+/* In a cluster, the parser has turned the name of a Service into NAME.NAMESPACE.svc. */
+static void fail_unresolved(const char *host, struct response *resp)
+{
+	const char *svc = strstr(host, ".svc");
+	const bool is_service = svc && (!svc[strlen(".svc")] || svc[strlen(".svc")] == '.');
+
+	response__fail(resp, OUTCOME_FAIL, CAUSE_CONNECTION, "the %s %.96s does not resolve",
+		       is_service ? "Service" : "name", host);
+}
+
 static void exchange_http(struct custom_store *s, const struct custom_exchange *x,
 			  const struct matcher *matcher, struct match_result *match,
 			  struct response *resp)
@@ -450,7 +460,9 @@ static void exchange_http(struct custom_store *s, const struct custom_exchange *
 		r = http__send(h, &rq, s->store.deadline_ns);
 		if (!r && h->truncated && (x->comparison || reads_output(matcher)))
 			r = -EMSGSIZE;
-		if (r)
+		if (r && *h->unresolved)
+			fail_unresolved(h->unresolved, resp);
+		else if (r)
 			response__errno(resp, r, h->sent);
 	}
 	curl_slist_free_all(rq.headers);
@@ -532,8 +544,7 @@ static void exchange_sql(struct custom_store *s, const struct custom_exchange *x
 	if (!host || !query)
 		return;
 	if (!resolve(host, ip, sizeof(ip)))
-		return response__fail(resp, OUTCOME_FAIL, CAUSE_CONNECTION,
-				      "the name %.64s does not resolve", host);
+		return fail_unresolved(host, resp);
 	sql = (struct sql_store *)store__open(
 		ops, &(struct store_spec){.ip = ip,
 					  .host = certificate_name(s, host, ip),

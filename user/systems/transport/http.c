@@ -337,6 +337,7 @@ static void set_request(struct http *h, const struct http_request *rq)
 	h->body[0] = '\0';
 	h->status = 0;
 	h->sent = h->truncated = false;
+	h->unresolved[0] = '\0';
 	curl_easy_reset(c); /* This keeps the connection cache. */
 	curl_easy_setopt(c, CURLOPT_URL, rq->url);
 	curl_easy_setopt(c, CURLOPT_WRITEFUNCTION, on_body);
@@ -365,6 +366,20 @@ static void set_request(struct http *h, const struct http_request *rq)
 		curl_easy_setopt(c, CURLOPT_FORBID_REUSE, 1L);
 }
 
+/* After a redirect, the host is not that of the request. */
+static void keep_unresolved_host(struct http *h)
+{
+	char *url = NULL, *host = NULL;
+	CURLU *u = curl_url();
+
+	curl_easy_getinfo(h->easy, CURLINFO_EFFECTIVE_URL, &url);
+	if (url && !curl_url_set(u, CURLUPART_URL, url, 0) &&
+	    !curl_url_get(u, CURLUPART_HOST, &host, 0))
+		snprintf(h->unresolved, sizeof(h->unresolved), "%s", host);
+	curl_free(host);
+	curl_url_cleanup(u);
+}
+
 static int send_once(struct http *h, const struct http_request *rq, int64_t deadline_ns)
 {
 	int64_t left = deadline_ns - clock__now();
@@ -377,6 +392,8 @@ static int send_once(struct http *h, const struct http_request *rq, int64_t dead
 	curl_easy_setopt(c, CURLOPT_TIMEOUT_MS, (long)(left / NS_PER_MS));
 	code = curl_easy_perform(c);
 	curl_easy_getinfo(c, CURLINFO_RESPONSE_CODE, &h->status);
+	if (code == CURLE_COULDNT_RESOLVE_HOST)
+		keep_unresolved_host(h);
 	if (code == CURLE_OK && rq->options && http__fell_back(c, rq->options))
 		return -EPROTONOSUPPORT;
 	/* libcurl would keep an HTTP/2 connection, which may be in retransmission backoff. */

@@ -24,7 +24,8 @@ struct http {
 	size_t len, cap, max;
 	long status;
 	bool sent; /* at least a part of the last request was sent, perhaps on a dead connection */
-	bool truncated; /* the response exceeded the limit, and body holds its start */
+	bool truncated;	      /* the response exceeded the limit, and body holds its start */
+	char unresolved[128]; /* the host of the last request if it does not resolve, or "" */
 	/*
 	 * Set by the caller. If a reused connection turns out to be dead, libcurl normally resends
 	 * the request on a new one. With this flag it does not, once any part was sent, and the
