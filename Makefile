@@ -262,9 +262,9 @@ lint: deps-lint ## clang-tidy, and tests/lint: clang-format, shellcheck, mandoc,
 lint-c: $(patsubst user/%.c,$(O)/lint/%.tidy,$(TIDY_SRCS))
 
 # Files with sections that chaos generates; see user/cli/generate.awk.
-GENERATED   := chaos/docs/faults.md chaos/k8s/crd-experiment.yaml chaos/k8s/chaosmesh/crds.yaml
+GENERATED   := chaos/docs/faults.md chaos/k8s/crd-experiment.yaml chaos/k8s/chaosmesh/crds.yaml chaos/k8s/policy.yaml
 
-generate: $(O)/chaos ## regenerate the CRDs, the table of faults and the schema of events
+generate: $(O)/chaos ## regenerate the CRDs, the admission policies, the table of faults and the schema of events
 	$(Q)for f in $(GENERATED); do \
 		awk -v chaos=$< -f user/cli/generate.awk $$f > $(O)/generated && cat $(O)/generated > $$f || exit 1; done
 	$(Q)$< schema events > chaos/docs/events.schema.json

@@ -53,11 +53,11 @@ spec:
                   x-kubernetes-int-or-string: true
                   description: "Seed for all random choices: the same seed gives the same faults. If omitted, one is generated and recorded."
                 duration:
-                  pattern: "^(until-stopped| *(0|[0-9]+(\\.[0-9]+)? ?(ns|us|ms|s|m|h)) *)$"
+                  pattern: "^(until-stopped| *(0|[0-9]+(\\.[0-9]+)?(ns|us|ms|s|m|h)) *)$"
                   type: string
                   description: "Duration of the run, or until-stopped."
                 settle:
-                  pattern: "^ *(0|[0-9]+(\\.[0-9]+)? ?(ns|us|ms|s|m|h)) *$"
+                  pattern: "^ *(0|[0-9]+(\\.[0-9]+)?(ns|us|ms|s|m|h)) *$"
                   minimum: 0
                   maximum: 0
                   x-kubernetes-int-or-string: true
@@ -113,7 +113,7 @@ spec:
                             type: string
                             description: "User that runs the commands and owns the files; it needs access to the run directory. Defaults to the user who runs chaos."
                           disk:
-                            pattern: "^ *[0-9]+(\\.[0-9]+)? ?(([kKmMgG][iI]?)?([bB]([iI][tT])?)?)(\\.\\.[0-9]+(\\.[0-9]+)? ?(([kKmMgG][iI]?)?([bB]([iI][tT])?)?))? *$"
+                            pattern: "^ *[0-9]+(\\.[0-9]+)?([bB]|[kKmMgG]([iI]?[bB]|[bB][iI][tT]))?(\\.\\.[0-9]+(\\.[0-9]+)?([bB]|[kKmMgG]([iI]?[bB]|[bB][iI][tT]))?)? *$"
                             minimum: 0
                             x-kubernetes-int-or-string: true
                             description: "Size of a dedicated in-memory file system at ${dir}/disk, which a `disk` fault can fill."
@@ -133,7 +133,7 @@ spec:
                                 type: string
                                 description: Ready when this command exits with 0.
                               within:
-                                pattern: "^ *(0|[0-9]+(\\.[0-9]+)? ?(ns|us|ms|s|m|h)) *$"
+                                pattern: "^ *(0|[0-9]+(\\.[0-9]+)?(ns|us|ms|s|m|h)) *$"
                                 minimum: 0
                                 maximum: 0
                                 x-kubernetes-int-or-string: true
@@ -151,7 +151,7 @@ spec:
                       type: object
                       description: "Nodes by name. Each is a network namespace with its own address, and an endpoint of the same name. The names resolve in all nodes."
                     warm_up:
-                      pattern: "^ *(0|[0-9]+(\\.[0-9]+)? ?(ns|us|ms|s|m|h)) *$"
+                      pattern: "^ *(0|[0-9]+(\\.[0-9]+)?(ns|us|ms|s|m|h)) *$"
                       minimum: 0
                       maximum: 0
                       x-kubernetes-int-or-string: true
@@ -2364,7 +2364,7 @@ spec:
                         type: string
                         description: Parent step. Required for all steps but the first.
                       for:
-                        pattern: "^ *(0|[0-9]+(\\.[0-9]+)? ?(ns|us|ms|s|m|h)) *$"
+                        pattern: "^ *(0|[0-9]+(\\.[0-9]+)?(ns|us|ms|s|m|h)) *$"
                         minimum: 0
                         maximum: 0
                         x-kubernetes-int-or-string: true
@@ -2494,7 +2494,7 @@ spec:
                         x-kubernetes-preserve-unknown-fields: true
                         description: "Endpoints whose traffic is exempt, in both directions."
                       at:
-                        pattern: "^ *(0|[0-9]+(\\.[0-9]+)? ?(ns|us|ms|s|m|h)) *$"
+                        pattern: "^ *(0|[0-9]+(\\.[0-9]+)?(ns|us|ms|s|m|h)) *$"
                         minimum: 0
                         maximum: 0
                         x-kubernetes-int-or-string: true
@@ -2582,14 +2582,15 @@ spec:
                                 enum: [new, established]
                                 description: "TCP state: the initial SYN of a connection (new), or packets without SYN (established)."
                               connections:
-                                pattern: "^(existing|[0-9.]+ *%?)$"
+                                pattern: "^(existing|[0-9.]+%?)$"
                                 minimum: 0
                                 maximum: 1
                                 x-kubernetes-preserve-unknown-fields: true
                                 description: "Fraction of connections to match, sampled once per connection, or `existing` for the TCP connections that are open when the fault starts."
                               after:
-                                pattern: "^ *[0-9]+(\\.[0-9]+)? ?(([kKmMgG][iI]?)?([bB]([iI][tT])?)?)(\\.\\.[0-9]+(\\.[0-9]+)? ?(([kKmMgG][iI]?)?([bB]([iI][tT])?)?))? *$"
-                                minimum: 0
+                                pattern: "^ *[0-9]+(\\.[0-9]+)?([bB]|[kKmMgG]([iI]?[bB]|[bB][iI][tT]))?(\\.\\.[0-9]+(\\.[0-9]+)?([bB]|[kKmMgG]([iI]?[bB]|[bB][iI][tT]))?)? *$"
+                                minimum: 1
+                                maximum: 1125899906842624
                                 x-kubernetes-int-or-string: true
                                 description: Matches a TCP connection only after it has sent this many bytes in this direction.
                               http:
@@ -2607,7 +2608,7 @@ spec:
                                 x-kubernetes-preserve-unknown-fields: true
                                 description: "Matches cleartext HTTP/1.1 requests and their responses. The shorthand is \"GET /api/*\", optionally followed by a header."
                               requests:
-                                pattern: "^ *[0-9]+(\\.[0-9]+)? ?%?(\\.\\.[0-9]+(\\.[0-9]+)? ?%?)? *$"
+                                pattern: "^ *[0-9]+(\\.[0-9]+)?%?(\\.\\.[0-9]+(\\.[0-9]+)?%?)? *$"
                                 minimum: 0
                                 maximum: 1
                                 x-kubernetes-preserve-unknown-fields: true
@@ -2633,13 +2634,13 @@ spec:
                             type: string
                             description: Triggers when this fault ends. It must be listed earlier.
                           ends:
-                            pattern: "^ *(0|[0-9]+(\\.[0-9]+)? ?(ns|us|ms|s|m|h)) *$"
+                            pattern: "^ *(0|[0-9]+(\\.[0-9]+)?(ns|us|ms|s|m|h)) *$"
                             minimum: 0
                             maximum: 0
                             x-kubernetes-int-or-string: true
                             description: "With `fault`: delay after its end."
                           begins:
-                            pattern: "^ *(0|[0-9]+(\\.[0-9]+)? ?(ns|us|ms|s|m|h)) *$"
+                            pattern: "^ *(0|[0-9]+(\\.[0-9]+)?(ns|us|ms|s|m|h)) *$"
                             minimum: 0
                             maximum: 0
                             x-kubernetes-int-or-string: true
@@ -2649,13 +2650,13 @@ spec:
                             type: string
                             description: Triggers when this step starts. The fault ends with the step.
                           wait:
-                            pattern: "^ *(0|[0-9]+(\\.[0-9]+)? ?(ns|us|ms|s|m|h)) *$"
+                            pattern: "^ *(0|[0-9]+(\\.[0-9]+)?(ns|us|ms|s|m|h)) *$"
                             minimum: 0
                             maximum: 0
                             x-kubernetes-int-or-string: true
                             description: Delay after any other event.
                           within:
-                            pattern: "^ *(0|[0-9]+(\\.[0-9]+)? ?(ns|us|ms|s|m|h)) *$"
+                            pattern: "^ *(0|[0-9]+(\\.[0-9]+)?(ns|us|ms|s|m|h)) *$"
                             minimum: 0
                             maximum: 0
                             x-kubernetes-int-or-string: true
@@ -2663,13 +2664,13 @@ spec:
                         type: object
                         description: "Event that triggers the fault. Events before `at` are ignored."
                       for:
-                        pattern: "^ *(0|[0-9]+(\\.[0-9]+)? ?(ns|us|ms|s|m|h)) *$"
+                        pattern: "^ *(0|[0-9]+(\\.[0-9]+)?(ns|us|ms|s|m|h)) *$"
                         minimum: 0
                         maximum: 0
                         x-kubernetes-int-or-string: true
                         description: Duration. Defaults to the rest of the run.
                       every:
-                        pattern: "^ *(0|[0-9]+(\\.[0-9]+)? ?(ns|us|ms|s|m|h)) *$"
+                        pattern: "^ *(0|[0-9]+(\\.[0-9]+)?(ns|us|ms|s|m|h)) *$"
                         minimum: 0
                         maximum: 0
                         x-kubernetes-int-or-string: true
@@ -2682,13 +2683,13 @@ spec:
                       flap:
                         properties:
                           down:
-                            pattern: "^ *(0|[0-9]+(\\.[0-9]+)? ?(ns|us|ms|s|m|h))(\\.\\.(0|[0-9]+(\\.[0-9]+)? ?(ns|us|ms|s|m|h)))? *$"
+                            pattern: "^ *(0|[0-9]+(\\.[0-9]+)?(ns|us|ms|s|m|h))(\\.\\.(0|[0-9]+(\\.[0-9]+)?(ns|us|ms|s|m|h)))? *$"
                             minimum: 0
                             maximum: 0
                             x-kubernetes-int-or-string: true
                             description: "Duration of each active period, or a range to sample it from."
                           up:
-                            pattern: "^ *(0|[0-9]+(\\.[0-9]+)? ?(ns|us|ms|s|m|h))(\\.\\.(0|[0-9]+(\\.[0-9]+)? ?(ns|us|ms|s|m|h)))? *$"
+                            pattern: "^ *(0|[0-9]+(\\.[0-9]+)?(ns|us|ms|s|m|h))(\\.\\.(0|[0-9]+(\\.[0-9]+)?(ns|us|ms|s|m|h)))? *$"
                             minimum: 0
                             maximum: 0
                             x-kubernetes-int-or-string: true
@@ -2763,14 +2764,15 @@ spec:
                             enum: [new, established]
                             description: "TCP state: the initial SYN of a connection (new), or packets without SYN (established)."
                           connections:
-                            pattern: "^(existing|[0-9.]+ *%?)$"
+                            pattern: "^(existing|[0-9.]+%?)$"
                             minimum: 0
                             maximum: 1
                             x-kubernetes-preserve-unknown-fields: true
                             description: "Fraction of connections to match, sampled once per connection, or `existing` for the TCP connections that are open when the fault starts."
                           after:
-                            pattern: "^ *[0-9]+(\\.[0-9]+)? ?(([kKmMgG][iI]?)?([bB]([iI][tT])?)?)(\\.\\.[0-9]+(\\.[0-9]+)? ?(([kKmMgG][iI]?)?([bB]([iI][tT])?)?))? *$"
-                            minimum: 0
+                            pattern: "^ *[0-9]+(\\.[0-9]+)?([bB]|[kKmMgG]([iI]?[bB]|[bB][iI][tT]))?(\\.\\.[0-9]+(\\.[0-9]+)?([bB]|[kKmMgG]([iI]?[bB]|[bB][iI][tT]))?)? *$"
+                            minimum: 1
+                            maximum: 1125899906842624
                             x-kubernetes-int-or-string: true
                             description: Matches a TCP connection only after it has sent this many bytes in this direction.
                           http:
@@ -2788,7 +2790,7 @@ spec:
                             x-kubernetes-preserve-unknown-fields: true
                             description: "Matches cleartext HTTP/1.1 requests and their responses. The shorthand is \"GET /api/*\", optionally followed by a header."
                           requests:
-                            pattern: "^ *[0-9]+(\\.[0-9]+)? ?%?(\\.\\.[0-9]+(\\.[0-9]+)? ?%?)? *$"
+                            pattern: "^ *[0-9]+(\\.[0-9]+)?%?(\\.\\.[0-9]+(\\.[0-9]+)?%?)? *$"
                             minimum: 0
                             maximum: 1
                             x-kubernetes-preserve-unknown-fields: true
@@ -2830,7 +2832,7 @@ spec:
                         type: object
                         description: Starts the fault only if an endpoint has a role at that time.
                       ramp:
-                        pattern: "^ *(0|[0-9]+(\\.[0-9]+)? ?(ns|us|ms|s|m|h)) *$"
+                        pattern: "^ *(0|[0-9]+(\\.[0-9]+)?(ns|us|ms|s|m|h)) *$"
                         minimum: 0
                         maximum: 0
                         x-kubernetes-int-or-string: true
@@ -3098,19 +3100,19 @@ spec:
                       duplicate:
                         properties:
                           probability:
-                            pattern: "^ *[0-9]+(\\.[0-9]+)? ?%?(\\.\\.[0-9]+(\\.[0-9]+)? ?%?)? *$"
+                            pattern: "^ *[0-9]+(\\.[0-9]+)?%?(\\.\\.[0-9]+(\\.[0-9]+)?%?)? *$"
                             minimum: 0
                             maximum: 1
                             x-kubernetes-preserve-unknown-fields: true
                             description: Probability that a packet is duplicated.
                           correlation:
-                            pattern: "^ *[0-9]+(\\.[0-9]+)? ?%? *$"
+                            pattern: "^ *[0-9]+(\\.[0-9]+)?%? *$"
                             minimum: 0
                             maximum: 1
                             x-kubernetes-preserve-unknown-fields: true
                             description: "Correlation with the previous packet. Default: 0%."
                         required: [probability]
-                        pattern: "^ *[0-9]+(\\.[0-9]+)? ?%?(\\.\\.[0-9]+(\\.[0-9]+)? ?%?)? *$"
+                        pattern: "^ *[0-9]+(\\.[0-9]+)?%?(\\.\\.[0-9]+(\\.[0-9]+)?%?)? *$"
                         minimum: 0
                         maximum: 1
                         x-kubernetes-preserve-unknown-fields: true
@@ -3118,7 +3120,7 @@ spec:
                       reset:
                         properties:
                           probability:
-                            pattern: "^ *[0-9]+(\\.[0-9]+)? ?%?(\\.\\.[0-9]+(\\.[0-9]+)? ?%?)? *$"
+                            pattern: "^ *[0-9]+(\\.[0-9]+)?%?(\\.\\.[0-9]+(\\.[0-9]+)?%?)? *$"
                             minimum: 0
                             maximum: 1
                             x-kubernetes-preserve-unknown-fields: true
@@ -3131,7 +3133,7 @@ spec:
                             type: string
                             enum: [connection, packet]
                             description: "Whether the probability applies per connection or per packet. Default: connection."
-                        pattern: "^ *[0-9]+(\\.[0-9]+)? ?%?(\\.\\.[0-9]+(\\.[0-9]+)? ?%?)? *$"
+                        pattern: "^ *[0-9]+(\\.[0-9]+)?%?(\\.\\.[0-9]+(\\.[0-9]+)?%?)? *$"
                         minimum: 0
                         maximum: 1
                         x-kubernetes-preserve-unknown-fields: true
@@ -3139,7 +3141,7 @@ spec:
                       reject:
                         properties:
                           probability:
-                            pattern: "^ *[0-9]+(\\.[0-9]+)? ?%?(\\.\\.[0-9]+(\\.[0-9]+)? ?%?)? *$"
+                            pattern: "^ *[0-9]+(\\.[0-9]+)?%?(\\.\\.[0-9]+(\\.[0-9]+)?%?)? *$"
                             minimum: 0
                             maximum: 1
                             x-kubernetes-preserve-unknown-fields: true
@@ -3148,7 +3150,7 @@ spec:
                             type: string
                             enum: [port, host, net, prohibited]
                             description: "Code of the ICMP destination unreachable error. Default: port."
-                        pattern: "^ *[0-9]+(\\.[0-9]+)? ?%?(\\.\\.[0-9]+(\\.[0-9]+)? ?%?)? *$"
+                        pattern: "^ *[0-9]+(\\.[0-9]+)?%?(\\.\\.[0-9]+(\\.[0-9]+)?%?)? *$"
                         minimum: 0
                         maximum: 1
                         x-kubernetes-preserve-unknown-fields: true
@@ -3156,7 +3158,7 @@ spec:
                       mtu:
                         properties:
                           size:
-                            pattern: "^ *[0-9]+(\\.[0-9]+)? ?(([kKmMgG][iI]?)?([bB]([iI][tT])?)?)(\\.\\.[0-9]+(\\.[0-9]+)? ?(([kKmMgG][iI]?)?([bB]([iI][tT])?)?))? *$"
+                            pattern: "^ *[0-9]+(\\.[0-9]+)?([bB]|[kKmMgG]([iI]?[bB]|[bB][iI][tT]))?(\\.\\.[0-9]+(\\.[0-9]+)?([bB]|[kKmMgG]([iI]?[bB]|[bB][iI][tT]))?)? *$"
                             minimum: 68
                             maximum: 65535
                             x-kubernetes-int-or-string: true
@@ -3165,7 +3167,7 @@ spec:
                             type: boolean
                             description: "Send ICMP \"fragmentation needed\" or \"packet too big\". Otherwise oversized packets are dropped silently (a PMTU black hole). Default: false."
                         required: [size]
-                        pattern: "^ *[0-9]+(\\.[0-9]+)? ?(([kKmMgG][iI]?)?([bB]([iI][tT])?)?)(\\.\\.[0-9]+(\\.[0-9]+)? ?(([kKmMgG][iI]?)?([bB]([iI][tT])?)?))? *$"
+                        pattern: "^ *[0-9]+(\\.[0-9]+)?([bB]|[kKmMgG]([iI]?[bB]|[bB][iI][tT]))?(\\.\\.[0-9]+(\\.[0-9]+)?([bB]|[kKmMgG]([iI]?[bB]|[bB][iI][tT]))?)? *$"
                         minimum: 68
                         maximum: 65535
                         x-kubernetes-preserve-unknown-fields: true
@@ -3173,13 +3175,13 @@ spec:
                       loss:
                         properties:
                           probability:
-                            pattern: "^ *[0-9]+(\\.[0-9]+)? ?%?(\\.\\.[0-9]+(\\.[0-9]+)? ?%?)? *$"
+                            pattern: "^ *[0-9]+(\\.[0-9]+)?%?(\\.\\.[0-9]+(\\.[0-9]+)?%?)? *$"
                             minimum: 0
                             maximum: 1
                             x-kubernetes-preserve-unknown-fields: true
                             description: Probability that a packet is dropped.
                           correlation:
-                            pattern: "^ *[0-9]+(\\.[0-9]+)? ?%? *$"
+                            pattern: "^ *[0-9]+(\\.[0-9]+)?%? *$"
                             minimum: 0
                             maximum: 1
                             x-kubernetes-preserve-unknown-fields: true
@@ -3193,25 +3195,25 @@ spec:
                           gemodel:
                             properties:
                               p:
-                                pattern: "^ *[0-9]+(\\.[0-9]+)? ?%?(\\.\\.[0-9]+(\\.[0-9]+)? ?%?)? *$"
+                                pattern: "^ *[0-9]+(\\.[0-9]+)?%?(\\.\\.[0-9]+(\\.[0-9]+)?%?)? *$"
                                 minimum: 0
                                 maximum: 1
                                 x-kubernetes-preserve-unknown-fields: true
                                 description: Per-packet transition probability from the good state to the bad state.
                               r:
-                                pattern: "^ *[0-9]+(\\.[0-9]+)? ?%?(\\.\\.[0-9]+(\\.[0-9]+)? ?%?)? *$"
+                                pattern: "^ *[0-9]+(\\.[0-9]+)?%?(\\.\\.[0-9]+(\\.[0-9]+)?%?)? *$"
                                 minimum: 0
                                 maximum: 1
                                 x-kubernetes-preserve-unknown-fields: true
                                 description: Per-packet transition probability from the bad state to the good state.
                               h:
-                                pattern: "^ *[0-9]+(\\.[0-9]+)? ?%?(\\.\\.[0-9]+(\\.[0-9]+)? ?%?)? *$"
+                                pattern: "^ *[0-9]+(\\.[0-9]+)?%?(\\.\\.[0-9]+(\\.[0-9]+)?%?)? *$"
                                 minimum: 0
                                 maximum: 1
                                 x-kubernetes-preserve-unknown-fields: true
                                 description: "Delivery probability in the bad state. Default: 0%."
                               k:
-                                pattern: "^ *[0-9]+(\\.[0-9]+)? ?%?(\\.\\.[0-9]+(\\.[0-9]+)? ?%?)? *$"
+                                pattern: "^ *[0-9]+(\\.[0-9]+)?%?(\\.\\.[0-9]+(\\.[0-9]+)?%?)? *$"
                                 minimum: 0
                                 maximum: 1
                                 x-kubernetes-preserve-unknown-fields: true
@@ -3220,25 +3222,25 @@ spec:
                             type: object
                             description: "Gilbert-Elliott loss model, with a good and a bad state."
                           p:
-                            pattern: "^ *[0-9]+(\\.[0-9]+)? ?%?(\\.\\.[0-9]+(\\.[0-9]+)? ?%?)? *$"
+                            pattern: "^ *[0-9]+(\\.[0-9]+)?%?(\\.\\.[0-9]+(\\.[0-9]+)?%?)? *$"
                             minimum: 0
                             maximum: 1
                             x-kubernetes-preserve-unknown-fields: true
                             description: The same as gemodel.p.
                           r:
-                            pattern: "^ *[0-9]+(\\.[0-9]+)? ?%?(\\.\\.[0-9]+(\\.[0-9]+)? ?%?)? *$"
+                            pattern: "^ *[0-9]+(\\.[0-9]+)?%?(\\.\\.[0-9]+(\\.[0-9]+)?%?)? *$"
                             minimum: 0
                             maximum: 1
                             x-kubernetes-preserve-unknown-fields: true
                             description: The same as gemodel.r.
                           h:
-                            pattern: "^ *[0-9]+(\\.[0-9]+)? ?%?(\\.\\.[0-9]+(\\.[0-9]+)? ?%?)? *$"
+                            pattern: "^ *[0-9]+(\\.[0-9]+)?%?(\\.\\.[0-9]+(\\.[0-9]+)?%?)? *$"
                             minimum: 0
                             maximum: 1
                             x-kubernetes-preserve-unknown-fields: true
                             description: The same as gemodel.h.
                           k:
-                            pattern: "^ *[0-9]+(\\.[0-9]+)? ?%?(\\.\\.[0-9]+(\\.[0-9]+)? ?%?)? *$"
+                            pattern: "^ *[0-9]+(\\.[0-9]+)?%?(\\.\\.[0-9]+(\\.[0-9]+)?%?)? *$"
                             minimum: 0
                             maximum: 1
                             x-kubernetes-preserve-unknown-fields: true
@@ -3246,31 +3248,31 @@ spec:
                           state:
                             properties:
                               p13:
-                                pattern: "^ *[0-9]+(\\.[0-9]+)? ?%?(\\.\\.[0-9]+(\\.[0-9]+)? ?%?)? *$"
+                                pattern: "^ *[0-9]+(\\.[0-9]+)?%?(\\.\\.[0-9]+(\\.[0-9]+)?%?)? *$"
                                 minimum: 0
                                 maximum: 1
                                 x-kubernetes-preserve-unknown-fields: true
                                 description: "Transition probability from state 1 (good reception) to state 3 (burst loss)."
                               p31:
-                                pattern: "^ *[0-9]+(\\.[0-9]+)? ?%?(\\.\\.[0-9]+(\\.[0-9]+)? ?%?)? *$"
+                                pattern: "^ *[0-9]+(\\.[0-9]+)?%?(\\.\\.[0-9]+(\\.[0-9]+)?%?)? *$"
                                 minimum: 0
                                 maximum: 1
                                 x-kubernetes-preserve-unknown-fields: true
                                 description: "Transition probability from state 3 (burst loss) to state 1 (good reception)."
                               p32:
-                                pattern: "^ *[0-9]+(\\.[0-9]+)? ?%?(\\.\\.[0-9]+(\\.[0-9]+)? ?%?)? *$"
+                                pattern: "^ *[0-9]+(\\.[0-9]+)?%?(\\.\\.[0-9]+(\\.[0-9]+)?%?)? *$"
                                 minimum: 0
                                 maximum: 1
                                 x-kubernetes-preserve-unknown-fields: true
                                 description: "Transition probability from state 3 (burst loss) to state 2 (reception within a burst). Default: 0%."
                               p23:
-                                pattern: "^ *[0-9]+(\\.[0-9]+)? ?%?(\\.\\.[0-9]+(\\.[0-9]+)? ?%?)? *$"
+                                pattern: "^ *[0-9]+(\\.[0-9]+)?%?(\\.\\.[0-9]+(\\.[0-9]+)?%?)? *$"
                                 minimum: 0
                                 maximum: 1
                                 x-kubernetes-preserve-unknown-fields: true
                                 description: "Transition probability from state 2 (reception within a burst) to state 3 (burst loss). Default: 100%."
                               p14:
-                                pattern: "^ *[0-9]+(\\.[0-9]+)? ?%?(\\.\\.[0-9]+(\\.[0-9]+)? ?%?)? *$"
+                                pattern: "^ *[0-9]+(\\.[0-9]+)?%?(\\.\\.[0-9]+(\\.[0-9]+)?%?)? *$"
                                 minimum: 0
                                 maximum: 1
                                 x-kubernetes-preserve-unknown-fields: true
@@ -3288,7 +3290,7 @@ spec:
                             maximum: 4294967295
                             type: integer
                             description: Drops the first N packets of an edge after the fault starts.
-                        pattern: "^ *[0-9]+(\\.[0-9]+)? ?%?(\\.\\.[0-9]+(\\.[0-9]+)? ?%?)? *$"
+                        pattern: "^ *[0-9]+(\\.[0-9]+)?%?(\\.\\.[0-9]+(\\.[0-9]+)?%?)? *$"
                         minimum: 0
                         maximum: 1
                         x-kubernetes-preserve-unknown-fields: true
@@ -3296,13 +3298,13 @@ spec:
                       corrupt:
                         properties:
                           probability:
-                            pattern: "^ *[0-9]+(\\.[0-9]+)? ?%?(\\.\\.[0-9]+(\\.[0-9]+)? ?%?)? *$"
+                            pattern: "^ *[0-9]+(\\.[0-9]+)?%?(\\.\\.[0-9]+(\\.[0-9]+)?%?)? *$"
                             minimum: 0
                             maximum: 1
                             x-kubernetes-preserve-unknown-fields: true
                             description: Probability that a bit of a packet is flipped.
                           correlation:
-                            pattern: "^ *[0-9]+(\\.[0-9]+)? ?%? *$"
+                            pattern: "^ *[0-9]+(\\.[0-9]+)?%? *$"
                             minimum: 0
                             maximum: 1
                             x-kubernetes-preserve-unknown-fields: true
@@ -3312,7 +3314,7 @@ spec:
                             enum: [detected, silent]
                             description: "Whether the checksum is left invalid (detected) or is fixed, so that the application receives the data (silent). Default: detected."
                         required: [probability]
-                        pattern: "^ *[0-9]+(\\.[0-9]+)? ?%?(\\.\\.[0-9]+(\\.[0-9]+)? ?%?)? *$"
+                        pattern: "^ *[0-9]+(\\.[0-9]+)?%?(\\.\\.[0-9]+(\\.[0-9]+)?%?)? *$"
                         minimum: 0
                         maximum: 1
                         x-kubernetes-preserve-unknown-fields: true
@@ -3320,12 +3322,12 @@ spec:
                       ecn:
                         properties:
                           probability:
-                            pattern: "^ *[0-9]+(\\.[0-9]+)? ?%?(\\.\\.[0-9]+(\\.[0-9]+)? ?%?)? *$"
+                            pattern: "^ *[0-9]+(\\.[0-9]+)?%?(\\.\\.[0-9]+(\\.[0-9]+)?%?)? *$"
                             minimum: 0
                             maximum: 1
                             x-kubernetes-preserve-unknown-fields: true
                             description: "Probability that an ECN-capable packet is marked. Default: 100%."
-                        pattern: "^ *[0-9]+(\\.[0-9]+)? ?%?(\\.\\.[0-9]+(\\.[0-9]+)? ?%?)? *$"
+                        pattern: "^ *[0-9]+(\\.[0-9]+)?%?(\\.\\.[0-9]+(\\.[0-9]+)?%?)? *$"
                         minimum: 0
                         maximum: 1
                         x-kubernetes-preserve-unknown-fields: true
@@ -3347,16 +3349,17 @@ spec:
                       rate:
                         properties:
                           bandwidth:
-                            pattern: "^ *[0-9]+(\\.[0-9]+)? ?([kKmMgGtT][iI]?)?([bB][iI][tT]|[bB][pP][sS])(\\.\\.[0-9]+(\\.[0-9]+)? ?([kKmMgGtT][iI]?)?([bB][iI][tT]|[bB][pP][sS]))? *$"
+                            pattern: "^ *[0-9]+(\\.[0-9]+)?([kKmMgGtT][iI]?)?([bB][iI][tT]|[bB][pP][sS])(\\.\\.[0-9]+(\\.[0-9]+)?([kKmMgGtT][iI]?)?([bB][iI][tT]|[bB][pP][sS]))? *$"
                             type: string
                             description: Bandwidth limit.
                           burst:
-                            pattern: "^ *[0-9]+(\\.[0-9]+)? ?(([kKmMgG][iI]?)?([bB]([iI][tT])?)?)(\\.\\.[0-9]+(\\.[0-9]+)? ?(([kKmMgG][iI]?)?([bB]([iI][tT])?)?))? *$"
-                            minimum: 0
+                            pattern: "^ *[0-9]+(\\.[0-9]+)?([bB]|[kKmMgG]([iI]?[bB]|[bB][iI][tT]))?(\\.\\.[0-9]+(\\.[0-9]+)?([bB]|[kKmMgG]([iI]?[bB]|[bB][iI][tT]))?)? *$"
+                            minimum: 1
+                            maximum: 1099511627776
                             x-kubernetes-int-or-string: true
                             description: "Size of the token bucket: the data that may be sent at once after an idle period. Default: 0."
                           queue:
-                            pattern: "^ *[0-9]+(\\.[0-9]+)? ?[a-zA-Z]* *$"
+                            pattern: "^ *[0-9]+(\\.[0-9]+)?[a-zA-Z]* *$"
                             minimum: 0
                             x-kubernetes-int-or-string: true
                             description: "Queue limit, in bytes or as the maximum queueing delay. Default: 1s."
@@ -3365,19 +3368,19 @@ spec:
                             enum: [pair, sender]
                             description: "What has this bandwidth: each pair of a sender and a receiver, like a link, or each sender, like its network device. Default: pair."
                         required: [bandwidth]
-                        pattern: "^ *[0-9]+(\\.[0-9]+)? ?([kKmMgGtT][iI]?)?([bB][iI][tT]|[bB][pP][sS])(\\.\\.[0-9]+(\\.[0-9]+)? ?([kKmMgGtT][iI]?)?([bB][iI][tT]|[bB][pP][sS]))? *$"
+                        pattern: "^ *[0-9]+(\\.[0-9]+)?([kKmMgGtT][iI]?)?([bB][iI][tT]|[bB][pP][sS])(\\.\\.[0-9]+(\\.[0-9]+)?([kKmMgGtT][iI]?)?([bB][iI][tT]|[bB][pP][sS]))? *$"
                         x-kubernetes-preserve-unknown-fields: true
                         description: "Limits the bandwidth, and queues excess packets."
                       reorder:
                         properties:
                           probability:
-                            pattern: "^ *[0-9]+(\\.[0-9]+)? ?%?(\\.\\.[0-9]+(\\.[0-9]+)? ?%?)? *$"
+                            pattern: "^ *[0-9]+(\\.[0-9]+)?%?(\\.\\.[0-9]+(\\.[0-9]+)?%?)? *$"
                             minimum: 0
                             maximum: 1
                             x-kubernetes-preserve-unknown-fields: true
                             description: "Probability that a packet is sent immediately, ahead of the delayed ones."
                           correlation:
-                            pattern: "^ *[0-9]+(\\.[0-9]+)? ?%? *$"
+                            pattern: "^ *[0-9]+(\\.[0-9]+)?%? *$"
                             minimum: 0
                             maximum: 1
                             x-kubernetes-preserve-unknown-fields: true
@@ -3388,7 +3391,7 @@ spec:
                             type: integer
                             description: "At most one in N packets is reordered. Default: 1."
                         required: [probability]
-                        pattern: "^ *[0-9]+(\\.[0-9]+)? ?%?(\\.\\.[0-9]+(\\.[0-9]+)? ?%?)? *$"
+                        pattern: "^ *[0-9]+(\\.[0-9]+)?%?(\\.\\.[0-9]+(\\.[0-9]+)?%?)? *$"
                         minimum: 0
                         maximum: 1
                         x-kubernetes-preserve-unknown-fields: true
@@ -3396,19 +3399,19 @@ spec:
                       delay:
                         properties:
                           latency:
-                            pattern: "^ *(0|[0-9]+(\\.[0-9]+)? ?(ns|us|ms|s|m|h))(\\.\\.(0|[0-9]+(\\.[0-9]+)? ?(ns|us|ms|s|m|h)))? *$"
+                            pattern: "^ *(0|[0-9]+(\\.[0-9]+)?(ns|us|ms|s|m|h))(\\.\\.(0|[0-9]+(\\.[0-9]+)?(ns|us|ms|s|m|h)))? *$"
                             minimum: 0
                             maximum: 0
                             x-kubernetes-int-or-string: true
                             description: Delay added to each packet.
                           jitter:
-                            pattern: "^ *(0|[0-9]+(\\.[0-9]+)? ?(ns|us|ms|s|m|h))(\\.\\.(0|[0-9]+(\\.[0-9]+)? ?(ns|us|ms|s|m|h)))? *$"
+                            pattern: "^ *(0|[0-9]+(\\.[0-9]+)?(ns|us|ms|s|m|h))(\\.\\.(0|[0-9]+(\\.[0-9]+)?(ns|us|ms|s|m|h)))? *$"
                             minimum: 0
                             maximum: 0
                             x-kubernetes-int-or-string: true
                             description: "Variation of the delay. Default: 0s."
                           correlation:
-                            pattern: "^ *[0-9]+(\\.[0-9]+)? ?%? *$"
+                            pattern: "^ *[0-9]+(\\.[0-9]+)?%? *$"
                             minimum: 0
                             maximum: 1
                             x-kubernetes-preserve-unknown-fields: true
@@ -3430,7 +3433,7 @@ spec:
                             maxProperties: 4096
                             type: object
                             description: "Latency for each pair of endpoints, instead of `latency`, `from` and `to`. If only one direction is given, it applies to both. A latency from an endpoint to itself applies between its members."
-                        pattern: "^ *(0|[0-9]+(\\.[0-9]+)? ?(ns|us|ms|s|m|h))(\\.\\.(0|[0-9]+(\\.[0-9]+)? ?(ns|us|ms|s|m|h)))? *$"
+                        pattern: "^ *(0|[0-9]+(\\.[0-9]+)?(ns|us|ms|s|m|h))(\\.\\.(0|[0-9]+(\\.[0-9]+)?(ns|us|ms|s|m|h)))? *$"
                         minimum: 0
                         maximum: 0
                         x-kubernetes-preserve-unknown-fields: true
@@ -3447,7 +3450,7 @@ spec:
                             type: string
                             description: "Response that replaces the server's: none (timeout), an error code, or an address."
                           delay:
-                            pattern: "^ *(0|[0-9]+(\\.[0-9]+)? ?(ns|us|ms|s|m|h)) *$"
+                            pattern: "^ *(0|[0-9]+(\\.[0-9]+)?(ns|us|ms|s|m|h)) *$"
                             minimum: 0
                             maximum: 0
                             x-kubernetes-int-or-string: true
@@ -3488,7 +3491,7 @@ spec:
                             type: boolean
                             description: "In a cluster: delete the pods, as `kubectl delete pod` does. Their controllers recreate them. Default: false."
                           grace:
-                            pattern: "^ *(0|[0-9]+(\\.[0-9]+)? ?(ns|us|ms|s|m|h)) *$"
+                            pattern: "^ *(0|[0-9]+(\\.[0-9]+)?(ns|us|ms|s|m|h)) *$"
                             minimum: 0
                             maximum: 0
                             x-kubernetes-int-or-string: true
@@ -3516,30 +3519,30 @@ spec:
                       clock:
                         properties:
                           ahead:
-                            pattern: "^ *(0|[0-9]+(\\.[0-9]+)? ?(ns|us|ms|s|m|h)) *$"
+                            pattern: "^ *(0|[0-9]+(\\.[0-9]+)?(ns|us|ms|s|m|h)) *$"
                             minimum: 0
                             maximum: 0
                             x-kubernetes-int-or-string: true
                             description: Offset by which the clock is stepped forward.
                           behind:
-                            pattern: "^ *(0|[0-9]+(\\.[0-9]+)? ?(ns|us|ms|s|m|h)) *$"
+                            pattern: "^ *(0|[0-9]+(\\.[0-9]+)?(ns|us|ms|s|m|h)) *$"
                             minimum: 0
                             maximum: 0
                             x-kubernetes-int-or-string: true
                             description: Offset by which the clock is stepped back.
                           fast:
-                            pattern: "^ *[0-9]+(\\.[0-9]+)? ?%? *$"
+                            pattern: "^ *[0-9]+(\\.[0-9]+)?%? *$"
                             minimum: 0
                             maximum: 1
                             x-kubernetes-preserve-unknown-fields: true
                             description: Drift by which the clock runs fast.
                           slow:
-                            pattern: "^ *[0-9]+(\\.[0-9]+)? ?%? *$"
+                            pattern: "^ *[0-9]+(\\.[0-9]+)?%? *$"
                             minimum: 0
                             maximum: 1
                             x-kubernetes-preserve-unknown-fields: true
                             description: Drift by which the clock runs slow.
-                        pattern: "^ *(0|[0-9]+(\\.[0-9]+)? ?(ns|us|ms|s|m|h)) *$"
+                        pattern: "^ *(0|[0-9]+(\\.[0-9]+)?(ns|us|ms|s|m|h)) *$"
                         minimum: 0
                         maximum: 0
                         x-kubernetes-preserve-unknown-fields: true
@@ -3552,7 +3555,7 @@ spec:
                             enum: [full, errors]
                             description: "Failure mode. `full`: there is no free space. `errors`: nothing can be persisted, and fsync() fails with EIO."
                           latency:
-                            pattern: "^ *(0|[0-9]+(\\.[0-9]+)? ?(ns|us|ms|s|m|h)) *$"
+                            pattern: "^ *(0|[0-9]+(\\.[0-9]+)?(ns|us|ms|s|m|h)) *$"
                             minimum: 0
                             maximum: 0
                             x-kubernetes-int-or-string: true
@@ -3577,7 +3580,7 @@ spec:
                           type: integer
                           description: "Maximum length captured per packet. Default: 256."
                         max:
-                          pattern: "^ *[0-9]+(\\.[0-9]+)? ?(([kKmMgG][iI]?)?([bB]([iI][tT])?)?)(\\.\\.[0-9]+(\\.[0-9]+)? ?(([kKmMgG][iI]?)?([bB]([iI][tT])?)?))? *$"
+                          pattern: "^ *[0-9]+(\\.[0-9]+)?([bB]|[kKmMgG]([iI]?[bB]|[bB][iI][tT]))?(\\.\\.[0-9]+(\\.[0-9]+)?([bB]|[kKmMgG]([iI]?[bB]|[bB][iI][tT]))?)? *$"
                           minimum: 65536
                           maximum: 4294967296
                           x-kubernetes-int-or-string: true
@@ -3596,7 +3599,7 @@ spec:
                     traffic:
                       properties:
                         bin:
-                          pattern: "^ *(0|[0-9]+(\\.[0-9]+)? ?(ns|us|ms|s|m|h)) *$"
+                          pattern: "^ *(0|[0-9]+(\\.[0-9]+)?(ns|us|ms|s|m|h)) *$"
                           minimum: 0
                           maximum: 0
                           x-kubernetes-int-or-string: true
@@ -3694,7 +3697,7 @@ spec:
                             type: integer
                             description: "With kafka and `topic`: the partition. Default: 0."
                           every:
-                            pattern: "^ *(0|[0-9]+(\\.[0-9]+)? ?(ns|us|ms|s|m|h)) *$"
+                            pattern: "^ *(0|[0-9]+(\\.[0-9]+)?(ns|us|ms|s|m|h)) *$"
                             minimum: 0
                             maximum: 0
                             x-kubernetes-int-or-string: true
@@ -3890,25 +3893,25 @@ spec:
                             type: string
                             description: "With `expect`: regular expression whose first group captures a number. Defaults to the lines that are only a number."
                           every:
-                            pattern: "^ *(0|[0-9]+(\\.[0-9]+)? ?(ns|us|ms|s|m|h)) *$"
+                            pattern: "^ *(0|[0-9]+(\\.[0-9]+)?(ns|us|ms|s|m|h)) *$"
                             minimum: 0
                             maximum: 0
                             x-kubernetes-int-or-string: true
                             description: "Interval between requests. Default: 1s."
                           timeout:
-                            pattern: "^ *(0|[0-9]+(\\.[0-9]+)? ?(ns|us|ms|s|m|h)) *$"
+                            pattern: "^ *(0|[0-9]+(\\.[0-9]+)?(ns|us|ms|s|m|h)) *$"
                             minimum: 0
                             maximum: 0
                             x-kubernetes-int-or-string: true
                             description: "Timeout per request. Default: 1s."
                           at:
-                            pattern: "^ *(0|[0-9]+(\\.[0-9]+)? ?(ns|us|ms|s|m|h)) *$"
+                            pattern: "^ *(0|[0-9]+(\\.[0-9]+)?(ns|us|ms|s|m|h)) *$"
                             minimum: 0
                             maximum: 0
                             x-kubernetes-int-or-string: true
                             description: "Start time, relative to the start of the run. Default: 0s."
                           for:
-                            pattern: "^ *(0|[0-9]+(\\.[0-9]+)? ?(ns|us|ms|s|m|h)) *$"
+                            pattern: "^ *(0|[0-9]+(\\.[0-9]+)?(ns|us|ms|s|m|h)) *$"
                             minimum: 0
                             maximum: 0
                             x-kubernetes-int-or-string: true
@@ -3983,13 +3986,13 @@ spec:
                             type: boolean
                             description: "With consumes: the clients are one consumer group, and share the messages. Otherwise each receives all. Default: false."
                           session_timeout:
-                            pattern: "^ *(0|[0-9]+(\\.[0-9]+)? ?(ns|us|ms|s|m|h)) *$"
+                            pattern: "^ *(0|[0-9]+(\\.[0-9]+)?(ns|us|ms|s|m|h)) *$"
                             minimum: 0
                             maximum: 0
                             x-kubernetes-int-or-string: true
                             description: "With consumes: how long the server waits for a consumer before it delivers its messages again: session.timeout.ms of Kafka, ack_wait of NATS. Defaults to that of the system."
                           commit_interval:
-                            pattern: "^ *(0|[0-9]+(\\.[0-9]+)? ?(ns|us|ms|s|m|h)) *$"
+                            pattern: "^ *(0|[0-9]+(\\.[0-9]+)?(ns|us|ms|s|m|h)) *$"
                             minimum: 0
                             maximum: 0
                             x-kubernetes-int-or-string: true
@@ -4016,13 +4019,13 @@ spec:
                             type: boolean
                             description: "With lock: that server rejects a fencing token lower than one it has seen. Default: false."
                           lease:
-                            pattern: "^ *(0|[0-9]+(\\.[0-9]+)? ?(ns|us|ms|s|m|h)) *$"
+                            pattern: "^ *(0|[0-9]+(\\.[0-9]+)?(ns|us|ms|s|m|h)) *$"
                             minimum: 0
                             maximum: 0
                             x-kubernetes-int-or-string: true
                             description: "With lock: the duration of a lease, in whole seconds. Defaults to 3s, and for consul to 10s."
                           hold:
-                            pattern: "^ *(0|[0-9]+(\\.[0-9]+)? ?(ns|us|ms|s|m|h)) *$"
+                            pattern: "^ *(0|[0-9]+(\\.[0-9]+)?(ns|us|ms|s|m|h)) *$"
                             minimum: 0
                             maximum: 0
                             x-kubernetes-int-or-string: true
@@ -4107,13 +4110,13 @@ spec:
                             enum: [all, "1"]
                             description: "With kafka: a write is acknowledged when all in-sync replicas have it (all), or the leader (1). Default: all."
                           at:
-                            pattern: "^ *(0|[0-9]+(\\.[0-9]+)? ?(ns|us|ms|s|m|h)) *$"
+                            pattern: "^ *(0|[0-9]+(\\.[0-9]+)?(ns|us|ms|s|m|h)) *$"
                             minimum: 0
                             maximum: 0
                             x-kubernetes-int-or-string: true
                             description: "Start time, relative to the start of the run. Default: 0s."
                           for:
-                            pattern: "^ *(0|[0-9]+(\\.[0-9]+)? ?(ns|us|ms|s|m|h)) *$"
+                            pattern: "^ *(0|[0-9]+(\\.[0-9]+)?(ns|us|ms|s|m|h)) *$"
                             minimum: 0
                             maximum: 0
                             x-kubernetes-int-or-string: true
@@ -4133,7 +4136,7 @@ spec:
                             enum: [open, closed]
                             description: "Load model: operations start at a fixed rate (open), or each client waits for its previous response (closed). Default: open."
                           rate:
-                            pattern: "^ *[0-9]+(\\.[0-9]+)? ?(/[smh])? *$"
+                            pattern: "^ *[0-9]+(\\.[0-9]+)?(/[smh])? *$"
                             minimum: 0
                             maximum: 100000
                             x-kubernetes-preserve-unknown-fields: true
@@ -4143,19 +4146,19 @@ spec:
                             enum: [even, poisson]
                             description: "With mode open: constant intervals (even) or Poisson arrivals. Default: even."
                           think:
-                            pattern: "^ *(0|[0-9]+(\\.[0-9]+)? ?(ns|us|ms|s|m|h)) *$"
+                            pattern: "^ *(0|[0-9]+(\\.[0-9]+)?(ns|us|ms|s|m|h)) *$"
                             minimum: 0
                             maximum: 0
                             x-kubernetes-int-or-string: true
                             description: "With mode closed: mean think time after a response. Default: 1s."
                           reads:
-                            pattern: "^ *[0-9]+(\\.[0-9]+)? ?%? *$"
+                            pattern: "^ *[0-9]+(\\.[0-9]+)?%? *$"
                             minimum: 0
                             maximum: 1
                             x-kubernetes-preserve-unknown-fields: true
                             description: Fraction of operations that are reads.
                           timeout:
-                            pattern: "^ *(0|[0-9]+(\\.[0-9]+)? ?(ns|us|ms|s|m|h)) *$"
+                            pattern: "^ *(0|[0-9]+(\\.[0-9]+)?(ns|us|ms|s|m|h)) *$"
                             minimum: 0
                             maximum: 0
                             x-kubernetes-int-or-string: true
@@ -4167,19 +4170,19 @@ spec:
                                 enum: [none, immediate, fixed, exponential, full-jitter]
                                 description: Backoff policy between attempts.
                               delay:
-                                pattern: "^ *(0|[0-9]+(\\.[0-9]+)? ?(ns|us|ms|s|m|h)) *$"
+                                pattern: "^ *(0|[0-9]+(\\.[0-9]+)?(ns|us|ms|s|m|h)) *$"
                                 minimum: 0
                                 maximum: 0
                                 x-kubernetes-int-or-string: true
                                 description: "With fixed: the delay between attempts. Default: 1s."
                               base:
-                                pattern: "^ *(0|[0-9]+(\\.[0-9]+)? ?(ns|us|ms|s|m|h)) *$"
+                                pattern: "^ *(0|[0-9]+(\\.[0-9]+)?(ns|us|ms|s|m|h)) *$"
                                 minimum: 0
                                 maximum: 0
                                 x-kubernetes-int-or-string: true
                                 description: "With exponential and full-jitter: the initial backoff, which doubles with each attempt. Default: 100ms."
                               cap:
-                                pattern: "^ *(0|[0-9]+(\\.[0-9]+)? ?(ns|us|ms|s|m|h)) *$"
+                                pattern: "^ *(0|[0-9]+(\\.[0-9]+)?(ns|us|ms|s|m|h)) *$"
                                 minimum: 0
                                 maximum: 0
                                 x-kubernetes-int-or-string: true
@@ -4190,7 +4193,7 @@ spec:
                                 type: integer
                                 description: "Maximum number of attempts per operation, including the first. Default: 10."
                               budget:
-                                pattern: "^ *[0-9]+(\\.[0-9]+)? ?%? *$"
+                                pattern: "^ *[0-9]+(\\.[0-9]+)?%? *$"
                                 minimum: 0
                                 maximum: 1
                                 x-kubernetes-preserve-unknown-fields: true
@@ -4463,19 +4466,19 @@ spec:
                         enum: [end, always]
                         description: "It must be true when the clients have stopped and the system has settled (end), or all the time (always). Default: end."
                       within:
-                        pattern: "^ *(0|[0-9]+(\\.[0-9]+)? ?(ns|us|ms|s|m|h)) *$"
+                        pattern: "^ *(0|[0-9]+(\\.[0-9]+)?(ns|us|ms|s|m|h)) *$"
                         minimum: 0
                         maximum: 0
                         x-kubernetes-int-or-string: true
                         description: "Instead of `when`: it must be true from at most this long after each heal on."
                       every:
-                        pattern: "^ *(0|[0-9]+(\\.[0-9]+)? ?(ns|us|ms|s|m|h)) *$"
+                        pattern: "^ *(0|[0-9]+(\\.[0-9]+)?(ns|us|ms|s|m|h)) *$"
                         minimum: 0
                         maximum: 0
                         x-kubernetes-int-or-string: true
                         description: "Interval between evaluations. Default: 500ms."
                       timeout:
-                        pattern: "^ *(0|[0-9]+(\\.[0-9]+)? ?(ns|us|ms|s|m|h)) *$"
+                        pattern: "^ *(0|[0-9]+(\\.[0-9]+)?(ns|us|ms|s|m|h)) *$"
                         minimum: 0
                         maximum: 0
                         x-kubernetes-int-or-string: true

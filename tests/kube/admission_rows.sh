@@ -14,7 +14,8 @@ row()
 	local group=chaos-mesh.org
 
 	[[ $1 != Experiment* ]] || group=netchaos.dev
-	echo "{apiVersion: $group/v1alpha1, kind: $1, metadata: {name: row-${#specs[@]}-x, annotations: {${annotations:-}}}, spec: {$2}}" \
+	# Without the marker, kubectl 1.30 takes the file for JSON.
+	printf '%s\n' --- "{apiVersion: $group/v1alpha1, kind: $1, metadata: {name: row-${#specs[@]}-x, annotations: {${annotations:-}}}, spec: {$2}}" \
 		>"$work/rows/row-${#specs[@]}-x.yaml"
 	specs+=("$1 $2${annotations:+, $annotations}") patterns+=("${3:-}")
 }
@@ -161,7 +162,7 @@ for bad in 'command: date' 'restart: true' 'clock: 1s' 'disk: full'; do
 done
 row Experiment "${experiment/5s/until-stopped}, allowHost: false"
 row Experiment "$experiment, allowHost: true" spec.allowHost
-row Experiment "$experiment, observe: {capture: {}}" spec.observe.capture
+row Experiment "$experiment, observe: {capture: {}}" 'spec.observe: .capture'
 row Experiment "$experiment, observe: {probes: [{name: p, endpoints: [a], command: date}]}" 'would run as root'
 row ExperimentSchedule "schedule: '@daily', experiment: {${experiment/from: a/from: c}}" 'unknown endpoint'
 

@@ -5,7 +5,12 @@
 
 KUBE_TESTS := tests/kube/suite.sh
 KUBE_SMOKE := tests/kube/smoke.sh
-KUBE_TOOLS := $(O)/tests/netns/netio $(O)/tools/store
+KUBE_TOOLS := $(O)/tests/netns/netio $(O)/tools/store $(O)/tools/load_objects
+
+$(O)/tools/load_objects: tests/kube/load_objects.c $(call libs,k8s)
+	$(call msg,TEST,$@)
+	@mkdir -p $(@D)
+	$(Q)$(CC) $(ALL_CFLAGS) -MF $@.d -MT $@ -o $@ $< $(call libs,k8s) $(LIBS)
 
 check-kube: deps-test ## the agents on a real cluster of two nodes (KUBE_VERSION=1.34)
 	+$(Q)$(REMAKE) $(O)/chaos $(KUBE_TOOLS)

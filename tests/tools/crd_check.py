@@ -127,7 +127,7 @@ def keys_of_parser(chaos, keys_path):
 # path, value, whether the schema accepts it
 CASES = [
     (("faults", 0, "at"), "10s", True), (("faults", 0, "at"), 0, True), (("faults", 0, "at"), 10, False),
-    (("faults", 0, "at"), "10", False), (("faults", 0, "at"), "1.5 h", True), (("faults", 0, "for"), "5q", False),
+    (("faults", 0, "at"), "10", False), (("faults", 0, "at"), "1.5 h", False), (("faults", 0, "for"), "5q", False),
     (("faults", 0, "loss"), "5%", True), (("faults", 0, "loss"), 0.05, True), (("faults", 0, "loss"), 1.5, False),
     (("faults", 0, "loss"), "5%..10%", True), (("faults", 0, "loss"), "five", False),
     (("faults", 0, "loss"), {"probability": "5%", "burst": 3}, True),

@@ -8,22 +8,26 @@
 #include "spec/chaosmesh/chaosmesh.h"
 #include "spec/options/schema.h"
 #include "spec/options/yaml.h"
+#include "spec/parser/admission.h"
 
 struct schema_args {
 	const char *kind;
+	const char *policy;
 	bool kubernetes;
 };
 
 static const struct argp_option options[] = {
 	{"kubernetes", CLI_INTO(struct schema_args, kubernetes), NULL, 0,
 	 "print the schema of `spec` for the CustomResourceDefinition of KIND: Experiment (default), NetworkChaos, PodChaos, DNSChaos, HTTPChaos, Schedule or Workflow"},
+	{"policy", CLI_INTO(struct schema_args, policy), "GROUP", 0,
+	 "print the rules of the ValidatingAdmissionPolicy for netchaos.dev or chaos-mesh.org"},
 	{0},
 };
 
 static const struct argp argp = {
 	options,
 	cli__parse_operand,
-	"[events]\n--kubernetes [KIND]",
+	"[events]\n--kubernetes [KIND]\n--policy GROUP",
 	"Prints the JSON Schema of experiment files, for completion and validation in an editor. With `events`, prints that of a line of events.jsonl.",
 };
 
@@ -54,6 +58,20 @@ static void print_yaml(const json_t *j)
 	yaml__reset(&y);
 }
 
+static int print_policy(const char *group)
+{
+	json_auto_t *policy = !strcmp(group, "netchaos.dev")	 ? admission__for_experiments()
+			      : !strcmp(group, "chaos-mesh.org") ? admission__for_chaosmesh()
+								 : NULL;
+
+	if (!policy)
+		return cli__error(EXIT_USAGE,
+				  "unknown group `%s`; expected netchaos.dev or chaos-mesh.org",
+				  group);
+	print_yaml(policy);
+	return 0;
+}
+
 static int command(int argc, char **argv)
 {
 	static const struct {
@@ -73,6 +91,8 @@ static int command(int argc, char **argv)
 	size_t i = 0;
 
 	cli__parse(&argp, argc, argv, &a);
+	if (a.policy)
+		return print_policy(a.policy);
 	if (a.kind && !a.kubernetes) {
 		if (strcmp(a.kind, "events") != 0)
 			return cli__error(EXIT_USAGE,

@@ -136,7 +136,7 @@ spec:
                   type: string
                   description: "Duration of the fault. By default, it lasts until the object is deleted."
                   x-kubernetes-validations:
-                    - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$')"
+                    - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]+)?(ns|us|µs|ms|s|m|h))+)$')"
                       message: "expected a duration with a unit, e.g. 100ms, 30s or 1h30m"
                 remoteCluster: {type: string, enum: [""], description: "Not supported; must be empty."}
                 target:
@@ -284,14 +284,14 @@ spec:
                       type: string
                       description: Delay added to each packet.
                       x-kubernetes-validations:
-                        - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$')"
+                        - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]+)?(ns|us|µs|ms|s|m|h))+)$')"
                           message: "expected a duration with a unit, e.g. 100ms, 30s or 1h30m"
                     jitter:
                       maxLength: 64
                       type: string
                       description: Variation of the delay.
                       x-kubernetes-validations:
-                        - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$')"
+                        - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]+)?(ns|us|µs|ms|s|m|h))+)$')"
                           message: "expected a duration with a unit, e.g. 100ms, 30s or 1h30m"
                     correlation:
                       maxLength: 32
@@ -526,7 +526,7 @@ spec:
                   type: string
                   description: "Cron expression, or `@every 10m`."
                   x-kubernetes-validations:
-                    - rule: "self.matches(r'^((CRON_)?TZ=[^ ]+ +)?(@(yearly|annually|monthly|weekly|daily|midnight|hourly)|@every ([0-9]+(\\.[0-9]*)?(ms|s|m|h))+| *(([*?]|([0-5]?[0-9])(-([0-5]?[0-9]))?)(/0*[1-9][0-9]*)?(,([*?]|([0-5]?[0-9])(-([0-5]?[0-9]))?)(/0*[1-9][0-9]*)?)* +){1,2}([*?]|([01]?[0-9]|2[0-3])(-([01]?[0-9]|2[0-3]))?)(/0*[1-9][0-9]*)?(,([*?]|([01]?[0-9]|2[0-3])(-([01]?[0-9]|2[0-3]))?)(/0*[1-9][0-9]*)?)* +([*?]|(0?[1-9]|[12][0-9]|3[01])(-(0?[1-9]|[12][0-9]|3[01]))?)(/0*[1-9][0-9]*)?(,([*?]|(0?[1-9]|[12][0-9]|3[01])(-(0?[1-9]|[12][0-9]|3[01]))?)(/0*[1-9][0-9]*)?)* +([*?]|(0?[1-9]|1[0-2]|(?i:jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec))(-(0?[1-9]|1[0-2]|(?i:jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)))?)(/0*[1-9][0-9]*)?(,([*?]|(0?[1-9]|1[0-2]|(?i:jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec))(-(0?[1-9]|1[0-2]|(?i:jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)))?)(/0*[1-9][0-9]*)?)* +([*?]|(0?[0-6]|(?i:sun|mon|tue|wed|thu|fri|sat))(-(0?[0-6]|(?i:sun|mon|tue|wed|thu|fri|sat)))?)(/0*[1-9][0-9]*)?(,([*?]|(0?[0-6]|(?i:sun|mon|tue|wed|thu|fri|sat))(-(0?[0-6]|(?i:sun|mon|tue|wed|thu|fri|sat)))?)(/0*[1-9][0-9]*)?)* *)$')"
+                    - rule: "self.matches(r'^((CRON_)?TZ=[^ ]+ +)?(@(yearly|annually|monthly|weekly|daily|midnight|hourly)|@every ([0-9]+(\\.[0-9]+)?(ms|s|m|h))+| *(([*?]|([0-5]?[0-9])(-([0-5]?[0-9]))?)(/0*[1-9][0-9]*)?(,([*?]|([0-5]?[0-9])(-([0-5]?[0-9]))?)(/0*[1-9][0-9]*)?)* +){1,2}([*?]|([01]?[0-9]|2[0-3])(-([01]?[0-9]|2[0-3]))?)(/0*[1-9][0-9]*)?(,([*?]|([01]?[0-9]|2[0-3])(-([01]?[0-9]|2[0-3]))?)(/0*[1-9][0-9]*)?)* +([*?]|(0?[1-9]|[12][0-9]|3[01])(-(0?[1-9]|[12][0-9]|3[01]))?)(/0*[1-9][0-9]*)?(,([*?]|(0?[1-9]|[12][0-9]|3[01])(-(0?[1-9]|[12][0-9]|3[01]))?)(/0*[1-9][0-9]*)?)* +([*?]|(0?[1-9]|1[0-2]|(?i:jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec))(-(0?[1-9]|1[0-2]|(?i:jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)))?)(/0*[1-9][0-9]*)?(,([*?]|(0?[1-9]|1[0-2]|(?i:jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec))(-(0?[1-9]|1[0-2]|(?i:jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)))?)(/0*[1-9][0-9]*)?)* +([*?]|(0?[0-6]|(?i:sun|mon|tue|wed|thu|fri|sat))(-(0?[0-6]|(?i:sun|mon|tue|wed|thu|fri|sat)))?)(/0*[1-9][0-9]*)?(,([*?]|(0?[0-6]|(?i:sun|mon|tue|wed|thu|fri|sat))(-(0?[0-6]|(?i:sun|mon|tue|wed|thu|fri|sat)))?)(/0*[1-9][0-9]*)?)* *)$')"
                       message: "expected minute (0-59), hour (0-23), day (1-31), month (1-12) and weekday (0-6), e.g. `0 3 * * 1-5`, or @daily, @hourly or `@every 10m`"
                 type:
                   type: string
@@ -649,7 +649,7 @@ spec:
                       type: string
                       description: "Duration of the fault. By default, it lasts until the object is deleted."
                       x-kubernetes-validations:
-                        - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$')"
+                        - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]+)?(ns|us|µs|ms|s|m|h))+)$')"
                           message: "expected a duration with a unit, e.g. 100ms, 30s or 1h30m"
                     remoteCluster: {type: string, enum: [""], description: "Not supported; must be empty."}
                     target:
@@ -797,14 +797,14 @@ spec:
                           type: string
                           description: Delay added to each packet.
                           x-kubernetes-validations:
-                            - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$')"
+                            - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]+)?(ns|us|µs|ms|s|m|h))+)$')"
                               message: "expected a duration with a unit, e.g. 100ms, 30s or 1h30m"
                         jitter:
                           maxLength: 64
                           type: string
                           description: Variation of the delay.
                           x-kubernetes-validations:
-                            - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$')"
+                            - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]+)?(ns|us|µs|ms|s|m|h))+)$')"
                               message: "expected a duration with a unit, e.g. 100ms, 30s or 1h30m"
                         correlation:
                           maxLength: 32
@@ -1107,7 +1107,7 @@ spec:
                       type: string
                       description: "Duration of the fault. By default, it lasts until the object is deleted."
                       x-kubernetes-validations:
-                        - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$')"
+                        - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]+)?(ns|us|µs|ms|s|m|h))+)$')"
                           message: "expected a duration with a unit, e.g. 100ms, 30s or 1h30m"
                     remoteCluster: {type: string, enum: [""], description: "Not supported; must be empty."}
                     containerNames:
@@ -1243,7 +1243,7 @@ spec:
                       type: string
                       description: "Duration of the fault. By default, it lasts until the object is deleted."
                       x-kubernetes-validations:
-                        - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$')"
+                        - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]+)?(ns|us|µs|ms|s|m|h))+)$')"
                           message: "expected a duration with a unit, e.g. 100ms, 30s or 1h30m"
                     remoteCluster: {type: string, enum: [""], description: "Not supported; must be empty."}
                     patterns:
@@ -1386,7 +1386,7 @@ spec:
                       type: string
                       description: "Duration of the fault. By default, it lasts until the object is deleted."
                       x-kubernetes-validations:
-                        - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$')"
+                        - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]+)?(ns|us|µs|ms|s|m|h))+)$')"
                           message: "expected a duration with a unit, e.g. 100ms, 30s or 1h30m"
                     remoteCluster: {type: string, enum: [""], description: "Not supported; must be empty."}
                     port:
@@ -1400,7 +1400,7 @@ spec:
                       type: string
                       description: Delay of the request or of the response.
                       x-kubernetes-validations:
-                        - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$')"
+                        - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]+)?(ns|us|µs|ms|s|m|h))+)$')"
                           message: "expected a duration with a unit, e.g. 100ms, 30s or 1h30m"
                     path:
                       minLength: 1
@@ -1553,7 +1553,7 @@ spec:
                             type: string
                             description: Maximum duration of the step.
                             x-kubernetes-validations:
-                              - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$')"
+                              - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]+)?(ns|us|µs|ms|s|m|h))+)$')"
                                 message: "expected a duration with a unit, e.g. 100ms, 30s or 1h30m"
                           children:
                             maxItems: 4096
@@ -1569,7 +1569,7 @@ spec:
                                 type: string
                                 description: "Interval, e.g. `@every 10m`."
                                 x-kubernetes-validations:
-                                  - rule: "self.matches(r'^@every ([0-9]+(\\.[0-9]*)?(ms|s|m|h))+$')"
+                                  - rule: "self.matches(r'^@every ([0-9]+(\\.[0-9]+)?(ms|s|m|h))+$')"
                                     message: "expected an interval, e.g. `@every 10m`; a step of a Workflow takes no cron expression"
                               type:
                                 type: string
@@ -1705,7 +1705,7 @@ spec:
                                     type: string
                                     description: "Duration of the fault. By default, it lasts until the object is deleted."
                                     x-kubernetes-validations:
-                                      - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$')"
+                                      - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]+)?(ns|us|µs|ms|s|m|h))+)$')"
                                         message: "expected a duration with a unit, e.g. 100ms, 30s or 1h30m"
                                   remoteCluster:
                                     type: string
@@ -1860,14 +1860,14 @@ spec:
                                         type: string
                                         description: Delay added to each packet.
                                         x-kubernetes-validations:
-                                          - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$')"
+                                          - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]+)?(ns|us|µs|ms|s|m|h))+)$')"
                                             message: "expected a duration with a unit, e.g. 100ms, 30s or 1h30m"
                                       jitter:
                                         maxLength: 64
                                         type: string
                                         description: Variation of the delay.
                                         x-kubernetes-validations:
-                                          - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$')"
+                                          - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]+)?(ns|us|µs|ms|s|m|h))+)$')"
                                             message: "expected a duration with a unit, e.g. 100ms, 30s or 1h30m"
                                       correlation:
                                         maxLength: 32
@@ -2176,7 +2176,7 @@ spec:
                                     type: string
                                     description: "Duration of the fault. By default, it lasts until the object is deleted."
                                     x-kubernetes-validations:
-                                      - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$')"
+                                      - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]+)?(ns|us|µs|ms|s|m|h))+)$')"
                                         message: "expected a duration with a unit, e.g. 100ms, 30s or 1h30m"
                                   remoteCluster:
                                     type: string
@@ -2322,7 +2322,7 @@ spec:
                                     type: string
                                     description: "Duration of the fault. By default, it lasts until the object is deleted."
                                     x-kubernetes-validations:
-                                      - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$')"
+                                      - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]+)?(ns|us|µs|ms|s|m|h))+)$')"
                                         message: "expected a duration with a unit, e.g. 100ms, 30s or 1h30m"
                                   remoteCluster:
                                     type: string
@@ -2473,7 +2473,7 @@ spec:
                                     type: string
                                     description: "Duration of the fault. By default, it lasts until the object is deleted."
                                     x-kubernetes-validations:
-                                      - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$')"
+                                      - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]+)?(ns|us|µs|ms|s|m|h))+)$')"
                                         message: "expected a duration with a unit, e.g. 100ms, 30s or 1h30m"
                                   remoteCluster:
                                     type: string
@@ -2490,7 +2490,7 @@ spec:
                                     type: string
                                     description: Delay of the request or of the response.
                                     x-kubernetes-validations:
-                                      - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$')"
+                                      - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]+)?(ns|us|µs|ms|s|m|h))+)$')"
                                         message: "expected a duration with a unit, e.g. 100ms, 30s or 1h30m"
                                   path:
                                     minLength: 1
@@ -2682,7 +2682,7 @@ spec:
                                 type: string
                                 description: "Duration of the check. Defaults to the step's deadline."
                                 x-kubernetes-validations:
-                                  - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$')"
+                                  - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]+)?(ns|us|µs|ms|s|m|h))+)$')"
                                     message: "expected a duration with a unit, e.g. 100ms, 30s or 1h30m"
                               timeoutSeconds:
                                 minimum: 1
@@ -2871,7 +2871,7 @@ spec:
                                 type: string
                                 description: "Duration of the fault. By default, it lasts until the object is deleted."
                                 x-kubernetes-validations:
-                                  - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$')"
+                                  - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]+)?(ns|us|µs|ms|s|m|h))+)$')"
                                     message: "expected a duration with a unit, e.g. 100ms, 30s or 1h30m"
                               remoteCluster:
                                 type: string
@@ -3026,14 +3026,14 @@ spec:
                                     type: string
                                     description: Delay added to each packet.
                                     x-kubernetes-validations:
-                                      - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$')"
+                                      - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]+)?(ns|us|µs|ms|s|m|h))+)$')"
                                         message: "expected a duration with a unit, e.g. 100ms, 30s or 1h30m"
                                   jitter:
                                     maxLength: 64
                                     type: string
                                     description: Variation of the delay.
                                     x-kubernetes-validations:
-                                      - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$')"
+                                      - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]+)?(ns|us|µs|ms|s|m|h))+)$')"
                                         message: "expected a duration with a unit, e.g. 100ms, 30s or 1h30m"
                                   correlation:
                                     maxLength: 32
@@ -3339,7 +3339,7 @@ spec:
                                 type: string
                                 description: "Duration of the fault. By default, it lasts until the object is deleted."
                                 x-kubernetes-validations:
-                                  - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$')"
+                                  - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]+)?(ns|us|µs|ms|s|m|h))+)$')"
                                     message: "expected a duration with a unit, e.g. 100ms, 30s or 1h30m"
                               remoteCluster:
                                 type: string
@@ -3481,7 +3481,7 @@ spec:
                                 type: string
                                 description: "Duration of the fault. By default, it lasts until the object is deleted."
                                 x-kubernetes-validations:
-                                  - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$')"
+                                  - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]+)?(ns|us|µs|ms|s|m|h))+)$')"
                                     message: "expected a duration with a unit, e.g. 100ms, 30s or 1h30m"
                               remoteCluster:
                                 type: string
@@ -3628,7 +3628,7 @@ spec:
                                 type: string
                                 description: "Duration of the fault. By default, it lasts until the object is deleted."
                                 x-kubernetes-validations:
-                                  - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$')"
+                                  - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]+)?(ns|us|µs|ms|s|m|h))+)$')"
                                     message: "expected a duration with a unit, e.g. 100ms, 30s or 1h30m"
                               remoteCluster:
                                 type: string
@@ -3645,7 +3645,7 @@ spec:
                                 type: string
                                 description: Delay of the request or of the response.
                                 x-kubernetes-validations:
-                                  - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$')"
+                                  - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]+)?(ns|us|µs|ms|s|m|h))+)$')"
                                     message: "expected a duration with a unit, e.g. 100ms, 30s or 1h30m"
                               path:
                                 minLength: 1
@@ -3880,7 +3880,7 @@ spec:
                         type: string
                         description: Maximum duration of the step.
                         x-kubernetes-validations:
-                          - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$')"
+                          - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]+)?(ns|us|µs|ms|s|m|h))+)$')"
                             message: "expected a duration with a unit, e.g. 100ms, 30s or 1h30m"
                       children:
                         maxItems: 4096
@@ -3896,7 +3896,7 @@ spec:
                             type: string
                             description: "Interval, e.g. `@every 10m`."
                             x-kubernetes-validations:
-                              - rule: "self.matches(r'^@every ([0-9]+(\\.[0-9]*)?(ms|s|m|h))+$')"
+                              - rule: "self.matches(r'^@every ([0-9]+(\\.[0-9]+)?(ms|s|m|h))+$')"
                                 message: "expected an interval, e.g. `@every 10m`; a step of a Workflow takes no cron expression"
                           type:
                             type: string
@@ -4029,7 +4029,7 @@ spec:
                                 type: string
                                 description: "Duration of the fault. By default, it lasts until the object is deleted."
                                 x-kubernetes-validations:
-                                  - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$')"
+                                  - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]+)?(ns|us|µs|ms|s|m|h))+)$')"
                                     message: "expected a duration with a unit, e.g. 100ms, 30s or 1h30m"
                               remoteCluster:
                                 type: string
@@ -4184,14 +4184,14 @@ spec:
                                     type: string
                                     description: Delay added to each packet.
                                     x-kubernetes-validations:
-                                      - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$')"
+                                      - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]+)?(ns|us|µs|ms|s|m|h))+)$')"
                                         message: "expected a duration with a unit, e.g. 100ms, 30s or 1h30m"
                                   jitter:
                                     maxLength: 64
                                     type: string
                                     description: Variation of the delay.
                                     x-kubernetes-validations:
-                                      - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$')"
+                                      - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]+)?(ns|us|µs|ms|s|m|h))+)$')"
                                         message: "expected a duration with a unit, e.g. 100ms, 30s or 1h30m"
                                   correlation:
                                     maxLength: 32
@@ -4497,7 +4497,7 @@ spec:
                                 type: string
                                 description: "Duration of the fault. By default, it lasts until the object is deleted."
                                 x-kubernetes-validations:
-                                  - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$')"
+                                  - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]+)?(ns|us|µs|ms|s|m|h))+)$')"
                                     message: "expected a duration with a unit, e.g. 100ms, 30s or 1h30m"
                               remoteCluster:
                                 type: string
@@ -4639,7 +4639,7 @@ spec:
                                 type: string
                                 description: "Duration of the fault. By default, it lasts until the object is deleted."
                                 x-kubernetes-validations:
-                                  - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$')"
+                                  - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]+)?(ns|us|µs|ms|s|m|h))+)$')"
                                     message: "expected a duration with a unit, e.g. 100ms, 30s or 1h30m"
                               remoteCluster:
                                 type: string
@@ -4786,7 +4786,7 @@ spec:
                                 type: string
                                 description: "Duration of the fault. By default, it lasts until the object is deleted."
                                 x-kubernetes-validations:
-                                  - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$')"
+                                  - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]+)?(ns|us|µs|ms|s|m|h))+)$')"
                                     message: "expected a duration with a unit, e.g. 100ms, 30s or 1h30m"
                               remoteCluster:
                                 type: string
@@ -4803,7 +4803,7 @@ spec:
                                 type: string
                                 description: Delay of the request or of the response.
                                 x-kubernetes-validations:
-                                  - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$')"
+                                  - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]+)?(ns|us|µs|ms|s|m|h))+)$')"
                                     message: "expected a duration with a unit, e.g. 100ms, 30s or 1h30m"
                               path:
                                 minLength: 1
@@ -4994,7 +4994,7 @@ spec:
                             type: string
                             description: "Duration of the check. Defaults to the step's deadline."
                             x-kubernetes-validations:
-                              - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$')"
+                              - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]+)?(ns|us|µs|ms|s|m|h))+)$')"
                                 message: "expected a duration with a unit, e.g. 100ms, 30s or 1h30m"
                           timeoutSeconds:
                             minimum: 1
@@ -5173,7 +5173,7 @@ spec:
                             type: string
                             description: "Duration of the fault. By default, it lasts until the object is deleted."
                             x-kubernetes-validations:
-                              - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$')"
+                              - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]+)?(ns|us|µs|ms|s|m|h))+)$')"
                                 message: "expected a duration with a unit, e.g. 100ms, 30s or 1h30m"
                           remoteCluster:
                             type: string
@@ -5325,14 +5325,14 @@ spec:
                                 type: string
                                 description: Delay added to each packet.
                                 x-kubernetes-validations:
-                                  - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$')"
+                                  - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]+)?(ns|us|µs|ms|s|m|h))+)$')"
                                     message: "expected a duration with a unit, e.g. 100ms, 30s or 1h30m"
                               jitter:
                                 maxLength: 64
                                 type: string
                                 description: Variation of the delay.
                                 x-kubernetes-validations:
-                                  - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$')"
+                                  - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]+)?(ns|us|µs|ms|s|m|h))+)$')"
                                     message: "expected a duration with a unit, e.g. 100ms, 30s or 1h30m"
                               correlation:
                                 maxLength: 32
@@ -5635,7 +5635,7 @@ spec:
                             type: string
                             description: "Duration of the fault. By default, it lasts until the object is deleted."
                             x-kubernetes-validations:
-                              - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$')"
+                              - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]+)?(ns|us|µs|ms|s|m|h))+)$')"
                                 message: "expected a duration with a unit, e.g. 100ms, 30s or 1h30m"
                           remoteCluster:
                             type: string
@@ -5774,7 +5774,7 @@ spec:
                             type: string
                             description: "Duration of the fault. By default, it lasts until the object is deleted."
                             x-kubernetes-validations:
-                              - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$')"
+                              - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]+)?(ns|us|µs|ms|s|m|h))+)$')"
                                 message: "expected a duration with a unit, e.g. 100ms, 30s or 1h30m"
                           remoteCluster:
                             type: string
@@ -5918,7 +5918,7 @@ spec:
                             type: string
                             description: "Duration of the fault. By default, it lasts until the object is deleted."
                             x-kubernetes-validations:
-                              - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$')"
+                              - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]+)?(ns|us|µs|ms|s|m|h))+)$')"
                                 message: "expected a duration with a unit, e.g. 100ms, 30s or 1h30m"
                           remoteCluster:
                             type: string
@@ -5935,7 +5935,7 @@ spec:
                             type: string
                             description: Delay of the request or of the response.
                             x-kubernetes-validations:
-                              - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$')"
+                              - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]+)?(ns|us|µs|ms|s|m|h))+)$')"
                                 message: "expected a duration with a unit, e.g. 100ms, 30s or 1h30m"
                           path:
                             minLength: 1
@@ -6230,7 +6230,7 @@ spec:
                   type: string
                   description: "Duration of the fault. By default, it lasts until the object is deleted."
                   x-kubernetes-validations:
-                    - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$')"
+                    - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]+)?(ns|us|µs|ms|s|m|h))+)$')"
                       message: "expected a duration with a unit, e.g. 100ms, 30s or 1h30m"
                 remoteCluster: {type: string, enum: [""], description: "Not supported; must be empty."}
                 containerNames:
@@ -6398,7 +6398,7 @@ spec:
                   type: string
                   description: "Duration of the fault. By default, it lasts until the object is deleted."
                   x-kubernetes-validations:
-                    - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$')"
+                    - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]+)?(ns|us|µs|ms|s|m|h))+)$')"
                       message: "expected a duration with a unit, e.g. 100ms, 30s or 1h30m"
                 remoteCluster: {type: string, enum: [""], description: "Not supported; must be empty."}
                 patterns:
@@ -6573,7 +6573,7 @@ spec:
                   type: string
                   description: "Duration of the fault. By default, it lasts until the object is deleted."
                   x-kubernetes-validations:
-                    - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$')"
+                    - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]+)?(ns|us|µs|ms|s|m|h))+)$')"
                       message: "expected a duration with a unit, e.g. 100ms, 30s or 1h30m"
                 remoteCluster: {type: string, enum: [""], description: "Not supported; must be empty."}
                 port:
@@ -6587,7 +6587,7 @@ spec:
                   type: string
                   description: Delay of the request or of the response.
                   x-kubernetes-validations:
-                    - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$')"
+                    - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]+)?(ns|us|µs|ms|s|m|h))+)$')"
                       message: "expected a duration with a unit, e.g. 100ms, 30s or 1h30m"
                 path:
                   minLength: 1

@@ -108,21 +108,22 @@ static int check_keys(struct validator *v, const json_t *s, const json_t *map, c
 
 static bool has_type(const json_t *value, const char *type)
 {
-	if (!strcmp(type, "object"))
-		return json_is_object(value);
-	if (!strcmp(type, "array"))
-		return json_is_array(value);
-	if (!strcmp(type, "integer"))
-		return json_is_integer(value);
-	return !*type || !(json_is_object(value) || json_is_array(value) || json_is_null(value));
+	static const char *const names[] = {
+		[JSON_OBJECT] = "object",   [JSON_ARRAY] = "array", [JSON_STRING] = "string",
+		[JSON_INTEGER] = "integer", [JSON_REAL] = "number", [JSON_TRUE] = "boolean",
+		[JSON_FALSE] = "boolean",   [JSON_NULL] = "null",
+	};
+
+	return !*type || strstr(type, names[json_typeof(value)]);
 }
 
 /* The depth of the recursion is that of the schema. */
 static int check(struct validator *v, const json_t *s, const json_t *value, const char *path)
 {
 	const json_t *choices = json_object_get(s, "enum"), *items = json_object_get(s, "items");
-	const char *type = json__text(s, "type", ""), *pattern = json__text(s, "pattern", NULL),
-		   *text = json_string_value(value);
+	const bool is_either = json_object_get(s, "x-kubernetes-int-or-string");
+	const char *type = json__text(s, "type", is_either ? "integer or string" : ""),
+		   *pattern = json__text(s, "pattern", NULL), *text = json_string_value(value);
 	int r;
 
 	if (!has_type(value, type))

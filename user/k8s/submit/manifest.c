@@ -2,6 +2,7 @@
 #include "k8s/submit/manifest.h"
 
 #include "k8s/client/json.h"
+#include "k8s/resource/validate.h"
 #include "lib/cleanup.h"
 #include "lib/file.h"
 #include "lib/json.h"
@@ -154,6 +155,9 @@ static int validate_object(const char *file, struct submission *s, struct error 
 		json_object_set(meta, "name", json_object_get(meta, "generateName"));
 	json_object_set_new(meta, "uid", json_string("00000000-0000-0000-0000-000000000000"));
 	r = object__load(copy, &s->parsed, &cause);
+	/* The parser reads any scalar as text, but the API server requires the types of the CRD. */
+	if (!r && s->parsed.kind == &run_kinds[RUN_EXPERIMENT])
+		r = validate__spec(&spec_table, json_object_get(copy, "spec"), &cause);
 	if (!r) {
 		s->duration_ns = s->parsed.e->until_stopped ? 0 : s->parsed.e->duration_ns;
 		return 0;

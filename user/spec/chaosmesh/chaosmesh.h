@@ -34,4 +34,7 @@ const char *chaosmesh__unsupported_kind_at(size_t i);
 /* The endpoint of the pod that sends the StatusChecks of a Workflow. */
 #define CHAOSMESH_CHECK_ENDPOINT "checks"
 
+/* How deeply the templates of a Workflow may be nested below its entry. */
+enum { CHAOSMESH_DEPTH_MAX = 32 };
+
 #endif

@@ -4,6 +4,7 @@
 #include "spec/chaosmesh/fault.h"
 #include "spec/chaosmesh/value.h"
 #include "spec/options/reader.h"
+#include "spec/parser/admission.h"
 
 #include <jansson.h>
 #include <stdio.h>
@@ -39,8 +40,17 @@ static const struct cel_rule dns_rules[] = {
 	 "the containers of a pod share a network namespace; expected no `containerNames`"},
 	{0},
 };
+
+/* clang-format off */
+static const struct cel_rule dns_policy[] = {
+	CHAOSMESH_PHASES_RULE,
+	{0},
+};
+/* clang-format on */
+
 const struct option_table chaosmesh_dns_table =
-	KEYS("a DNSChaos", "Makes DNS queries of pods fail.", dns_options, .rules = dns_rules);
+	KEYS("a DNSChaos", "Makes DNS queries of pods fail.", dns_options, .rules = dns_rules,
+	     .policy = dns_policy);
 
 static void emit_dns(struct chaosmesh_output *out, const struct chaosmesh_fault *c,
 		     const struct chaosmesh_endpoint_names *n, const struct chaosmesh_timing *t)

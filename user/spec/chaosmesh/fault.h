@@ -145,6 +145,18 @@ void chaosmesh_fault__reset(struct chaosmesh_fault *c);
 
 #define CHAOSMESH_COMMON_RULES CHAOSMESH_SIDE_RULES, CHAOSMESH_DURATION_RULE("duration")
 
+/* Only pod-kill needs no network; see check_phases() in k8s/resource/object.c. */
+/* clang-format off */
+#define CHAOSMESH_PHASES_RULE \
+	{CEL_GET("action", "''") " == 'pod-kill' || ([self] + (type(" CEL_GET("target", "0") ") == map ? [self.target] : []))" \
+	 ".all(s, [s.selector.?podPhaseSelectors.orValue([])].all(l, size(l) == 0 || l.exists(p, !(p in ['Succeeded', 'Failed']))))", \
+	 "`podPhaseSelectors`: terminated pods have no network; expected Running"}
+/* A CEL list with the fault of the Schedule @s, unless that is a kill, whose duration is ignored. */
+#define CHAOSMESH_LASTING_FAULTS(s) \
+	"['networkChaos', 'podChaos', 'dnsChaos', 'httpChaos'].filter(k, k.lowerAscii() == " s ".type.lowerAscii())" \
+	".map(k, " s "[k]).filter(f, !f.?action.orValue('').endsWith('-kill'))"
+/* clang-format on */
+
 /* The duration of a kill. The signal is immediate, but its effects need time to be observed. */
 #define CHAOSMESH_KILL_NS (5 * NS_PER_S)
 

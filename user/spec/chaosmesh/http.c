@@ -4,6 +4,7 @@
 #include "spec/chaosmesh/fault.h"
 #include "spec/chaosmesh/value.h"
 #include "spec/options/reader.h"
+#include "spec/parser/admission.h"
 #include "lib/cleanup.h"
 #include "lib/memory.h"
 
@@ -82,9 +83,19 @@ static const struct cel_rule http_rules[] = {
 	 "`path` has a `${...}` that no tool has replaced"},
 	{0},
 };
+
+/* clang-format off */
+static const struct cel_rule http_policy[] = {
+	CHAOSMESH_PHASES_RULE,
+	{CEL_PAIRS("'request_headers'", "k.matches(r'^" TOKEN_REGEX "$') && !v.matches(r'[\\r\\n]|[$][{]')"),
+	 "`request_headers` has an invalid name, or a value with several lines or a `${...}`"},
+	{0},
+};
+/* clang-format on */
+
 const struct option_table chaosmesh_http_table =
 	KEYS("an HTTPChaos", "Aborts or delays the HTTP/1.1 requests that pods receive and send.",
-	     http_options, .rules = http_rules);
+	     http_options, .rules = http_rules, .policy = http_policy);
 
 static void check_http(struct reader *r, const struct yaml_node *n, struct chaosmesh_fault *c)
 {

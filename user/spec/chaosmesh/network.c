@@ -9,6 +9,7 @@
 #include "spec/chaosmesh/selector.h"
 #include "spec/chaosmesh/value.h"
 #include "spec/options/reader.h"
+#include "spec/parser/admission.h"
 #include "spec/parser/selector.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
@@ -384,8 +385,25 @@ static const struct cel_rule spec_rules[] = {
 };
 /* clang-format on */
 
+/* clang-format off */
+static const struct cel_rule spec_policy[] = {
+	CHAOSMESH_PHASES_RULE,
+	{CEL_UNIQUE("self.externalTargets"), "`externalTargets` has the same target twice"},
+	{CEL_EACH("'externalTargets'", "!v.contains('..') && !v.startsWith('.') && !v.contains(':::') && !v.matches(r'/(129|1[3-9].|[2-9]..|[0-9]{4,})$|[^.]{64}')"
+		  " && v.findAll(r'(^[^:]*|\\]):[0-9]+$').all(s, int(s.find('[0-9]+$')) <= 65535)"),
+	 "`externalTargets` has an invalid address, host name or port"},
+	{CEL_MATCH("'device', 'targetDevice'", "^[^[:cntrl:]]*$"), "a device has an invalid name; expected e.g. eth0"},
+	{"['rate', 'bandwidth'].all(k, !(k in self) || double(self[k].rate.find('[0-9.]+')) <= {'tbit': 1000.0, 'tbps': 125.0}[self[k].rate.find('[a-zA-Z]+').lowerAscii()])",
+	 "the rate is out of range; expected at most 1000tbit"},
+	{"double(self.loss.loss) < 100.0 || duration(self.delay.jitter) == duration('0s')",
+	 "a loss of 100 drops all packets, so it cannot be combined with a jitter"},
+	{0},
+};
+/* clang-format on */
+
 const struct option_table chaosmesh_network_table =
-	KEYS("a NetworkChaos", "A network fault between pods.", spec_options, .rules = spec_rules);
+	KEYS("a NetworkChaos", "A network fault between pods.", spec_options, .rules = spec_rules,
+	     .policy = spec_policy);
 
 /* Reports that @key of @n is not valid for the action. */
 static void reject_field(struct reader *r, const struct yaml_node *n, const char *key,

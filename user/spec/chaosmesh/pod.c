@@ -4,6 +4,7 @@
 #include "spec/chaosmesh/fault.h"
 #include "spec/chaosmesh/value.h"
 #include "spec/options/reader.h"
+#include "spec/parser/admission.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 
@@ -31,8 +32,19 @@ static const struct cel_rule pod_rules[] = {
 	 "action container-kill needs `containerNames`"},
 	{0},
 };
-const struct option_table chaosmesh_pod_table = KEYS(
-	"a PodChaos", "Kills or pauses pods or their containers.", pod_options, .rules = pod_rules);
+
+/* clang-format off */
+static const struct cel_rule pod_policy[] = {
+	CHAOSMESH_PHASES_RULE,
+	{"self.action != 'container-kill' || self.containerNames.all(n, !n.contains('${'))",
+	 "`containerNames` has a `${...}` that no tool has replaced"},
+	{0},
+};
+/* clang-format on */
+
+const struct option_table chaosmesh_pod_table =
+	KEYS("a PodChaos", "Kills or pauses pods or their containers.", pod_options,
+	     .rules = pod_rules, .policy = pod_policy);
 
 static void check_pod(struct reader *r, const struct yaml_node *n, struct chaosmesh_fault *c)
 {

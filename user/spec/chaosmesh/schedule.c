@@ -5,6 +5,7 @@
 #include "spec/chaosmesh/fault.h"
 #include "spec/chaosmesh/workflow.h"
 #include "spec/options/reader.h"
+#include "spec/parser/admission.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 #include "lib/memory.h"
@@ -78,7 +79,7 @@ static void read_policy(struct reader *r, const struct yaml_node *n, void *obj)
 /* The syntax of k8s/agent/schedule/cron.c, which also checks time zones and the order in ranges. */
 #define CRON_ITEM(value) "([*?]|(" value ")(-(" value "))?)(/0*[1-9][0-9]*)?"
 #define CRON_FIELD(value) CRON_ITEM(value) "(," CRON_ITEM(value) ")*"
-#define CRON_EVERY "@every ([0-9]+(\\.[0-9]*)?(ms|s|m|h))+"
+#define CRON_EVERY "@every ([0-9]+(\\.[0-9]+)?(ms|s|m|h))+"
 /* clang-format off */
 #define CRON_PATTERN \
 	"^((CRON_)?TZ=[^ ]+ +)?(@(yearly|annually|monthly|weekly|daily|midnight|hourly)|" CRON_EVERY "| *" \
@@ -142,8 +143,19 @@ static const struct cel_rule step_rules[] = {
 	 "a scheduled fault needs its `duration`"},
 	{0},
 };
-const struct option_table chaosmesh_step_schedule_table = KEYS(
-	"a Schedule", "Repeats a fault until the deadline.", step_options, .rules = step_rules);
+
+/* clang-format off */
+static const struct cel_rule step_policy[] = {
+	{CEL_GET("concurrencyPolicy", "''") " != 'Allow' || " CHAOSMESH_LASTING_FAULTS("self")
+	 ".all(f, duration(f.duration) <= duration(self.schedule.substring(7)))",
+	 "the duration exceeds the interval, so with concurrencyPolicy Allow occurrences would overlap; expected Forbid"},
+	{0},
+};
+/* clang-format on */
+
+const struct option_table chaosmesh_step_schedule_table =
+	KEYS("a Schedule", "Repeats a fault until the deadline.", step_options, .rules = step_rules,
+	     .policy = step_policy);
 
 /* A kill is over at once, so it never delays or overlaps the next one. */
 static int64_t occurrence_length(const struct chaosmesh_schedule *s,

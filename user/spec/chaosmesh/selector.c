@@ -4,6 +4,7 @@
 #include "spec/chaosmesh/fault.h"
 #include "spec/chaosmesh/value.h"
 #include "spec/options/reader.h"
+#include "spec/parser/admission.h"
 #include "spec/parser/context.h"
 #include "spec/parser/selector.h"
 #include "lib/cleanup.h"
@@ -164,9 +165,20 @@ static const struct cel_rule selector_rules[] = {
 };
 /* clang-format on */
 
+/* clang-format off */
+static const struct cel_rule selector_policy[] = {
+	LABELS_RULE("'labelSelectors', 'annotationSelectors', 'nodeSelectors'"),
+	POD_FIELDS_RULE("fieldSelectors"),
+	{CEL_MATCH("'namespaces', 'nodes'", "^" OBJECT_NAME_REGEX "$") " && "
+	 CEL_PAIRS("'pods'", "([k] + v).all(n, n.matches(r'^" OBJECT_NAME_REGEX "$'))"),
+	 "`namespaces`, `nodes` or `pods` has an invalid name"},
+	{0},
+};
+/* clang-format on */
+
 const struct option_table chaosmesh_selector_table =
 	KEYS("a selector", "Selects the pods that match all criteria.", selector_options,
-	     .rules = selector_rules);
+	     .rules = selector_rules, .policy = selector_policy);
 
 /* With `pods`, Chaos Mesh silently ignores the rest of the selector. That is an error here. */
 static void check_pods_alone(struct reader *r, const struct chaosmesh_side *p)

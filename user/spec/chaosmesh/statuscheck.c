@@ -5,6 +5,7 @@
 #include "spec/chaosmesh/fault.h"
 #include "spec/chaosmesh/value.h"
 #include "spec/options/reader.h"
+#include "spec/parser/admission.h"
 #include "spec/parser/context.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
@@ -79,8 +80,18 @@ static const struct option_def http_options[] = {
 	FIELD("body", STRING, chaosmesh_check, body, .help = "Request body."),
 	OPTION("criteria", TABLE, .required = true, .sub = &criteria_table),
 };
+
+/* clang-format off */
+static const struct cel_rule http_policy[] = {
+	{CEL_PAIRS("'headers'", "k.matches(r'^" TOKEN_REGEX "$') && v.all(s, !s.matches(r'[\\r\\n]'))"),
+	 "`headers` has an invalid name, or a value with several lines"},
+	{"[self.criteria.statusCode].all(v, " CEL_ASCENDING("-") ")", "`statusCode` is a descending range; expected e.g. 200-299"},
+	{0},
+};
+/* clang-format on */
+
 static const struct option_table http_table =
-	KEYS("an HTTP check", "HTTP request of the check.", http_options);
+	KEYS("an HTTP check", "HTTP request of the check.", http_options, .policy = http_policy);
 
 static const struct option_def check_options[] = {
 	FIELD("mode", ENUM, chaosmesh_check, mode, .choices = modes, .def = "Synchronous",

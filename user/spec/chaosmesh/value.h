@@ -9,7 +9,7 @@
 #include "spec/options/reader.h"
 
 /* A duration in the syntax of Go's time.ParseDuration(). */
-#define CHAOSMESH_DURATION_PATTERN "^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$"
+#define CHAOSMESH_DURATION_PATTERN "^(0|([0-9]+(\\.[0-9]+)?(ns|us|µs|ms|s|m|h))+)$"
 /* The API server estimates the cost of a rule from the maximum length of the strings in it. */
 #define CHAOSMESH_DURATION_SCHEMA                                                   \
 	.value_type = OPTION_TEXT, .hi = 64, .pattern = CHAOSMESH_DURATION_PATTERN, \

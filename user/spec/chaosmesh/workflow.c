@@ -12,6 +12,7 @@
 #include "spec/chaosmesh/value.h"
 #include "spec/experiment/steps.h"
 #include "spec/options/reader.h"
+#include "spec/parser/admission.h"
 #include "spec/parser/context.h"
 #include "spec/parser/value.h"
 #include "lib/array.h"
@@ -25,10 +26,10 @@
 #include <string.h>
 
 /*
- * Limits on nesting and on the number of steps. A template may be the child of several others, so a
- * few templates can expand to many steps.
+ * A limit on the number of steps. A template may be the child of several others, so a few templates
+ * can expand to many steps.
  */
-enum { DEPTH_MAX = 32, NODES_MAX = 10000 };
+enum { NODES_MAX = 10000 };
 
 /* The timeout of a Synchronous check without a deadline. */
 #define CHECK_NS (3600 * NS_PER_S)
@@ -151,8 +152,16 @@ static const struct option_def branch_options[] = {
 	      .value_type = OPTION_TEXT, .example = "exitCode == 0",
 	      .help = "Condition on `exitCode` and `stdout` under which the target runs. Default: always."),
 };
+
+/* clang-format off */
+static const struct cel_rule branch_policy[] = {
+	CONDITION_RULE("expression"),
+	{0},
+};
+/* clang-format on */
+
 static const struct option_table branch_table =
-	KEYS("a branch", "Branch that runs after a Task.", branch_options);
+	KEYS("a branch", "Branch that runs after a Task.", branch_options, .policy = branch_policy);
 
 static void read_branch(struct reader *r, const struct yaml_node *n, void *branch)
 {
@@ -232,8 +241,20 @@ static const struct cel_rule template_rules[] = {
 };
 /* clang-format on */
 
+/* clang-format off */
+static const struct cel_rule template_policy[] = {
+	{"self.templateType in ['Serial', 'Parallel', 'Suspend', 'Task', 'StatusCheck', 'Schedule'] || self.templateType.endsWith('Chaos')",
+	 "unknown `templateType`"},
+	{"!has(self.schedule) || [duration(self.deadline) - duration(self.schedule.schedule.substring(7))].all(left, left > duration('-1s') && "
+	 CHAOSMESH_LASTING_FAULTS("self.schedule") ".all(f, duration(f.duration) < left + duration('1s')))",
+	 "no fault fits into this Schedule: the first starts after one interval, and must end by the `deadline`"},
+	{0},
+};
+/* clang-format on */
+
 static const struct option_table template_table =
-	KEYS("a template", "Definition of a step.", template_options, .rules = template_rules);
+	KEYS("a template", "Definition of a step.", template_options, .rules = template_rules,
+	     .policy = template_policy);
 
 /* The key of the embedded spec of @type, which is TYPE_TASK or a later one. */
 static const char *spec_key(int type)
@@ -318,9 +339,25 @@ static const struct cel_rule workflow_rules[] = {
 	{"self.templates.exists(t, t.name == self.entry)", "`entry` is not the name of a template"},
 	{0},
 };
+
+/* clang-format off */
+static const struct cel_rule workflow_policy[] = {
+	{CEL_UNIQUE("self.templates.map(t, t.name)"), "two templates have the same name"},
+	{"[self.templates.map(t, t.name)].all(names, self.templates.all(t, t.children.all(c, c != t.name && c in names)"
+	 " && t.conditionalBranches.all(b, b.target != t.name && b.target in names)))",
+	 "a child or the target of a branch is not the name of another template"},
+	{"!variables.too_deep", "the templates form a cycle, or are nested too deeply"},
+	/* Without the annotation, chaos/k8s/policy.yaml has a better message for an unsupported type. */
+	{"variables.reached.exists(t, t.templateType in ['Schedule', 'NetworkChaos', 'PodChaos', 'DNSChaos', 'HTTPChaos']"
+	 " || t.templateType.endsWith('Chaos') && !object.metadata.?annotations[?'netchaos.dev/skip-unsupported'].hasValue())",
+	 "it has no fault step that `entry` leads to"},
+	{0},
+};
+/* clang-format on */
+
 const struct option_table chaosmesh_workflow_table =
 	KEYS("a Workflow", "Runs faults in sequence and in parallel.", workflow_options,
-	     .rules = workflow_rules);
+	     .rules = workflow_rules, .policy = workflow_policy);
 
 /* --- timing of the steps ---------------------------------------------------------------------- */
 
@@ -383,7 +420,7 @@ static void walk(struct chaosmesh_workflow *w, struct workflow_template *t, cons
 
 	if (r->n_errors)
 		return;
-	if (t->visiting || depth > DEPTH_MAX || i == NODES_MAX) {
+	if (t->visiting || depth > CHAOSMESH_DEPTH_MAX || i == NODES_MAX) {
 		reader__error(r, t->pos,
 			      t->visiting
 				      ? "template `%.64s` is a child of itself"

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "spec/faults/after.h"
 #include "spec/faults/match.h"
+#include "spec/parser/admission.h"
 #include "lib/clock.h"
 #include "lib/text.h"
 #include "lib/units.h"
@@ -24,19 +25,24 @@ static void after_match(struct reader *r, const struct yaml_node *n, void *match
 
 static const struct option_def options[] = {
 	FIELD("leader_change", STRING, after, leader_change, .example = "redis-main",
-	      .help = "Triggers when the leader of this resource in `observe.roles` changes."),
+	      .help = "Triggers when the leader of this resource in `observe.roles` changes.",
+	      .local_only = true),
 	FIELD("writes", UINT, after, writes, .lo = 1, .hi = UINT32_MAX, .example = "1000",
-	      .help = "Triggers when clients have received responses to this many writes or requests."),
+	      .help = "Triggers when clients have received responses to this many writes or requests.",
+	      .local_only = true),
 	FIELD("packets", UINT, after, packets, .lo = 1, .hi = UINT32_MAX, .example = "3",
-	      .help = "Triggers when this many packets have passed between the endpoints of the fault. The fault applies from the next packet on."),
+	      .help = "Triggers when this many packets have passed between the endpoints of the fault. The fault applies from the next packet on.",
+	      .local_only = true),
 	FIELD("match", CUSTOM, after, match, .parse = after_match, .sub = &match__options,
-	      .help = "With `packets`: count only matching packets."),
+	      .help = "With `packets`: count only matching packets.", .local_only = true),
 	FIELD("fault", STRING, after, fault, .example = "cut",
-	      .help = "Triggers when this fault ends. It must be listed earlier."),
+	      .help = "Triggers when this fault ends. It must be listed earlier.",
+	      .local_only = true),
 	FIELD("ends", DURATION, after, after_end_ns, .hi = TIME_MAX, .example = "2s",
-	      .help = "With `fault`: delay after its end."),
+	      .help = "With `fault`: delay after its end.", .local_only = true),
 	FIELD("begins", DURATION, after, after_start_ns, .hi = TIME_MAX, .example = "2s",
-	      .help = "With `fault`: delay after its start, instead of its end."),
+	      .help = "With `fault`: delay after its start, instead of its end.",
+	      .local_only = true),
 	FIELD("step", STRING, after, step, .example = "cut",
 	      .help = "Triggers when this step starts. The fault ends with the step."),
 	FIELD("wait", DURATION, after, wait_ns, .hi = TIME_MAX, .example = "500ms",
@@ -44,8 +50,17 @@ static const struct option_def options[] = {
 	FIELD("within", DURATION, after, within_ns, .lo = 1, .hi = TIME_MAX, .example = "20s",
 	      .help = "Timeout for the event, measured from `at`. Defaults to the rest of the run."),
 };
+
+/* clang-format off */
+static const struct cel_rule policy[] = {
+	{"has(self.step) && variables.steps.exists(s, s.name == self.step)", "expected `step`, with a name of `steps`"},
+	{0},
+};
+/* clang-format on */
+
 const struct option_table after__options =
-	KEYS("an event", "Event that triggers the fault. Events before `at` are ignored.", options);
+	KEYS("an event", "Event that triggers the fault. Events before `at` are ignored.", options,
+	     .policy = policy);
 
 void after__parse(struct reader *r, const struct yaml_node *n, void *after)
 {

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "spec/faults/fault_type.h"
+#include "spec/parser/admission.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 #include "lib/algo/dist.h"
@@ -34,7 +35,7 @@ static const struct option_def options[] = {
 	FIELD("distribution", ENUM, delay, distribution, .choices = distributions, .def = "uniform",
 	      .help = "Distribution of the jitter."),
 	FIELD("table", STRING, delay, table_file, .example = "wan.dist",
-	      .help = "Distribution table in netem's .dist format."),
+	      .help = "Distribution table in netem's .dist format.", .local_only = true),
 	FIELD("order", ENUM, delay, order, .choices = orders, .def = "free",
 	      .help = "Whether jitter may reorder packets (free) or not (keep)."),
 	OPTION("matrix", MANUAL, .forms = FORM_NAMED | FORM_MAP,
@@ -194,8 +195,28 @@ static const struct foreign_spelling foreign_delay_keys[] = {
 };
 /* clang-format on */
 
+/* clang-format off */
+static const struct cel_rule policy[] = {
+	{CEL_COUNT("'latency', 'matrix'") " == 1", "expected either `latency` or `matrix`"},
+	{CEL_IF("'correlation', 'distribution'", "has(self.jitter) && " CEL_GET("distribution", "''") " != 'table'"),
+	 "`correlation` and `distribution` require `jitter`, and a table is not available in a cluster"},
+	{"[" CEL_TIME(CEL_GET("jitter", "0")) "].all(j, [" CEL_TIME("self.latency") " + j + j + j + j].all(d, d > duration('0s') && d <= duration('1m')))",
+	 "latency and 4 times jitter are out of range; expected more than 0 and at most 1m"},
+	{"self.order != 'keep' || " CEL_TIME("self.jitter") " <= " CEL_TIME("self.latency"),
+	 "with `order: keep`, the jitter cannot be above the latency"},
+	{"size(self.matrix) > 0 && self.matrix.all(a, a in variables.endpoints && type(self.matrix[a]) == map"
+	 " && size(self.matrix[a]) > 0 && self.matrix[a].all(b, b in variables.endpoints))",
+	 "`matrix` is not valid; expected names of spec.endpoints, e.g. {eu: {us: 90ms}}"},
+	{"self.matrix.all(a, self.matrix[a].all(b, [self.matrix[a][b]].all(v, type(v) != list && type(v) != map && string(v).split('..')"
+	 ".all(s, s.matches(r'^ *" TIME_PATTERN " *$') && !s.matches('^[1-9][0-9]{6,}h') && " CEL_TIME("s") " <= duration('1m')))))",
+	 "`matrix` has an invalid latency; expected a duration of at most 1m"},
+	{0},
+};
+/* clang-format on */
+
 const struct fault_type fault_type__delay = {
-	.options = KEYS("a delay", "Delays packets.", options, .foreign = foreign_delay_keys),
+	.options = KEYS("a delay", "Delays packets.", options, .foreign = foreign_delay_keys,
+			.policy = policy),
 	.offset = offsetof(struct fault, delay),
 	.check = check,
 	.describe = describe,

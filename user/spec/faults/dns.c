@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "spec/faults/fault_type.h"
 #include "spec/faults/match.h"
+#include "spec/parser/admission.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 #include "lib/units.h"
@@ -133,11 +134,21 @@ static int compile(const struct fault *f, struct fault_compilation *c)
 	return 0;
 }
 
+/* clang-format off */
+static const struct cel_rule policy[] = {
+	{CEL_MATCH("'name'", "^[A-Za-z0-9_.-]*[*]?[A-Za-z0-9_.-]*$") " && size(self.name) <= 251",
+	 "`name` is not valid; expected a DNS name with at most one `*`, e.g. *.example.org"},
+	{CEL_EACH("'answer'", "v in ['timeout', 'nxdomain', 'servfail', 'refused'] || " CEL_IS_IP("v")),
+	 "`answer` is not valid; expected timeout, nxdomain, servfail, refused or an address"},
+	{0},
+};
+/* clang-format on */
+
 const struct fault_type fault_type__dns = {
 	.options = KEYS(
 		"a dns fault",
 		"Forges, delays or drops the responses to matching DNS queries. Other fault types that are combined with it apply only to these queries.",
-		options),
+		options, .policy = policy),
 	.size = sizeof(struct dns),
 	.check_combination = check_combination,
 	.describe = describe,

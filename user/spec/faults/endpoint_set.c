@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "spec/faults/endpoint_set.h"
+#include "spec/parser/admission.h"
 #include "lib/cleanup.h"
 #include "lib/text.h"
 
@@ -127,9 +128,22 @@ static const struct option_def random_options[] = {
 	OPTION("follow", MANUAL, .value_type = OPTION_BOOL, .def = "false",
 	       .help = "With `role`: move the fault if another endpoint takes over the role while it is active."),
 };
+
+/* clang-format off */
+static const struct cel_rule policy[] = {
+	{CEL_COUNT("'random', 'role'") " > 0 && (has(self.role) || !has(self.follow))", "expected `random`, or `role` and optionally `follow`"},
+	ENDPOINTS_RULE("'of'", "`of`"),
+	{"has(self.role) || int(self.random) <= size(has(self.of) ? " CEL_LIST("self.of") " : variables.endpoints.map(e, e))",
+	 "`random` is more than the endpoints to sample from"},
+	{CEL_IF("'role'", "variables.roles.exists_one(r, r.resource == " CEL_GET("resource", "r.resource") ")"),
+	 "`role` needs a role probe in `observe.roles`, and its `resource` if there are several"},
+	{0},
+};
+/* clang-format on */
+
 const struct option_table endpoint_set__options =
 	KEYS("a random set", "An endpoint name, a list of names, a random sample, or a role.",
-	     random_options, .scalar = NAME_PATTERN);
+	     random_options, .scalar = NAME_PATTERN, .policy = policy);
 
 /* Samples without replacement, using a partial Fisher-Yates shuffle. */
 static void add_random(struct reader *r, const struct yaml_node *n, bool exclusive,

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /* http.c: `match.http`, which matches HTTP requests (bpf/lib/http.h). */
 #include "spec/faults/match.h"
+#include "spec/parser/admission.h"
 #include "lib/cleanup.h"
 
 #include <ctype.h>
@@ -90,10 +91,22 @@ static const struct option_def options[] = {
 	       .example = "\"X-Tenant: acme\"",
 	       .help = "Header name, optionally with a value; a trailing `*` matches any string."),
 };
+
+/* clang-format off */
+static const struct cel_rule policy[] = {
+	{CEL_MATCH("'method'", "^[A-Z]{1,16}$"), "`method` is not valid; expected upper case, e.g. GET"},
+	{CEL_EACH("'path'", "v.matches('^((/|http)[^ ?#*]*[*]?|[*])[^ ?#*]*$') && !v.contains('${') && size(v) <= 255"),
+	 "`path` is not valid; expected no query or variable, and at most one `*`, e.g. /api/*"},
+	{CEL_EACH("'header'", "v.matches(r'^" TOKEN_REGEX "(:[^*\\r\\n]*[*]?)?$') && !v.contains('${') && size(v) <= 255"),
+	 "`header` is not valid; expected its name, or `Name: value` with at most one `*`, at the end"},
+	{0},
+};
+/* clang-format on */
+
 const struct option_table http__options = KEYS(
 	"a request",
 	"Matches cleartext HTTP/1.1 requests and their responses. The shorthand is \"GET /api/*\", optionally followed by a header.",
-	options, .scalar = "^([A-Z]+|([A-Z]+ )?[/*h][^ ?#]*( .+)?)$");
+	options, .scalar = "^([A-Z]+|([A-Z]+ )?[/*h][^ ?#]*( .+)?)$", .policy = policy);
 
 /* Parses one token of the shorthand at @text, and returns the start of the next. */
 static const char *read_word(struct reader *r, const struct yaml_node *n, const char *text,

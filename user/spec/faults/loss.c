@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "spec/faults/fault_type.h"
+#include "spec/parser/admission.h"
 #include "lib/algo/markov_loss.h"
 #include "lib/cleanup.h"
 
@@ -36,8 +37,18 @@ static const struct option_def state_options[] = {
 	FIELD("p14", RATIO, loss, p14, .def = "0%",
 	      .help = "Transition probability from state 1 (good reception) to state 4 (isolated loss)."),
 };
+
+/* clang-format off */
+static const struct cel_rule state_policy[] = {
+	{CEL_PERCENT("self.p13") " + " CEL_PERCENT("self.p14") " < 100.001 && " CEL_PERCENT("self.p31") " + " CEL_PERCENT("self.p32") " < 100.001",
+	 "p13 and p14, or p31 and p32, are more than 100% together"},
+	{0},
+};
+/* clang-format on */
+
 static const struct option_table state =
-	KEYS("a four-state model", "Four-state Markov loss model, as in netem.", state_options);
+	KEYS("a four-state model", "Four-state Markov loss model, as in netem.", state_options,
+	     .policy = state_policy);
 
 static const struct option_def options[] = {
 	FIELD("probability", PROBABILITY, loss, probability.p,
@@ -322,8 +333,21 @@ static const struct foreign_spelling foreign_loss_keys[] = {
 };
 /* clang-format on */
 
+/* clang-format off */
+static const struct cel_rule policy[] = {
+	{"size(self) == 0 || " CEL_COUNT("'probability', 'gemodel', 'p', 'state', 'every', 'first'") " == 1 && ("
+	 CEL_IF("'p', 'r', 'h', 'k'", "has(self.p) && has(self.r)") ")",
+	 "expected exactly one of probability, gemodel (or p, r, h, k), state, every and first"},
+	{CEL_COUNT("'correlation', 'burst'") " <= (has(self.probability) ? 1 : 0)", "`probability` may have either `correlation` or `burst`"},
+	{"double(self.burst) > 1.0 && " CEL_PERCENT("self.probability") " <= 100.001 * double(self.burst) / (1.0 + double(self.burst))",
+	 "`burst` is too short; expected more than 1, and at least probability / (1 - probability)"},
+	{0},
+};
+/* clang-format on */
+
 const struct fault_type fault_type__loss = {
-	.options = KEYS("a loss", "Drops packets.", options, .foreign = foreign_loss_keys),
+	.options = KEYS("a loss", "Drops packets.", options, .foreign = foreign_loss_keys,
+			.policy = policy),
 	.offset = offsetof(struct fault, loss),
 	.defaults = defaults,
 	.check = check,

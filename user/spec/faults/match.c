@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "spec/faults/match.h"
+#include "spec/parser/admission.h"
 #include "lib/cleanup.h"
 #include "lib/units.h"
 
@@ -206,9 +207,17 @@ static const struct option_def not_options[] = {
 	FIELD("ports", CUSTOM, match, not_ports, .parse = parse_ports, PORTS_VALUE,
 	      .example = "[22, 8080]", .help = "Server ports, in either direction."),
 };
+
+/* clang-format off */
+static const struct cel_rule not_policy[] = {
+	PORTS_RULE("'ports'"),
+	{0},
+};
+/* clang-format on */
+
 static const struct option_table not_table =
 	KEYS("a `not`", "Excludes packets on these ports. Packets without ports still match.",
-	     not_options);
+	     not_options, .policy = not_policy);
 
 static const struct option_def options[] = {
 	FIELD("proto", CUSTOM, match, proto, .parse = parse_proto, PROTO_VALUE,
@@ -232,10 +241,10 @@ static const struct option_def options[] = {
 	FIELD("state", CUSTOM, match, state, .parse = match_state, .choices = states,
 	      .help = "TCP state: the initial SYN of a connection (new), or packets without SYN (established)."),
 	OPTION("connections", CUSTOM, .parse = match_connections, .value_type = OPTION_PROBABILITY,
-	       .choices = existing, .pattern = "[0-9.]+ *%?", .example = "30%",
+	       .choices = existing, .pattern = "[0-9.]+%?", .example = "30%",
 	       .help = "Fraction of connections to match, sampled once per connection, or `existing` for the TCP connections that are open when the fault starts."),
 	FIELD("after", CUSTOM, match, after, .parse = match_after, .value_type = OPTION_SIZE,
-	      .example = "64kb",
+	      .lo = 1, .hi = AFTER_MAX, .example = "64kb",
 	      .help = "Matches a TCP connection only after it has sent this many bytes in this direction."),
 	FIELD("http", CUSTOM, match, http, .parse = http__parse, .sub = &http__options,
 	      .forms = FORM_MAP | FORM_SCALAR, .example = "GET /api/*"),
@@ -259,9 +268,29 @@ static const struct foreign_spelling foreign_match_keys[] = {
 };
 /* clang-format on */
 
+/* clang-format off */
+static const struct cel_rule policy[] = {
+	PORTS_RULE("'ports', 'sports', 'dports'"),
+	PROTO_RULE("'ports', 'sports', 'dports', 'connections'"),
+	{CEL_IF("'tcp_flags', 'state', 'after', 'sni', 'http', 'requests'", "string(self.proto) in ['tcp', '6']"),
+	 "tcp_flags, state, after, sni, http and requests need proto tcp"},
+	{"!has(self.ports) || !has(self.not.ports)", "`ports` cannot be combined with `not: {ports: ...}`"},
+	{CEL_IF("'http', 'requests'", "!has(self.sni)"), "`sni` cannot be combined with `http` or `requests`, because TLS hides the requests"},
+	{CEL_IF("'http', 'requests', 'sni'", "self.state != 'new'"), "state new matches only a SYN, which has no server name or request"},
+	{CEL_EACH("'tcp_flags'", "v.split(',').all(f, f.matches('^ *!?(fin|syn|rst|psh|ack|urg)( |$)'))"),
+	 "`tcp_flags` is not valid; expected fin syn rst psh ack urg, with `!` for clear"},
+	{CEL_EACH("'length'", "v.matches('[0-9]') && v.findAll('[0-9]+').all(n, int(n) <= 65535) && " CEL_ASCENDING("..")),
+	 "`length` is not valid; expected 0 to 65535, e.g. 512, 1000.. or 100..200"},
+	{CEL_EACH("'sni'", "v.matches('^[A-Za-z0-9_.-]*[*]?[A-Za-z0-9_.-]*$') && !v.matches('^[.]|[.]$|^[0-9.]*$') && size(v) <= 255"),
+	 "`sni` is not a valid server name; expected e.g. api.example.org or *.example.org"},
+	{"[self.requests.split('..')].all(p, p[0] == p[1]) && !self.after.contains('..')", "`requests` and `after` cannot be a ramp"},
+	{0},
+};
+/* clang-format on */
+
 const struct option_table match__options =
 	KEYS("a match", "Packet filter. By default, the fault applies to all packets.", options,
-	     .foreign = foreign_match_keys, .example = "`{ports: [5432]}`");
+	     .foreign = foreign_match_keys, .example = "`{ports: [5432]}`", .policy = policy);
 
 /* Some options imply TCP. Flags and state must not contradict each other. */
 static void check_tcp(struct reader *r, const struct yaml_node *n, struct match *m)

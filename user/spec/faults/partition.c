@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "spec/faults/fault_type.h"
 #include "spec/faults/endpoint_set.h"
+#include "spec/parser/admission.h"
 #include "lib/cleanup.h"
 
 #include <string.h>
@@ -98,8 +99,18 @@ static const struct option_def simplex_options[] = {
 	OPTION("to", CUSTOM, .required = true, .parse = add_group, .sub = &endpoint_set__options,
 	       .forms = ENDPOINT_SET_FORMS, .help = "Destinations of the dropped packets."),
 };
+
+/* clang-format off */
+static const struct cel_rule simplex_policy[] = {
+	ENDPOINTS_RULE("'from', 'to'", "`from` or `to`"),
+	{CEL_EACH("'from'", "!(v in " CEL_LIST("self.to") ")"), "an endpoint is in both `from` and `to`"},
+	{0},
+};
+/* clang-format on */
+
 static const struct option_table simplex =
-	KEYS("a simplex", "One-way partition: the reverse direction stays open.", simplex_options);
+	KEYS("a simplex", "One-way partition: the reverse direction stays open.", simplex_options,
+	     .policy = simplex_policy);
 
 #define SET(k, h, ...)                                                                             \
 	OPTION(k, CUSTOM, .sub = &endpoint_set__options, .forms = ENDPOINT_SET_FORMS, .help = (h), \
@@ -222,12 +233,31 @@ static const struct foreign_spelling foreign_partition_keys[] = {
 };
 /* clang-format on */
 
+/* clang-format off */
+static const struct cel_rule policy[] = {
+	{CEL_COUNT("'isolate', 'halves', 'groups', 'bridge', 'majorities_ring', 'simplex'") " == 1",
+	 "expected exactly one of isolate, halves, groups, bridge, majorities_ring and simplex"},
+	ENDPOINTS_RULE("'isolate', 'bridge', 'of'", "`isolate`, `bridge` or `of`"),
+	{"['halves', 'groups'].all(k, !(k in self) || [self[k].map(s, " CEL_LIST("s") ".filter(n, type(n) != map))]"
+	 ".all(sets, self[k].all(s, s != [] && !({} in " CEL_LIST("s") ")) && sets.all(s, s.all(n, type(n) != list && string(n) in variables.endpoints && s.exists_one(m, m == n) && sets.exists_one(t, n in t)))))",
+	 "unknown endpoint in `halves` or `groups`, or one that is listed twice; expected names of spec.endpoints"},
+	{"type(self.majorities_ring) == map || [self.majorities_ring == 'all' ? variables.endpoints.map(e, e) : " CEL_LIST("self.majorities_ring") "]"
+	 ".all(l, size(l) >= 3 && l.all(n, n in variables.endpoints && l.exists_one(m, m == n)))",
+	 "`majorities_ring` needs at least 3 different names of spec.endpoints"},
+	{CEL_IF("'of'", "has(self.bridge) && (type(self.of) == map || size(" CEL_LIST("self.of") ") >= 2) && "
+		CEL_EACH("'of'", "!(v in " CEL_LIST("self.bridge") ")")),
+	 "`of` requires `bridge`, and at least two other endpoints"},
+	{0},
+};
+/* clang-format on */
+
 const struct fault_type fault_type__partition = {
 	.options = KEYS(
 		"a partition", "Partitions the network between endpoints.", options,
 		.foreign = foreign_partition_keys,
 		.example =
-			"`{halves: [[web], [db]]}`, `{isolate: db}` or, for one direction, `{simplex: {from: db, to: web}}`"),
+			"`{halves: [[web], [db]]}`, `{isolate: db}` or, for one direction, `{simplex: {from: db, to: web}}`",
+		.policy = policy),
 	.offset = offsetof(struct fault, partition),
 	.read = read_partition,
 	.check_combination = check_combination,

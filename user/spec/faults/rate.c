@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "spec/faults/fault_type.h"
+#include "spec/parser/admission.h"
 #include "lib/clock.h"
 #include "lib/units.h"
 
@@ -44,10 +45,11 @@ static const struct option_def options[] = {
 	FIELD("bandwidth", BANDWIDTH, rate_limit, bytes_per_s, .required = true,
 	      .help = "Bandwidth limit."),
 	FIELD("burst", CUSTOM, rate_limit, burst_bytes, .parse = read_burst,
-	      .value_type = OPTION_SIZE, .example = "16kb", .def = "0",
+	      .value_type = OPTION_SIZE, .lo = 1, .hi = QUEUE_MAX_BYTES, .example = "16kb",
+	      .def = "0",
 	      .help = "Size of the token bucket: the data that may be sent at once after an idle period."),
 	OPTION("queue", CUSTOM, .parse = read_queue, .value_type = OPTION_SIZE,
-	       .pattern = "^ *[0-9]+(\\.[0-9]+)? ?[a-zA-Z]* *$", .example = "64kb", .def = "1s",
+	       .pattern = "^ *[0-9]+(\\.[0-9]+)?[a-zA-Z]* *$", .example = "64kb", .def = "1s",
 	       .help = "Queue limit, in bytes or as the maximum queueing delay."),
 	FIELD("per", ENUM, rate_limit, per, .choices = per_names, .def = "pair",
 	      .help = "What has this bandwidth: each pair of a sender and a receiver, like a link, or each sender, like its network device."),
@@ -94,9 +96,20 @@ static const struct foreign_spelling foreign_rate_keys[] = {
 };
 /* clang-format on */
 
+/* clang-format off */
+static const struct cel_rule policy[] = {
+	{CEL_EACH("'queue'", "v.matches('[smh] *$') ? " CEL_TIME("v") " > duration('0s') && " CEL_TIME("v") " <= duration('1m') : !v.matches('^[0-9]+$') || int(v) >= 1514"),
+	 "`queue` is out of range; expected at least 1514 bytes, or a delay above 0 and of at most 1m"},
+	{"!self.bandwidth.matches('[KMGT].*bps')", "`bandwidth` is ambiguous; expected e.g. mbit for bits or mbps for bytes"},
+	{CEL_MATCH("'queue'", "^ *([0-9.]+(?i:[kmg]?b|[kmg]ib|[kmg]bit)?|[0-9.]+[num]?s|[0-9.]{1,6}[mh]) *$"),
+	 "`queue` is not valid; expected bytes, e.g. 64kb, or a queueing delay, e.g. 50ms"},
+	{0},
+};
+/* clang-format on */
+
 const struct fault_type fault_type__rate = {
 	.options = KEYS("a rate", "Limits the bandwidth, and queues excess packets.", options,
-			.foreign = foreign_rate_keys),
+			.foreign = foreign_rate_keys, .policy = policy),
 	.offset = offsetof(struct fault, rate),
 	.defaults = defaults,
 	.describe = describe,

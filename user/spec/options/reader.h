@@ -118,6 +118,7 @@ struct option_table {
 	const char *example; /* a whole value, shown if the file has no mapping here; or NULL */
 	const struct foreign_spelling *foreign; /* keys that other tools have; or NULL */
 	const struct cel_rule *rules;		/* for the CRD; or NULL */
+	const struct cel_rule *policy; /* those that a CRD cannot have (policy.h); or NULL */
 };
 
 /* The YAML forms that a value may have, as a bit mask. */
@@ -137,6 +138,7 @@ struct option_def {
 	enum option_type type;
 	size_t offset;
 	bool required;
+	bool local_only;		/* the admission policy rejects it in a cluster */
 	const char *unless, *or_unless; /* not required if one of these other keys is present */
 	int id;				/* opaque value for the caller */
 	int64_t lo, hi;		 /* inclusive bounds; for a string, `hi` is the maximum length */
@@ -192,7 +194,7 @@ static inline bool option_table__has_scalar(const struct option_table *t)
 	}
 
 /* A duration, without surrounding whitespace. */
-#define TIME_PATTERN "(0|[0-9]+(\\.[0-9]+)? ?(ns|us|ms|s|m|h))"
+#define TIME_PATTERN "(0|[0-9]+(\\.[0-9]+)?(ns|us|ms|s|m|h))"
 
 /* Names have 1 to 63 bytes. */
 #define NAME_MAX_LEN 63

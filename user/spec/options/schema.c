@@ -26,9 +26,9 @@ static const char *const type_names[] = {"string", "integer", "number", "boolean
 /* --- scalars ---------------------------------------------------------------------------------- */
 
 #define NUMBER "[0-9]+(\\.[0-9]+)?"
-#define RATIO NUMBER " ?%?"
-#define BANDWIDTH NUMBER " ?([kKmMgGtT][iI]?)?([bB][iI][tT]|[bB][pP][sS])"
-#define BYTES NUMBER " ?(([kKmMgG][iI]?)?([bB]([iI][tT])?)?)"
+#define RATIO NUMBER "%?"
+#define BANDWIDTH NUMBER "([kKmMgGtT][iI]?)?([bB][iI][tT]|[bB][pP][sS])"
+#define BYTES NUMBER "([bB]|[kKmMgG]([iI]?[bB]|[bB][iI][tT]))?"
 #define ONE(x) "^ *" x " *$"
 #define RAMP(x) "^ *" x "(\\.\\." x ")? *$"
 
@@ -52,7 +52,7 @@ static const struct {
 	[OPTION_SIZE] = {IS_STRING | IS_INTEGER, RAMP(BYTES)},
 	[OPTION_NUMBER] = {IS_STRING | IS_NUMBER, RAMP(NUMBER)},
 	[OPTION_FRACTION] = {IS_STRING | IS_NUMBER, ONE(RATIO), .max = 1},
-	[OPTION_RATE] = {IS_STRING | IS_NUMBER, ONE(NUMBER " ?(/[smh])?")},
+	[OPTION_RATE] = {IS_STRING | IS_NUMBER, ONE(NUMBER "(/[smh])?")},
 	[OPTION_UNSUPPORTED] = {0},
 };
 
@@ -306,6 +306,14 @@ static json_t *of_option(const struct option_def *o, unsigned int forms, enum sc
 		set(s, "description", json_sprintf("%s Default: %s.", help, o->def));
 	else if (help)
 		set(s, "description", json_string(help));
+	return s;
+}
+
+json_t *schema__of_scalar(const struct option_def *o)
+{
+	json_t *s = json_object();
+
+	name_types(s, add_scalar(s, o), SCHEMA_KUBERNETES);
 	return s;
 }
 

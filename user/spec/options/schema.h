@@ -5,6 +5,7 @@
 
 #include <jansson.h>
 
+struct option_def;
 struct option_table;
 
 enum schema_dialect {
@@ -15,6 +16,9 @@ enum schema_dialect {
 
 /* The schema of a mapping with the keys of @t. */
 json_t *schema__build(const struct option_table *t, enum schema_dialect dialect);
+
+/* The Kubernetes schema of one scalar of @o, with its choices as a pattern. */
+json_t *schema__of_scalar(const struct option_def *o);
 
 /* With SCHEMA_KUBERNETES, this key says in words what `pattern` matches. No CRD may have it. */
 #define SCHEMA_EXPECTED "x-expected"

@@ -3,6 +3,7 @@
 
 #include "lib/cleanup.h"
 #include "lib/str/argv.h"
+#include "spec/parser/admission.h"
 #include "spec/parser/context.h"
 #include "spec/parser/value.h"
 
@@ -29,10 +30,18 @@ static const struct option_def exec_options[] = {
 	FIELD("container", STRING, api_probe, container,
 	      .help = "Container to run it in, if the pod has several."),
 };
+
+/* clang-format off */
+static const struct cel_rule exec_policy[] = {
+	{CEL_MATCH("'container'", "^" DNS_SEGMENT_REGEX "$"), "`container` is not valid; expected a-z, 0-9, `-` and `.`"},
+	{0},
+};
+/* clang-format on */
+
 const struct option_table exec_table =
 	KEYS("a command in a pod",
 	     "In a cluster: a command that runs in each pod of `endpoints`, as with kubectl exec.",
-	     exec_options);
+	     exec_options, .policy = exec_policy);
 
 static const struct option_def state_options[] = {
 	FIELD("apiVersion", STRING, api_probe, api_version, .required = true, .example = "apps/v1",
@@ -48,10 +57,21 @@ static const struct option_def state_options[] = {
 	FIELD("default", STRING, api_probe, fallback, .example = "\"0\"",
 	      .help = "Value if the field is missing; Kubernetes omits many that are 0. Without it, there is no result."),
 };
+
+/* clang-format off */
+static const struct cel_rule state_policy[] = {
+	{CEL_MATCH("'resource', 'name'", "^" DNS_SEGMENT_REGEX "$") " && " CEL_MATCH("'apiVersion'", "^" DNS_SEGMENT_REGEX "(/" DNS_SEGMENT_REGEX ")?$"),
+	 "`apiVersion`, `resource` or `name` is not valid; expected a-z, 0-9, `-` and `.`"},
+	{"has(self.field) ? !has(self.condition) : has(self.condition) && !has(self.default)",
+	 "expected either `condition`, or `field` and optionally `default`"},
+	{0},
+};
+/* clang-format on */
+
 const struct option_table state_table =
 	KEYS("the state of an object",
 	     "In a cluster: a condition or a field of an object in the experiment's namespace.",
-	     state_options);
+	     state_options, .policy = state_policy);
 
 /* These become parts of a path, which must name only what admission has authorized. */
 static void check_segments(struct reader *r, const struct yaml_node *map, const char *key,

@@ -8,6 +8,7 @@
 #include "spec/faults/fault_type.h"
 #include "spec/faults/match.h"
 #include "spec/options/reader.h"
+#include "spec/parser/admission.h"
 #include "spec/parser/context.h"
 #include "spec/parser/sections.h"
 #include "spec/parser/value.h"
@@ -37,9 +38,10 @@ static void read_flap(struct reader *r, const struct yaml_node *n, void *field)
 	reader__duration_range(r, n, FLAP_MIN_NS, max, &t->lo_ns, &t->hi_ns);
 }
 
-#define FLAP_TIME                                                                 \
-	.required = true, .parse = read_flap, .value_type = OPTION_DURATION_RAMP, \
-	.example = "0.5s..2s", .pattern = "^ *" TIME_PATTERN "(\\.\\." TIME_PATTERN ")? *$"
+#define FLAP_TIME                                                                     \
+	.required = true, .parse = read_flap, .lo = FLAP_MIN_NS, .hi = INT64_MAX / 4, \
+	.value_type = OPTION_DURATION_RAMP, .example = "0.5s..2s",                    \
+	.pattern = "^ *" TIME_PATTERN "(\\.\\." TIME_PATTERN ")? *$"
 
 static const struct option_def flap_options[] = {
 	FIELD("down", CUSTOM, flap, down, FLAP_TIME,
@@ -47,8 +49,18 @@ static const struct option_def flap_options[] = {
 	FIELD("up", CUSTOM, flap, up, FLAP_TIME,
 	      .help = "Duration of each inactive period, or a range to sample it from."),
 };
+
+/* clang-format off */
+static const struct cel_rule flap_policy[] = {
+	{CEL_EACH("'down', 'up'", "[v.split('..').map(s, duration(s.trim()))].all(p, p[0] <= p[size(p) - 1] && p[size(p) - 1] <= variables.end)"),
+	 "`down` or `up` is a descending range, or longer than the run"},
+	{0},
+};
+/* clang-format on */
+
 static const struct option_table flap_table =
-	KEYS("a flap", "Switches the fault on and off at random intervals.", flap_options);
+	KEYS("a flap", "Switches the fault on and off at random intervals.", flap_options,
+	     .policy = flap_policy);
 
 /* Checks the times of the fault @n against each other and against the duration of the run. */
 static void check_times(struct reader *r, const struct yaml_node *n, const struct fault *f)
@@ -251,11 +263,25 @@ static const struct option_def only_if_options[] = {
 	FIELD("follow", BOOL, only_if, follow, .def = "false",
 	      .help = "During its window, the fault is active whenever the endpoint has the role."),
 };
+
+/* clang-format off */
+static const struct cel_rule only_if_policy[] = {
+	{"variables.roles.exists(r, r.resource == self.resource && self.endpoint in " CEL_LIST("r.endpoints") ")",
+	 "there is no role probe of this endpoint and resource; expected both in `observe.roles`"},
+	{0},
+};
+/* clang-format on */
+
 static const struct option_table only_if_table =
 	KEYS("a condition", "Starts the fault only if an endpoint has a role at that time.",
-	     only_if_options);
+	     only_if_options, .policy = only_if_policy);
 
 #define TIME_MAX (INT64_MAX / 4)
+
+/* The types from `restart` on need a lab, or would run a program on the nodes of a cluster. */
+#define X(NAME, ...) TYPE_##NAME,
+enum { CHAOS_FAULTS(X) PROCESS_FAULTS(X) };
+#undef X
 
 /* Order matters: `to` depends on `from`, and every host must sample in the same order. */
 static const struct option_def fault_options[] = {
@@ -296,8 +322,9 @@ static const struct option_def fault_options[] = {
 	       .alternative =
 		       "`match: {http: POST}` to choose requests. For an error, use " FAULT_NO_RESPONSES),
 /* These are parsed by fault_type__parse(). */
-#define X(NAME, key, ...) \
-	OPTION(#key, MANUAL, .sub = &fault_type__##key.options, .forms = FORM_MAP | FORM_SCALAR),
+#define X(NAME, key, ...)                                                                        \
+	OPTION(#key, MANUAL, .sub = &fault_type__##key.options, .forms = FORM_MAP | FORM_SCALAR, \
+	       .local_only = TYPE_##NAME >= TYPE_RESTART),
 	CHAOS_FAULTS(X) PROCESS_FAULTS(X)
 #undef X
 };
@@ -329,8 +356,62 @@ static const struct foreign_spelling foreign_fault_keys[] = {
 };
 /* clang-format on */
 
-const struct option_table fault_table =
-	KEYS("a fault", "A fault.", fault_options, .foreign = foreign_fault_keys);
+/* clang-format off */
+#define CEL_KEY(NAME, key, ...) "'" #key "', "
+#define TYPE_KEYS CHAOS_FAULTS(CEL_KEY) PROCESS_FAULTS(CEL_KEY)
+#define IS_MATRIX "has(self.delay) && type(self.delay) == map && has(self.delay.matrix)"
+#define HAS_RAMP \
+	"[" CHAOS_FAULTS(CEL_KEY) "].filter(k, k in self && !(k in ['dns', 'partition'])).exists(k, " \
+	"(type(self[k]) == map ? self[k].map(j, self[k][j]) : [self[k]]).exists(v, size(string(v).split('..').filter(s, s != string(v).split('..')[0])) > 0))"
+
+static const struct cel_rule fault_policy[] = {
+	{CEL_HAS(TYPE_KEYS), "a fault has no type; expected e.g. partition, loss, delay or kill"},
+	{CEL_HAS("'partition', 'from', 'to'") " || " IS_MATRIX, "a fault has no endpoints; expected `from`, `to` or both"},
+	ENDPOINTS_RULE("'from', 'to', 'except'", "`from`, `to` or `except`"),
+	{CEL_IF("'internal'", "!has(self.from) || !has(self.to)"), "`internal` requires that `from` or `to` is omitted"},
+	{CEL_TIME("self.at") " < variables.end && (has(self.every) || " CEL_TIME("self.at") " + " CEL_TIME("self['for']") " <= variables.end)",
+	 "a fault starts or ends after the end of the run; expected a longer spec.duration"},
+	{"variables.spec.duration != 'until-stopped' || !" CEL_HAS("'after', 'for', 'every', 'flap'") " && " CEL_TIME("self.at") " == duration('0s')",
+	 "with `duration: until-stopped`, a fault is always active; expected `at: 0s` and no `for`, `every` or `flap`"},
+	{CEL_IF("'every'", "'for' in self && !has(self.flap) && (!has(self.at) || " CEL_TIME("self['for']") " <= " CEL_TIME("self.every") ")"),
+	 "`every` needs a `for` that is not longer, and cannot be combined with `flap`"},
+	{CEL_IF("'times'", CEL_HAS("'every', 'flap'")), "`times` requires `every` or `flap`"},
+	{"(variables.end - " CEL_TIME("self.at") " - duration('1ns')).getSeconds() >= " CEL_TIME("self.every") ".getSeconds() * (self.times - 1)",
+	 "not all `times` occurrences start before the run ends"},
+	{"has(self.ramp) ? " HAS_RAMP " : 'for' in self || !" HAS_RAMP,
+	 "a value A..B needs `ramp` or `for`, and `ramp` needs such a value"},
+	{CEL_IF("'partition', 'pause', 'kill'", CEL_COUNT(TYPE_KEYS) " == 1"),
+	 "partition, pause and kill cannot be combined with another type; expected a fault for each"},
+	{CEL_IF("'partition'", "!" CEL_HAS("'from', 'to', 'direction', 'internal'")),
+	 "a partition has its own sets; expected no `from`, `to`, `direction` or `internal`"},
+	{"!self.partition.l2 || size(self.match) == 0", "`match` cannot be combined with `l2: true`, because ARP has no ports"},
+	{CEL_IF("'pause', 'kill'", "has(self.to) && !" CEL_HAS("'from', 'direction', 'internal', 'except', 'match'") " && "
+		CEL_EACH("'to'", CEL_LIST("variables.endpoints[v]") ".all(s, has(s.pods) && !has(s.ports) && !has(s.proto))")),
+	 "pause and kill apply to processes; expected `to` alone, with pods without ports"},
+	{CEL_IF("'kill'", CEL_HAS("'for', 'flap'") " || size(variables.workloads) == 0 || variables.spec.duration == 'until-stopped'"),
+	 "with a workload, `kill` needs `for`: the time in which requests may fail"},
+	{CEL_COUNT(TYPE_KEYS) " == 1 || " CEL_PERCENT("(type(self.loss) == map ? self.loss.probability : self.loss)") " < 100.0"
+	 " || self.?match.?nth.hasValue() || self.?match.?first.hasValue()",
+	 "a loss of 100% drops all packets, so it cannot be combined with another type"},
+	{"self.loss != {} || self.?match.?nth.hasValue() || self.?match.?first.hasValue()", "`loss` has no value; expected e.g. 5%"},
+	{CEL_IF("'reorder'", "has(self.delay) && (type(self.delay) != map || self.delay.?order.orValue('') != 'keep')"),
+	 "`reorder` requires a `delay` without `order: keep`"},
+	{CEL_IF("'reset'", "!has(self.reject) && string(self.match.proto) in ['tcp', '6']"),
+	 "`reset` only applies to TCP, and cannot be combined with `reject`"},
+	{CEL_IF("'dns'", CEL_COUNT(TYPE_KEYS) " > 1 || type(self.dns) == map && (has(self.dns.answer) || has(self.dns.delay))"),
+	 "`dns` has no action; expected `answer`, `delay` or another fault type"},
+	{CEL_IF("'dns'", "!(has(self.delay) && has(self.dns.delay)) && !['http', 'requests', 'sni'].exists(k, k in self.match)"),
+	 "`dns` cannot be combined with a second `delay`, or with `http`, `requests` or `sni` in `match`"},
+	{"!(" IS_MATRIX ") || !" CEL_HAS("'from', 'to', 'direction', 'internal'"),
+	 "a matrix defines the endpoints; expected no `from`, `to`, `direction` or `internal`"},
+	{"['pause', 'kill'].all(k, !(k in self) || (type(self[k]) == map ? self[k].map(j, self[k][j]) : [self[k]]).all(v, !string(v).contains('${')))",
+	 "`pause` or `kill` has a `${...}` that no tool has replaced"},
+	{0},
+};
+/* clang-format on */
+
+const struct option_table fault_table = KEYS("a fault", "A fault.", fault_options,
+					     .foreign = foreign_fault_keys, .policy = fault_policy);
 
 static void check_name(struct reader *r, const struct yaml_node *n, size_t index)
 {

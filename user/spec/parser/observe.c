@@ -4,6 +4,7 @@
  */
 #include "spec/experiment/experiment.h"
 #include "spec/options/reader.h"
+#include "spec/parser/admission.h"
 #include "spec/parser/api_probe.h"
 #include "spec/parser/context.h"
 #include "spec/parser/sections.h"
@@ -148,7 +149,7 @@ static const struct option_def role_options[] = {
 	TLS_SWITCH(probe_spec, config.tls),
 	TLS_OPTIONS(probe_spec, config.tls),
 	FIELD("token_file", STRING, probe_spec, config.token_file,
-	      .help = "File with the authentication token."),
+	      .help = "File with the authentication token.", .local_only = true),
 	FIELD("user", CUSTOM, probe_spec, config.user, .parse = parse_credential,
 	      .value_type = OPTION_STRING, .help = "User to log in as."),
 	OPTION("token", CUSTOM, .parse = role_token, .value_type = OPTION_STRING,
@@ -175,7 +176,31 @@ static const struct option_def role_options[] = {
 	FIELD("every", DURATION, probe_spec, config.every_ns, .lo = NS_PER_MS, .hi = 60 * NS_PER_S,
 	      .def = "20ms", .help = "Interval between requests."),
 };
-static const struct option_table role_table = KEYS("a role", "A role probe.", role_options);
+
+/* clang-format off */
+static const struct cel_rule role_policy[] = {
+	{"self.system in variables.role_keys || variables.systems.exists(s, s.name == self.system)",
+	 "unknown `system`; expected a name of `systems`, or one that `chaos help system` lists"},
+	{"self.all(k, k in ['resource', 'system', 'endpoints', 'every'] || k in variables.role_keys[self.system].split(' ')"
+	 " || !variables.role_keys.exists(s, k in variables.role_keys[s].split(' ')))",
+	 "a key does not apply to this `system`; see `chaos help system`"},
+	{"variables.role_needs[self.system] in self", "a key that this `system` needs is missing, such as `vip` or `lease`"},
+	{CEL_MATCH("'resource'", "^[A-Za-z0-9][A-Za-z0-9_.-]{0,62}$"), "`resource` is not a valid name; expected at most 63 letters, digits, `-`, `_` and `.`"},
+	{CEL_EACH("'vip'", CEL_IS_IP("v")), "`vip` is not a valid address"},
+	{CEL_MATCH("'lease'", "^[a-z0-9.-]+/[a-z0-9.-]+$"), "`lease` is not valid; expected NAMESPACE/NAME"},
+	{CEL_IF("'url'", "!has(self.port)"), "the port is in `url` already"},
+	NETNS_ENDPOINTS_RULES,
+	URL_RULES("url"),
+	TLS_RULES,
+	LOGIN_RULE,
+	TOPIC_RULE,
+	CREDENTIALS_RULE,
+	{0},
+};
+/* clang-format on */
+
+static const struct option_table role_table =
+	KEYS("a role", "A role probe.", role_options, .policy = role_policy);
 
 static void check_role(struct reader *r, const struct yaml_node *n, const struct probe_spec *w)
 {
@@ -254,8 +279,18 @@ static const struct option_def promql_options[] = {
 	      .example = "rate(http_errors_total[1m]) < 5",
 	      .help = "PromQL comparison. It succeeds if it is true for any series. With `expect`: an expression, all of whose series are compared. At the end, an invariant waits for the next scrape."),
 };
+
+/* clang-format off */
+static const struct cel_rule promql_policy[] = {
+	URL_RULE("url"),
+	TEMPLATE_RULE("'query'", "`query`"),
+	{0},
+};
+/* clang-format on */
+
 static const struct option_table promql_table =
-	KEYS("a query", "Query to Prometheus or a compatible API.", promql_options);
+	KEYS("a query", "Query to Prometheus or a compatible API.", promql_options,
+	     .policy = promql_policy);
 
 static char *promql_url(const struct promql *q)
 {
@@ -345,8 +380,20 @@ static const struct option_def sql_options[] = {
 	TLS_SWITCH(custom_exchange, http.tls),
 	TLS_OPTIONS(custom_exchange, http.tls),
 };
+
+/* clang-format off */
+static const struct cel_rule sql_policy[] = {
+	TEMPLATE_RULE("'query', 'host'", "`query` or `host`"),
+	{"has(self.system) || self.port != 3306", "`port` is that of MySQL, but the default is PostgreSQL; expected `system`"},
+	TLS_RULES,
+	CREDENTIALS_RULE,
+	{0},
+};
+/* clang-format on */
+
 static const struct option_table sql_table =
-	KEYS("an SQL query", "Query to PostgreSQL, MySQL or MariaDB.", sql_options);
+	KEYS("an SQL query", "Query to PostgreSQL, MySQL or MariaDB.", sql_options,
+	     .policy = sql_policy);
 
 static void probe_sql(struct reader *r, const struct yaml_node *n, void *exchange)
 {
@@ -457,8 +504,28 @@ static const struct foreign_spelling foreign_invariant_keys[] = {
 };
 /* clang-format on */
 
+/* clang-format off */
+#define REQUEST_RULES \
+	{CEL_COUNT("'http', 'command', 'sql', 'promql', 'exec', 'state'") " == 1", \
+	 "expected exactly one of http, sql, promql, exec and state"}, \
+	NETNS_ENDPOINTS_RULES, \
+	{CEL_IF("'ok', 'value'", "!has(self.promql) && (!has(self.value) || has(self.expect) && self.value.contains('('))"), \
+	 "`value` needs `expect` and a group (...), and `promql` takes neither `ok` nor `value`"}, \
+	{"type(self.expect) != map && type(self.expect) != list && string(self.expect).matches(r'^\\s*([<>]=?|==|!=)?\\s*[-+]?[.]?[0-9]')", \
+	 "`expect` is not valid; expected a number or a comparison, e.g. 0 or \"<= 5\""}, \
+	{"has(self.state.field) == " CEL_HAS("'ok', 'expect'"), "the `field` of a `state` needs `ok` or `expect`, and a `condition` takes neither"}, \
+	{CEL_IF("'exec', 'state'", CEL_TIME("self.every") " >= duration('500ms')"), \
+	 "each evaluation is a request to the API server; expected `every` of at least 500ms"}
+
+static const struct cel_rule probe_policy[] = {
+	REQUEST_RULES,
+	{0},
+};
+/* clang-format on */
+
 static const struct option_table probe_table =
-	KEYS("a probe", "A health probe.", probe_options, .foreign = foreign_probe_keys);
+	KEYS("a probe", "A health probe.", probe_options, .foreign = foreign_probe_keys,
+	     .policy = probe_policy);
 
 static void check_name(struct reader *r, struct pos pos, const struct probe_spec *w)
 {
@@ -621,9 +688,19 @@ static const struct option_def invariant_options[] = {
 	FIELD("timeout", DURATION, probe_spec, config.timeout_ns, .lo = NS_PER_MS,
 	      .hi = 600 * NS_PER_S, .def = "5s", .help = "Timeout per evaluation."),
 };
+
+/* clang-format off */
+static const struct cel_rule invariant_policy[] = {
+	REQUEST_RULES,
+	{CEL_IF("'within'", "!has(self.when) && has(variables.spec.faults)"), "`within` needs a fault, and cannot be combined with `when`"},
+	{CEL_IF("'sql', 'promql'", CEL_HAS("'ok', 'expect'")), "`sql` needs `expect` or `ok`, and `promql` needs `expect`"},
+	{0},
+};
+/* clang-format on */
+
 const struct option_table invariant_table =
 	KEYS("an invariant", "A rule about the state of the system.", invariant_options,
-	     .foreign = foreign_invariant_keys);
+	     .foreign = foreign_invariant_keys, .policy = invariant_policy);
 
 void parse_invariant(struct reader *r, const struct yaml_node *n, void *probe)
 {
@@ -701,7 +778,8 @@ static void read_capture(struct reader *r, const struct yaml_node *n, void *capt
 }
 
 static const struct option_def observe_options[] = {
-	FIELD("capture", CUSTOM, experiment, capture, .parse = read_capture, .sub = &capture_table),
+	FIELD("capture", CUSTOM, experiment, capture, .parse = read_capture, .sub = &capture_table,
+	      .local_only = true),
 	FIELD("logs", BOOL, experiment, logs, .def = "true",
 	      .help = "Records the logs of lab nodes and of the selected processes, units, containers and pods, for the report. In a cluster, the namespace of the pods must allow it."),
 	OPTION("traffic", TABLE, .sub = &traffic_table),
@@ -737,8 +815,16 @@ static const struct option_def guard_options[] = {
 	OPTION("then", CUSTOM, .parse = guard_then, .choices = guard_actions, .def = "abort",
 	       .help = "Action: abort ends the run and removes the faults."),
 };
+
+/* clang-format off */
+static const struct cel_rule guard_policy[] = {
+	{CEL_MATCH("'when'", EXPECTATION_REGEX), "`when` is not valid; expected PATH OP VALUE, e.g. `writes.failed > 1000`"},
+	{0},
+};
+/* clang-format on */
+
 const struct option_table guard_table =
-	KEYS("a guard", "A condition that aborts the run.", guard_options);
+	KEYS("a guard", "A condition that aborts the run.", guard_options, .policy = guard_policy);
 
 void parse_guard(struct reader *r, const struct yaml_node *n, void *guard)
 {

@@ -8,6 +8,7 @@
 #include "spec/experiment/experiment.h"
 #include "spec/experiment/steps.h"
 #include "spec/options/reader.h"
+#include "spec/parser/admission.h"
 #include "spec/parser/context.h"
 #include "spec/parser/passes.h"
 #include "spec/parser/sections.h"
@@ -96,13 +97,13 @@ static const struct option_def spec_options[] = {
 	       .choices = run_durations, .pattern = " *" TIME_PATTERN " *", .example = "60s",
 	       .help = "Duration of the run, or until-stopped."),
 	OPTION("settle", CUSTOM, .parse = read_settle, .value_type = OPTION_DURATION,
-	       .example = "10s",
+	       .hi = DURATION_MAX_NS, .example = "10s",
 	       .help = "How long the system may settle after the clients have stopped, before its state is final. If omitted, the run waits while replicas differ or missing writes still arrive, for at most 30s."),
 	FIELD("allowHost", BOOL, experiment, allow_host, .def = "false",
 	      .help = "Allow faults in the network namespace that chaos itself runs in. Not available in a cluster."),
 	FIELD("maxEndpoints", UINT, experiment, max_endpoints, .lo = 1, .hi = 1000000,
 	      .help = "Refuse to run if the selectors match more processes, containers or pods than this."),
-	OPTION("lab", CUSTOM, .parse = parse_lab, .sub = &lab_table),
+	OPTION("lab", CUSTOM, .parse = parse_lab, .sub = &lab_table, .local_only = true),
 	OPTION("endpoints", CUSTOM, .parse = parse_endpoints, .sub = &selector_table,
 	       .forms = FORM_NAMED | FORM_MAP | FORM_SCALAR | FORM_LIST,
 	       .help = "Named targets for faults, probes and workloads. Each is a selector or a list of selectors. A selector is a mapping, or a string as on the command line, such as compose:shop/web."),
@@ -145,8 +146,27 @@ static const struct foreign_spelling foreign_spec_keys[] = {
 };
 /* clang-format on */
 
-const struct option_table spec_table = KEYS("spec", "Specification of the experiment.",
-					    spec_options, .foreign = foreign_spec_keys);
+/* clang-format off */
+static const struct cel_rule spec_policy[] = {
+	{"variables.end > duration('0s') && variables.end <= duration('720h') && !self.duration.matches('^[1-9][0-9]{6,}h')",
+	 "`duration` is out of range; expected more than 0 and at most 720h"},
+	{"variables.endpoints.all(n, n.matches(r'" NAME_PATTERN "') && size(n) <= 63 && !(n in ['all', 'other']))",
+	 "an endpoint has an invalid name; expected at most 63 letters, digits, `-`, `_` and `.`, and not `all` or `other`"},
+	{"variables.endpoints.all(n, self.endpoints[n] != [] && " CEL_LIST("self.endpoints[n]") ".all(s, type(s) == map) && " CEL_UNIQUE(CEL_LIST("self.endpoints[n]")) ")",
+	 "spec.endpoints needs different selectors such as {pods: {labels: {app: web}}}; `chaos run --kubeconfig` converts the short forms"},
+	{"[self.?faults.orValue([]), variables.steps, variables.systems, variables.workloads].all(items, "
+	 CEL_UNIQUE("items.filter(i, has(i.name)).map(i, i.name)") ")",
+	 "two faults, steps, systems or workloads have the same name"},
+	{CEL_UNIQUE("variables.roles.map(r, r.resource) + (self.?observe.?probes.orValue([]) + self.?invariants.orValue([])).map(p, p.name)"),
+	 "two roles, probes or invariants have the same name"},
+	{CEL_MATCH("'expect'", EXPECTATION_REGEX), "`expect` is not valid; expected PATH OP VALUE, e.g. `writes.lost == 0`"},
+	{0},
+};
+/* clang-format on */
+
+const struct option_table spec_table =
+	KEYS("spec", "Specification of the experiment.", spec_options, .foreign = foreign_spec_keys,
+	     .policy = spec_policy);
 
 static const char *const api_versions[] = {API_VERSION, NULL};
 static const char *const kinds[] = {"Experiment", NULL};

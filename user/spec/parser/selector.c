@@ -6,6 +6,7 @@
 #include "spec/parser/selector.h"
 #include "spec/experiment/experiment.h"
 #include "spec/options/reader.h"
+#include "spec/parser/admission.h"
 #include "spec/parser/context.h"
 #include "lib/array.h"
 #include "lib/cleanup.h"
@@ -289,8 +290,19 @@ static const struct option_def expression_options[] = {
 	OPTION("values", MANUAL, .value_type = OPTION_TEXT, .forms = FORM_LIST | FORM_NULL,
 	       .help = "Label values, for In and NotIn."),
 };
+
+/* clang-format off */
+static const struct cel_rule expression_policy[] = {
+	{CEL_MATCH("'key'", "^[^= [:cntrl:]]{1,506}$"), "`key` is not a valid label key; expected e.g. app.kubernetes.io/name"},
+	{"(self.operator in ['In', 'NotIn']) == (has(self.values) && self.values != null && self.values != [])",
+	 "the operators In and NotIn need `values`, and the others take none"},
+	{0},
+};
+/* clang-format on */
+
 const struct option_table pod_expression_table =
-	KEYS("an expression", "Label selector requirement.", expression_options);
+	KEYS("an expression", "Label selector requirement.", expression_options,
+	     .policy = expression_policy);
 
 static void add_expression(struct reader *r, const struct yaml_node *n,
 			   const struct expression_fields *x, struct selector_query *t)
@@ -386,9 +398,30 @@ static const struct foreign_spelling foreign_pod_keys[] = {
 };
 /* clang-format on */
 
+/* clang-format off */
+static const struct cel_rule pods_policy[] = {
+	{"size(self) > 0",
+	 "expected one of namespace, name, labels, node, namespaces, names, expressions, annotations, nodes, nodeLabels, phases, fields"},
+	{CEL_MATCH("'namespace', 'name', 'node', 'namespaces', 'nodes', 'container'", "^" OBJECT_NAME_REGEX "$"),
+	 "a namespace, pod, node or container has an invalid name"},
+	{CEL_MATCH("'names'", "^" OBJECT_NAME_REGEX "/" OBJECT_NAME_REGEX "$"), "`names` is not valid; expected NAMESPACE/NAME"},
+	{CEL_MATCH("'device'", "^[^/: [:cntrl:]]{1,15}$") " && " CEL_EACH("'process'", "size(v) <= 15"),
+	 "`device` or `process` is not valid; expected a name of at most 15 characters"},
+	{CEL_IF("'container', 'process'", "!has(self.device)"), "`device` cannot be combined with `container` or `process`"},
+	{CEL_MATCH("'phases'", "^(Pending|Running|Succeeded|Failed|Unknown)$"),
+	 "`phases` is not valid; expected Pending, Running, Succeeded, Failed or Unknown"},
+	{"['labels', 'annotations', 'nodeLabels', 'fields', 'expressions'].all(k, !(k in self) || (type(self[k]) == map || type(self[k]) == list) && size(self[k]) > 0)",
+	 "`labels`, `annotations`, `nodeLabels`, `fields` and `expressions` cannot be empty"},
+	LABELS_RULE("'labels', 'annotations', 'nodeLabels'"),
+	POD_FIELDS_RULE("fields"),
+	{0},
+};
+/* clang-format on */
+
 static const struct option_table pods_table =
 	KEYS("pods", "Kubernetes or podman pods, including those that start later.", pods_options,
-	     .foreign = foreign_pod_keys, .example = "`{namespace: shop, labels: {app: web}}`");
+	     .foreign = foreign_pod_keys, .example = "`{namespace: shop, labels: {app: web}}`",
+	     .policy = pods_policy);
 
 static bool parse_pods(struct reader *r, const struct yaml_node *n, struct selector_query *t)
 {
@@ -425,10 +458,19 @@ static const struct option_def pick_options[] = {
 	FIELD("value", UINT, pod_pick, value, .lo = 1, .hi = 1000000, .unit = "pods or percent",
 	      .help = "Number or percentage of pods, for fixed, fixed-percent and random-max-percent."),
 };
+
+/* clang-format off */
+static const struct cel_rule pick_policy[] = {
+	{"!(self.mode in ['all', 'one']) == has(self.value)", "the modes all and one take no `value`, and the others need it"},
+	{"!self.mode.endsWith('percent') || int(self.value) <= 100", "`value` is out of range; expected 1 to 100 percent"},
+	{0},
+};
+/* clang-format on */
+
 static const struct option_table pick_table = KEYS(
 	"a pick",
 	"Selects a subset of the pods. It is sampled at the start, so pods that start later are excluded.",
-	pick_options);
+	pick_options, .policy = pick_policy);
 
 static void parse_pick(struct reader *r, const struct yaml_node *n, struct selector_query *t)
 {
@@ -493,6 +535,22 @@ static bool parse_query(struct reader *r, const struct yaml_node *n, enum select
 /* The options that are kinds come first in selector_options. */
 #define N_KINDS 9
 
+/* clang-format off */
+#define CIDR_RULES \
+	{CEL_EACH("'cidr'", "[v.split('/')].all(p, " CEL_IS_IP("p[0]") " && size(p) <= 2 && (size(p) == 1" \
+		  " || p[1].matches('^[0-9]+$') && int(p[1]) <= (v.contains(':') ? 128 : 32)))"), \
+	 "`cidr` is not a valid network; expected e.g. 10.0.0.0/8 or fd00::/8"}, \
+	{CEL_EACH("'cidr'", "[v.findAll('[0-9]+').map(n, int(n))].all(p, v.contains(':') || [0, 1, 2, 3].all(i, p[4] >= 8 * i + 8" \
+		  " || p[i] % [256, 128, 64, 32, 16, 8, 4, 2][p[4] > 8 * i ? p[4] - 8 * i : 0] == 0))"), \
+	 "`cidr` has bits set past its prefix"}
+
+static const struct cel_rule exclude_policy[] = {
+	{CEL_COUNT("'pods', 'cidr'") " == 1 && !has(self.host)", "expected one of pods and cidr"},
+	CIDR_RULES,
+	{0},
+};
+/* clang-format on */
+
 static const struct option_def selector_options[];
 /* `not` has only these keys. */
 static const struct option_table exclude_table = {
@@ -501,12 +559,14 @@ static const struct option_table exclude_table = {
 	.v = selector_options,
 	.n = N_KINDS,
 	.scalar = SHORT_PATTERN,
+	.policy = exclude_policy,
 };
 
 static const struct option_def selector_options[] = {
 	OPTION("netns", MANUAL, .id = SELECTOR_NETNS, .value_type = OPTION_UINT, .hi = INT32_MAX,
 	       .pattern = "^.+$", .example = "db",
-	       .help = "Network namespace, by name, path or pid. With `interface`, the namespace of that device. Not available in a cluster."),
+	       .help = "Network namespace, by name, path or pid. With `interface`, the namespace of that device. Not available in a cluster.",
+	       .local_only = true),
 	OPTION("cidr", MANUAL, .id = SELECTOR_CIDR, .value_type = OPTION_STRING,
 	       .example = "10.0.0.0/8", .help = "IP address range, local or remote."),
 	OPTION("host", MANUAL, .id = SELECTOR_HOST, .value_type = OPTION_STRING,
@@ -514,19 +574,22 @@ static const struct option_def selector_options[] = {
 	       .help = "Addresses of a DNS name, which is re-resolved during the run."),
 	OPTION("interface", MANUAL, .id = SELECTOR_INTERFACE, .value_type = OPTION_STRING,
 	       .example = "eth0",
-	       .help = "Traffic on this network device. Not available in a cluster."),
+	       .help = "Traffic on this network device. Not available in a cluster.",
+	       .local_only = true),
 	OPTION("process", MANUAL, .id = SELECTOR_PROCESS, .sub = &process_table,
-	       .forms = FORM_MAP | FORM_SCALAR),
+	       .forms = FORM_MAP | FORM_SCALAR, .local_only = true),
 	OPTION("cgroup", MANUAL, .id = SELECTOR_CGROUP, .sub = &cgroup_table,
-	       .forms = FORM_MAP | FORM_SCALAR),
+	       .forms = FORM_MAP | FORM_SCALAR, .local_only = true),
 	OPTION("unit", MANUAL, .id = SELECTOR_UNIT, .value_type = OPTION_STRING,
 	       .example = "nginx.service",
-	       .help = "Processes of a systemd unit, by name or as a glob. Not available in a cluster."),
+	       .help = "Processes of a systemd unit, by name or as a glob. Not available in a cluster.",
+	       .local_only = true),
 	OPTION("container", MANUAL, .id = SELECTOR_CONTAINER, .sub = &container_table,
-	       .forms = FORM_MAP | FORM_SCALAR),
+	       .forms = FORM_MAP | FORM_SCALAR, .local_only = true),
 	OPTION("pods", MANUAL, .id = SELECTOR_PODS, .sub = &pods_table),
 	OPTION("ssh", MANUAL, .value_type = OPTION_STRING, .example = "admin@db1.example.org",
-	       .help = "Machine on which the selector is matched, as a destination of ssh. Alone, it selects that whole machine. Not available in a cluster."),
+	       .help = "Machine on which the selector is matched, as a destination of ssh. Alone, it selects that whole machine. Not available in a cluster.",
+	       .local_only = true),
 	OPTION("ports", MANUAL, PORTS_VALUE, .example = "[6379, 8000-8100]",
 	       .help = "Restricts the selector to these local ports."),
 	OPTION("proto", MANUAL, PROTO_VALUE,
@@ -548,9 +611,25 @@ static const struct foreign_spelling foreign_selector_keys[] = {
 };
 /* clang-format on */
 
+/* clang-format off */
+static const struct cel_rule selector_policy[] = {
+	{CEL_COUNT("'pods', 'cidr', 'host'") " == 1", "a selector needs exactly one of pods, cidr and host"},
+	CIDR_RULES,
+	{CEL_MATCH("'host'", "^" HOST_REGEX "$"), "`host` is not a valid host name; expected e.g. db.example.org"},
+	{CEL_IF("'pick'", "!has(self.cidr)"), "`pick` needs `pods`"},
+	{CEL_IF("'not'", "!has(self.host) && " CEL_UNIQUE(CEL_LIST("self.not")) " && " CEL_LIST("self.not")
+		".all(x, type(x) != map || has(x.pods) == has(self.pods))"),
+	 "`not` needs different selectors of the same kind: pods can only exclude pods, and networks only networks"},
+	PORTS_RULE("'ports'"),
+	PROTO_RULE("'ports'"),
+	{CEL_LIST("self.pods.phases") ".exists(p, !(p in ['Succeeded', 'Failed']))", "terminated pods have no network; expected the phase Running"},
+	{0},
+};
+/* clang-format on */
+
 const struct option_table selector_table =
 	KEYS("a selector", "Target of faults. One of " KINDS_TEXT ".", selector_options,
-	     .scalar = SHORT_PATTERN, .foreign = foreign_selector_keys);
+	     .scalar = SHORT_PATTERN, .foreign = foreign_selector_keys, .policy = selector_policy);
 
 /* --- one selector ----------------------------------------------------------------------------- */
 

@@ -6,6 +6,7 @@
 #include "spec/experiment/experiment.h"
 #include "spec/experiment/steps.h"
 #include "spec/options/reader.h"
+#include "spec/parser/admission.h"
 #include "spec/parser/context.h"
 #include "spec/parser/sections.h"
 #include "spec/parser/value.h"
@@ -40,10 +41,21 @@ static const struct option_def step_options[] = {
 	FIELD("template", STRING, step_entry, step.template, .example = "verify",
 	      .help = "For a task: its template in the Workflow."),
 };
+
+/* clang-format off */
+static const struct cel_rule step_policy[] = {
+	{"self.run != 'task'", "a task runs only in a Workflow"},
+	{"self == variables.steps[0] ? !('in' in self) : 'in' in self && variables.steps.exists(p, p != self && p.name == self['in'] && p.run in ['serial', 'parallel'])",
+	 "each step but the first needs `in`, with the name of a serial or parallel step"},
+	CONDITION_RULE("when"),
+	{0},
+};
+/* clang-format on */
+
 const struct option_table step_table = KEYS(
 	"a step",
 	"Steps whose timing depends on results. A fault is attached to one with `after: {step: NAME}`.",
-	step_options);
+	step_options, .policy = step_policy);
 
 /*
  * Makes step @index a child of the step named @in, which must be the previous step or one of its

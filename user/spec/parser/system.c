@@ -5,6 +5,7 @@
  */
 #include "spec/parser/system.h"
 #include "spec/options/reader.h"
+#include "spec/parser/admission.h"
 #include "spec/parser/context.h"
 #include "spec/parser/sections.h"
 #include "spec/parser/value.h"
@@ -99,8 +100,20 @@ static const struct option_def http_options[] = {
 	       .forms = FORM_SCALAR | FORM_LIST,
 	       .help = "Status codes and ranges that count as success."),
 };
+
+/* clang-format off */
+static const struct cel_rule http_policy[] = {
+	URL_RULES("url"),
+	TEMPLATE_RULE("'body'", "`body`"),
+	{CEL_EACH("'status'", CEL_ASCENDING("..")), "`status` is a descending range; expected e.g. 200..299"},
+	HEADERS_RULE,
+	TLS_RULES,
+	{0},
+};
+/* clang-format on */
+
 const struct option_table exchange_http_table =
-	KEYS("an HTTP exchange", "HTTP request to send.", http_options);
+	KEYS("an HTTP exchange", "HTTP request to send.", http_options, .policy = http_policy);
 
 void parse_http_exchange(struct reader *r, const struct yaml_node *n, void *obj)
 {
@@ -125,7 +138,7 @@ static void exchange_send(struct reader *r, const struct yaml_node *n, void *obj
 
 static const struct option_def exchange_options[] = {
 	OPTION("command", MANUAL, .value_type = OPTION_STRING,
-	       .help = "Command that performs the operation."),
+	       .help = "Command that performs the operation.", .local_only = true),
 	OPTION("sh", MANUAL, .value_type = OPTION_BOOL, .def = "false",
 	       .help = "Run the command with /bin/sh -c."),
 	OPTION("http", CUSTOM, .parse = parse_http_exchange, .sub = &exchange_http_table,
@@ -140,9 +153,17 @@ static const struct option_def exchange_options[] = {
 		"that indicates completion with no value, or with a different value than expected. The body of a proxy's error, such as 502, never matches."),
 	PATTERN("value", "whose first group captures a value, if `ok` does not."),
 };
+
+/* clang-format off */
+static const struct cel_rule operation_policy[] = {
+	{CEL_COUNT("'command', 'http', 'send'") " == 1", "expected one of `http` and `send`"},
+	{0},
+};
+/* clang-format on */
+
 static const struct option_table exchange_table =
 	KEYS("an operation", "Implementation of the operation: one of command, http and send.",
-	     exchange_options);
+	     exchange_options, .policy = operation_policy);
 
 /* --- checks and their operations -------------------------------------------------------------- */
 
@@ -389,9 +410,9 @@ static void workload_tcp(struct reader *r, const struct yaml_node *n, void *obj)
 
 static const struct option_def workload_options[] = {
 	OPTION("setup", CUSTOM, .parse = workload_setup, .sub = &setup_table,
-	       .forms = FORM_MAP | FORM_SCALAR),
+	       .forms = FORM_MAP | FORM_SCALAR, .local_only = true),
 	OPTION("session", CUSTOM, .parse = workload_session, .sub = &session_table,
-	       .forms = FORM_MAP | FORM_SCALAR),
+	       .forms = FORM_MAP | FORM_SCALAR, .local_only = true),
 	OPTION("tcp", CUSTOM, .parse = workload_tcp, .sub = &tcp_table,
 	       .forms = FORM_MAP | FORM_SCALAR),
 	OPTION("set", MANUAL, .sub = &set_table),
@@ -546,14 +567,16 @@ static const struct option_def system_options[] = {
 	FIELD("name", STRING, custom_system, name, .required = true, .hi = NAME_MAX_LEN,
 	      .pattern = NAME_PATTERN, .help = "Name that roles and workloads use in `system`."),
 	OPTION("command", CUSTOM, .parse = parse_command_probe, .value_type = OPTION_STRING,
-	       .help = "Probe with this command, which runs in the node's network namespace."),
+	       .help = "Probe with this command, which runs in the node's network namespace.",
+	       .local_only = true),
 	OPTION("sh", CUSTOM, .parse = system_sh, .value_type = OPTION_BOOL, .def = "true",
-	       .help = "Run the command with /bin/sh -c."),
+	       .help = "Run the command with /bin/sh -c.", .local_only = true),
 	OPTION("http", CUSTOM, .parse = parse_http_probe, .value_type = OPTION_STRING,
 	       .example = "http://${ip}:8080/status",
 	       .help = "Probe with an HTTP request to this URL."),
 	OPTION("tcp", CUSTOM, .parse = parse_tcp_probe, .sub = &probe_tcp_table),
-	OPTION("session", CUSTOM, .parse = parse_session_probe, .sub = &probe_session_table),
+	OPTION("session", CUSTOM, .parse = parse_session_probe, .sub = &probe_session_table,
+	       .local_only = true),
 	FIELD("leader", CUSTOM, custom_system, leader_re, .parse = read_role,
 	      .value_type = OPTION_STRING, .example = "\"role: leader\"",
 	      .help = "Regular expression that matches the response of a leader."),
@@ -568,7 +591,20 @@ static const struct option_def system_options[] = {
 	      .help = "Regular expression whose first group captures the epoch or term in the response."),
 	OPTION("workload", CUSTOM, .parse = parse_custom_workload, .sub = &custom_workload_table),
 };
-const struct option_table system_table = KEYS("a system", "A user-defined system.", system_options);
+
+/* clang-format off */
+static const struct cel_rule system_policy[] = {
+	{CEL_COUNT("'http', 'tcp'") " == (has(self.leader) ? 1 : 0) && " CEL_HAS("'leader', 'workload'"),
+	 "expected a `workload`, or a role probe with `leader` and one of `http` and `tcp`"},
+	{"['set', 'register', 'cas', 'counter', 'queue', 'lock', 'bank', 'request'].exists(k, k in self.workload)",
+	 "`workload` has no operations; expected one of set, register, cas, counter, queue, lock, bank, request"},
+	URL_RULES("http"),
+	{0},
+};
+/* clang-format on */
+
+const struct option_table system_table =
+	KEYS("a system", "A user-defined system.", system_options, .policy = system_policy);
 
 static void check_name(struct reader *r, struct pos pos, const struct custom_system *s)
 {

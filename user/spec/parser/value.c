@@ -2,6 +2,7 @@
 #include "spec/parser/value.h"
 #include "spec/experiment/condition.h"
 #include "spec/options/reader.h"
+#include "spec/parser/admission.h"
 #include "spec/parser/context.h"
 #include "lib/cleanup.h"
 #include "lib/memory.h"
@@ -235,19 +236,38 @@ static const struct option_def ref_options[] = {
 	OPTION("key", MANUAL, .value_type = OPTION_STRING, .required = true, .example = "password",
 	       .help = "Key in the Secret."),
 };
-static const struct option_table ref_table =
-	KEYS("a key of a Secret", "Reference to a key of a Secret.", ref_options);
+
+/* clang-format off */
+static const struct cel_rule ref_policy[] = {
+	{CEL_MATCH("'name'", "^[^./:?#%][^/:?#%]*$"), "`name` is not a valid name of a Secret"},
+	{0},
+};
+/* clang-format on */
+
+static const struct option_table ref_table = KEYS(
+	"a key of a Secret", "Reference to a key of a Secret.", ref_options, .policy = ref_policy);
 
 static const struct option_def secret_options[] = {
 	OPTION("secretKeyRef", MANUAL, .sub = &ref_table,
 	       .help = "In a cluster: the Secret key that holds the value."),
 	OPTION("file", MANUAL, .value_type = OPTION_STRING, .example = "/run/secrets/db",
-	       .help = "Outside a cluster: a file whose first line is the value."),
+	       .help = "Outside a cluster: a file whose first line is the value.",
+	       .local_only = true),
 	OPTION("env", MANUAL, .value_type = OPTION_STRING, .example = "DB_PASSWORD",
-	       .help = "Outside a cluster: an environment variable that holds the value."),
+	       .help = "Outside a cluster: an environment variable that holds the value.",
+	       .local_only = true),
 };
-const struct option_table secret_table = KEYS("a secret", "A literal value, or a reference to it.",
-					      secret_options, .scalar = ".", .brief = true);
+
+/* clang-format off */
+static const struct cel_rule secret_policy[] = {
+	{"has(self.secretKeyRef)", "expected a string or `secretKeyRef`"},
+	{0},
+};
+/* clang-format on */
+
+const struct option_table secret_table =
+	KEYS("a secret", "A literal value, or a reference to it.", secret_options, .scalar = ".",
+	     .brief = true, .policy = secret_policy);
 
 const struct option_table pem_table = {.what = "a file",
 				       .help = "A path, or in a cluster a Secret.",

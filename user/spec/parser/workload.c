@@ -3,6 +3,7 @@
 #include "spec/experiment/experiment.h"
 #include "spec/faults/endpoint_set.h"
 #include "spec/options/reader.h"
+#include "spec/parser/admission.h"
 #include "spec/parser/context.h"
 #include "spec/parser/sections.h"
 #include "spec/parser/value.h"
@@ -27,6 +28,14 @@
 #define HTTP_CLIENTS 1000
 #define STORE_CLIENTS 32
 
+/* The keys that all consumers have. */
+#define CONSUMER_KEYS "name consumes endpoints target clients at timeout ordered"
+/* The keys that a system has only if its driver lists them. */
+#define DRIVER_KEYS \
+	"user password database queue_type topic partitions replicas topic_config deduplicate acks isolation consistency"
+#define CONNECTION_KEYS \
+	"tls ca_file cert_file key_file insecure token sasl_mechanism session_settings wait_replicas"
+
 /* --- load model ------------------------------------------------------------------------------- */
 
 static const char *const load_modes[] = {[LOAD_OPEN] = "open", [LOAD_CLOSED] = "closed", NULL};
@@ -50,8 +59,20 @@ static const struct option_def retry_options[] = {
 	FIELD("budget", FRACTION, retry, budget,
 	      .help = "Retry budget: the maximum ratio of retries to operations."),
 };
+
+/* clang-format off */
+static const struct cel_rule retry_policy[] = {
+	{"self.all(k, k == 'policy' || self.policy != 'none' && (k == 'delay' ? self.policy == 'fixed'"
+	 " : !(k in ['base', 'cap']) || self.policy in ['exponential', 'full-jitter']))",
+	 "a key does not apply to this policy: fixed has `delay`, exponential and full-jitter have `base` and `cap`, and none has no keys"},
+	{CEL_TIME(CEL_GET("base", "'100ms'")) " <= " CEL_TIME(CEL_GET("cap", "'10s'")), "`cap` is below `base`"},
+	{0},
+};
+/* clang-format on */
+
 static const struct option_table retry_table =
-	KEYS("a retry policy", "Retry policy for failed operations.", retry_options);
+	KEYS("a retry policy", "Retry policy for failed operations.", retry_options,
+	     .policy = retry_policy);
 
 static void only_with(struct reader *r, const struct yaml_node *map, const char *key, bool allowed,
 		      const char *why)
@@ -244,8 +265,16 @@ static const struct option_def keys_options[] = {
 	      .hi = 10, .pattern = "^ *[0-9]+(\\.[0-9]+)? *$", .def = "0",
 	      .help = "Exponent of the Zipf distribution of keys; 0 is uniform."),
 };
+
+/* clang-format off */
+static const struct cel_rule keys_policy[] = {
+	{"double(self.zipf) > 0.0", "`zipf` is out of range; expected more than 0 and at most 10"},
+	{0},
+};
+/* clang-format on */
+
 static const struct option_table keys_table =
-	KEYS("keys", "With check none: the values of ${key}.", keys_options);
+	KEYS("keys", "With check none: the values of ${key}.", keys_options, .policy = keys_policy);
 
 static void read_keys(struct reader *r, const struct yaml_node *n, void *http)
 {
@@ -455,7 +484,7 @@ static bool is_one_of(const char *word, const char *const *choices)
 static void check_consumer_keys(struct reader *r, const struct yaml_node *n,
 				const struct workload *w, const struct store_ops *ops)
 {
-	static const char common[] = "name consumes endpoints target clients at timeout ordered";
+	static const char common[] = CONSUMER_KEYS;
 
 	for (size_t i = 0; i < workload_table.n; i++) {
 		const char *key = workload_table.v[i].key;
@@ -655,12 +684,12 @@ static const struct option_def workload_options[] = {
 	       .help = "System under test: a name in `systems`, or one that `chaos help system` lists."),
 	FIELD("command", CUSTOM, workload, command.line, .parse = read_command,
 	      .value_type = OPTION_STRING, .example = "pytest --junitxml=${results}",
-	      .help = "Instead of `system`: your own program, such as a test suite or k6, which runs once. Its exit status is judged. JUnit XML, the JSON output of k6 or JSON lines in the file ${results} become operations. Not available in a cluster."),
+	      .help = "Instead of `system`: your own program, such as a test suite or k6, which runs once. Its exit status is judged. JUnit XML, the JSON output of k6 or JSON lines in the file ${results} become operations. Not available in a cluster.", .local_only = true),
 	FIELD("sh", BOOL, workload, command.sh, .def = "false",
-	      .help = "Run the command with /bin/sh -c."),
+	      .help = "Run the command with /bin/sh -c.", .local_only = true),
 	FIELD("results", CUSTOM, workload, command.results, .parse = read_command,
 	      .value_type = OPTION_STRING, .example = "target/surefire-reports/*.xml",
-	      .help = "With command: a glob pattern for the files to which it writes its results, if not to ${results}."),
+	      .help = "With command: a glob pattern for the files to which it writes its results, if not to ${results}.", .local_only = true),
 	FIELD("check", CUSTOM, workload, check, .parse = read_word, .choices = check_names,
 	      .unit = "check",
 	      .help = "Data type that the clients operate on, and against which their history is checked."),
@@ -802,8 +831,74 @@ static const struct foreign_spelling foreign_workload_keys[] = {
 };
 /* clang-format on */
 
-const struct option_table workload_table = KEYS("a workload", "A client workload.",
-						workload_options, .foreign = foreign_workload_keys);
+/* clang-format off */
+#define IS_HTTP "self.system in ['http', 'grpc']"
+#define CHECK CEL_GET("check", "'none'")
+#define OBJECT "(self.check == 'session' ? 'register' : self.check)"
+
+static const struct cel_rule workload_policy[] = {
+	NETNS_ENDPOINTS_RULES,
+	ENDPOINTS_RULE("'target', 'read_from', 'resource'", "`target`, `read_from` or `resource`"),
+	{CEL_TIME("self.at") " < variables.end", "`at` is not before the end of the run"},
+	{"has(self.consumes) || self.system in variables.store_keys || variables.systems.exists(s, s.name == self.system && has(s.workload))",
+	 "unknown `system`; expected a name of `systems` with a workload, or one that `chaos help system` lists"},
+	{"has(self.consumes) || (" IS_HTTP " ? has(self.url) && " CHECK " == 'none' : has(self.check))",
+	 "the systems http and grpc need `url` and have no `check`, and the others need `check`"},
+	{"has(self.consumes) || " IS_HTTP " || (self.system in variables.store_keys ? self.check != 'none' && (self.check == 'log'"
+	 " ? self.system in variables.consumer_keys : " OBJECT " in variables.store_checks[self.system].split(' '))"
+	 " : variables.systems.exists(s, s.name == self.system && (self.check == 'none' || " OBJECT " in s.workload)))",
+	 "this `system` does not have this `check`; see `chaos help system`"},
+	{"has(self.consumes) ? variables.workloads.exists(w, w.name == self.consumes && w.?check.orValue('') == 'log')"
+	 " : " CHECK " != 'log' || variables.workloads.exists(w, w.?consumes.orValue('') == self.name)",
+	 "a workload with `check: log` needs another that `consumes` it, and only such a workload can be consumed"},
+	{"variables.workloads.filter(w, w.name == self.consumes).all(w, self.all(k, k in ('" CONSUMER_KEYS " ' + variables.consumer_keys[w.system]).split(' ')))",
+	 "a key does not apply to consumers of this system; see `chaos help system`"},
+	{CEL_IF("'group', 'session_timeout', 'commit_interval'", "has(self.consumes)"),
+	 "`group`, `session_timeout` and `commit_interval` only apply to a workload with `consumes`"},
+	{"has(self.consumes) || '" DRIVER_KEYS " " CONNECTION_KEYS " resource'.split(' ').all(k, !(k in self) || k in (" IS_HTTP " ? '" TLS_KEYS " token'"
+	 " : variables.store_keys[?self.system].orValue('')).split(' '))",
+	 "a key for the login, the connection or the topic does not apply to this `system`; see `chaos help system`"},
+	{CEL_IF("'consistency'", "self.consistency in variables.store_modes[self.system].split(' ') && " CHECK " != 'lock'"),
+	 "this `system` or `check` does not have this `consistency`"},
+	{IS_HTTP " ? !" CEL_HAS("'port', 'reads'") " : !" CEL_HAS("'url', 'method', 'body', 'expect_status', 'ok', 'headers', 'http2', 'connections'"),
+	 "url, method, body, expect_status, ok, headers, http2 and connections only apply to the systems http and grpc, and port and reads to the others"},
+	{"self.system == 'grpc' ? !" CEL_HAS("'body', 'http2'") " : !has(self.message)", "system grpc has `message`, and system http has `body` and `http2`"},
+	{"self.system == 'grpc' || self.method.matches(r'^[^a-z]') && self.method.matches(r'^" TOKEN_REGEX "$') && size(self.method) <= 32"
+	 " && (self.method != 'HEAD' || !" CEL_HAS("'body', 'ok'") ")",
+	 "`method` is not valid; expected e.g. GET, and no `body` or `ok` with HEAD"},
+	{"[{'accounts': 'bank', 'balance': 'bank', 'lease': 'lock', 'hold': 'lock', 'resource': 'lock', 'keys': 'none', 'read_from': 'session bank', 'deduplicate': 'log'}]"
+	 ".all(m, m.all(k, !(k in self) || " CHECK " in m[k].split(' ')))",
+	 "a key does not apply to this `check`: bank has accounts, balance and read_from; session has read_from; lock has lease, hold and resource; log has deduplicate; none has keys"},
+	{CEL_IF("'reads', 'ordered'", CHECK " != 'log'"), "`reads` and `ordered` do not apply to the producers of a log"},
+	{CEL_IF("'fenced'", "has(self.resource)"), "`fenced` needs a `resource` to fence"},
+	{CEL_GET("mode", "'open'") " == 'open' ? !has(self.think) : !" CEL_HAS("'rate', 'arrival', 'max_clients'"),
+	 "mode open has `rate`, `arrival` and `max_clients`, and mode closed has `think`"},
+	{"self.max_clients >= self.clients", "`max_clients` is below `clients`"},
+	{CEL_EACH("'expect_status'", CEL_ASCENDING("..")), "`expect_status` is a descending range; expected e.g. 200..299"},
+	URL_RULES("url"),
+	TEMPLATE_RULE("'body'", "`body`"),
+	HEADERS_RULE,
+	TLS_RULES,
+	LOGIN_RULE,
+	TOPIC_RULE,
+	CREDENTIALS_RULE,
+	{CEL_IF("'sasl_mechanism'", "has(self.user)"), "`sasl_mechanism` needs `user`"},
+	{CEL_IF("'port'", "self.system in variables.store_keys"), "a system of `systems` has no `port`"},
+	{CEL_IF("'session_timeout', 'commit_interval'", CEL_GET("group", "false") " || variables.workloads.all(w, w.name != self.consumes"
+		" || !variables.consumer_keys[w.system].contains('commit_interval'))"),
+	 "`session_timeout` and `commit_interval` only apply to `group: true`"},
+	{CEL_PAIRS("'topic_config', 'session_settings'", "type(v) != map && type(v) != list && v != ''"),
+	 "a setting of `topic_config` or `session_settings` has no value"},
+	{CEL_EACH("'expect_status'", "v.matches('^[0-9]') != (self.system == 'grpc')"),
+	 "`expect_status` is not valid; expected numbers for http, and names such as NOT_FOUND for grpc"},
+	{"[" CEL_TIME("self.lease") "].all(d, d == duration(string(d.getSeconds()) + 's'))", "`lease` is not a whole number of seconds"},
+	{0},
+};
+/* clang-format on */
+
+const struct option_table workload_table =
+	KEYS("a workload", "A client workload.", workload_options, .foreign = foreign_workload_keys,
+	     .policy = workload_policy);
 
 /* Reports the options of other checks. @s and @custom may be NULL. */
 static void check_object_options(struct reader *r, const struct yaml_node *n,
@@ -846,21 +941,20 @@ static void check_object_options(struct reader *r, const struct yaml_node *n,
 static void check_connection(struct reader *r, const struct yaml_node *n, const struct workload *w,
 			     const struct store_ops *s)
 {
-	static const char *const keys[] = {
-		"tls",	 "ca_file",	   "cert_file",	       "key_file",     "insecure",
-		"token", "sasl_mechanism", "session_settings", "wait_replicas"};
 	const size_t errors = reader__errors(r);
 
-	for (size_t i = 0; i < ARRAY_SIZE(keys); i++) {
-		const struct yaml_node *key = yaml__get(n, keys[i]);
+	for (size_t i = 0; i < workload_table.n; i++) {
+		const char *name = workload_table.v[i].key;
+		const struct yaml_node *key =
+			system__has(CONNECTION_KEYS, name) ? yaml__get(n, name) : NULL;
 
 		if (key && !system__has(sends_http(w) ? TLS_KEYS " token"
 					: s	      ? s->options
 						      : NULL,
-					keys[i]))
-			reader__error(r, key->pos, "`%s` does not apply to system %s%s", keys[i],
+					name))
+			reader__error(r, key->pos, "`%s` does not apply to system %s%s", name,
 				      w->system,
-				      !s && system__has(TLS_KEYS " token", keys[i])
+				      !s && system__has(TLS_KEYS " token", name)
 					      ? "; put it in the `http` of its operations"
 					      : "");
 	}
@@ -882,9 +976,6 @@ static void check_connection(struct reader *r, const struct yaml_node *n, const 
 static void check_workload_system(struct reader *r, const struct yaml_node *n,
 				  const struct workload *w)
 {
-	static const char *const keys[] = {"user",	  "password",	"database",  "queue_type",
-					   "topic",	  "partitions", "replicas",  "topic_config",
-					   "deduplicate", "acks",	"isolation", "consistency"};
 	const struct store_ops *s = find_store(w->system);
 	const struct custom_system *custom = s ? NULL : parse_find_system(r->e, w->system);
 	const struct yaml_node *check = yaml__get(n, "check");
@@ -908,14 +999,15 @@ static void check_workload_system(struct reader *r, const struct yaml_node *n,
 			      : is_check(w, "session") ? "; expected `register` in its workload"
 						       : "");
 	check_object_options(r, n, w, s, custom);
-	for (size_t i = 0; i < ARRAY_SIZE(keys); i++) {
-		const struct yaml_node *key = yaml__get(n, keys[i]);
+	for (size_t i = 0; i < workload_table.n; i++) {
+		const char *name = workload_table.v[i].key;
+		const struct yaml_node *key =
+			system__has(DRIVER_KEYS, name) ? yaml__get(n, name) : NULL;
 
-		if (key && (!s || !system__has(s->options, keys[i])))
+		if (key && (!s || !system__has(s->options, name)))
 			reader__error(
-				r, key->pos, "`%s` does not apply to system %s%s", keys[i],
-				w->system,
-				sends_http(w) && system__has("user password", keys[i])
+				r, key->pos, "`%s` does not apply to system %s%s", name, w->system,
+				sends_http(w) && system__has("user password", name)
 					? "; use `headers: {Authorization: {env: AUTH}}`, with `Basic` and the base64 of USER:PASSWORD in that variable"
 					: "");
 	}
