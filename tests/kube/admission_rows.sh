@@ -164,6 +164,10 @@ row Experiment "${experiment/5s/until-stopped}, allowHost: false"
 row Experiment "$experiment, allowHost: true" spec.allowHost
 row Experiment "$experiment, observe: {capture: {}}" 'spec.observe: .capture'
 row Experiment "$experiment, observe: {probes: [{name: p, endpoints: [a], command: date}]}" 'would run as root'
+row Experiment "$experiment, observe: {probes: [{name: p, http: 'http://a/'}]}" 'needs the .endpoints'
+row Experiment "$experiment, observe: {probes: [{name: p, endpoints: [a], http: 'file:///etc/passwd'}]}" 'not a valid URL'
+row Experiment "$experiment, observe: {roles: [{resource: r, system: patroni, endpoints: [a], user: u, password: {file: /a}}]}" 'not available in a cluster'
+row Experiment "$experiment, systems: [{name: s, command: date, leader: x}]" 'not available in a cluster'
 row ExperimentSchedule "schedule: '@daily', experiment: {${experiment/from: a/from: c}}" 'unknown endpoint'
 
 check='statusCheck: {type: HTTP, http: {url: "http://a/", headers: {A: [b, c]}, criteria: {statusCode: "200"}}}'

@@ -45,10 +45,14 @@ done
 check "a probe reaches the pod's loopback, but nothing that only the node can reach" \
 	kn wait experiment/reach --for=condition=Passed --timeout=90s
 
-# refused NAME PATTERN: the object on stdin is refused with a message that matches PATTERN.
+# refused NAME PATTERN: the object on stdin is refused with a message that matches PATTERN, or the admission policy
+# rejects it. admission_rows.sh gives such objects to an agent too.
 refused()
 {
-	kn apply -f - >"$work/$1" 2>&1
+	if ! kn apply -f - >"$work/$1" 2>&1; then
+		like "$1 is rejected" "netchaos-experiment-fields' denied" "$(<"$work/$1")"
+		return
+	fi
 	check "$1 is refused" wait_phase "experiment/$1" Refused 30
 	like "$1: the status gives the reason" "$2" "$(status "experiment/$1" .message)"
 }

@@ -57,16 +57,17 @@ like "kubectl explain describes a field" 'Delay added to each packet' \
 
 # --- the policy: Kubernetes 1.30 and later ---
 if k version -o json | jq -e '.serverVersion.minor | tonumber >= 30' >/dev/null; then
-	like "a lab is rejected" 'spec.lab' "$({
+	like "a lab is rejected" 'lab. is not available' "$({
 		experiment lab 20s
 		echo "  lab: {nodes: {n1: {run: sleep 10}}}"
 		echo "  faults: [{at: 1s, partition: {isolate: n1}}]"
 	} | refused)"
-	like "a process selector is rejected" 'expected pods, cidr or host' "$({
+	like "a process selector is rejected" 'process.* is not available' "$({
 		experiment process 20s
 		echo "  endpoints: {p: {process: etcd}}"
 		echo "  faults: [{at: 1s, from: p, loss: 5%}]"
 	} | refused)"
+	like "a ramp to a loss of 130% is rejected" 'spec.faults.loss.*at most 100%' "$(fault 'for: 5s, from: a, loss: 5%..130%' | refused)"
 	between begun 60s 'at: 1s, from: a, loss: 5%' | kn apply -f - >/dev/null
 	begun()
 	{
@@ -90,9 +91,12 @@ has_event()
 {
 	kn get events -o json | jq -r --arg n "$1" '.items[] | select(.involvedObject.name == $n) | .message' | grep -qE -- "$2"
 }
-fault 'from: {random: 1, of: c}, loss: 5%' unknown-endpoint | kn apply -f - >/dev/null
-check "an unknown endpoint: Refused" is_refused_with experiment/unknown-endpoint 'spec\.faults.*unknown endpoint `c`'
-check "an Event reports it too" wait_until 10 has_event unknown-endpoint 'spec\.faults'
+{
+	fault 'from: a, loss: 5%' unknown-metric
+	echo "  expect: [nothing.lost == 0]"
+} | kn apply -f - >/dev/null
+check "an unknown metric: Refused" is_refused_with experiment/unknown-metric 'spec\.expect.*unknown path'
+check "an Event reports it too" wait_until 10 has_event unknown-metric 'spec\.expect'
 {
 	experiment nobody 20s
 	echo "  endpoints: {x: {pods: {labels: {app: nobody}}}}"
@@ -120,8 +124,6 @@ chaos host '  action: loss
   selector: {labelSelectors: {name: host}}
   loss: {loss: "50"}' | kn apply -f - >/dev/null
 check "hostNetwork: Refused" is_refused_with networkchaos/host 'hostNetwork'
-fault 'from: a, loss: 5%..130%' percent | kn apply -f - >/dev/null
-check "a ramp to a loss of 130%: Refused" is_refused_with experiment/percent 'spec\.faults.*\.loss'
 is "none of the refused objects has started" "[null]" \
 	"$(kn get experiment,networkchaos -o json | jq -c '[.items[].status | select(.phase == "Refused").startAt] | unique')"
 finish
