@@ -454,6 +454,18 @@ run stale <<-'END'
 END
 like "the values of an earlier run are refused" 'already has values' "$out"
 
+on m1 redis-cli config set repl-diskless-sync-delay 0 >/dev/null
+on m2 redis-cli replicaof 10.77.0.1 6379 >/dev/null
+wait_until 60 on m2 sh -c 'redis-cli info replication | grep -q link_status:up'
+run lag <<-'END'
+	duration: 9s
+	endpoints: {a: ssh:m1, b: ssh:m2}
+	faults: [{name: cut, at: 0s, for: 4s, partition: {halves: [a, b]}}]
+	observe: {workloads: [{name: set, system: redis, check: set, endpoints: [a, b], reads: 0, rate: 20/s}]}
+END
+expect "a replica is sampled for the writes of other machines" lag '.reads.max_staleness_s > 1' true
+on m2 redis-cli replicaof no one >/dev/null
+
 # ---- servers at an address ----
 
 run address <<-'END'

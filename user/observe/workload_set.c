@@ -550,10 +550,8 @@ json_t *workload_set__last_acked(const struct workload_set *ws)
 void workload_set__set_remote_acked(struct workload_set *ws, const json_t *values)
 {
 	for (size_t i = 0; i < ws->n; i++)
-		load__set_remote_acked(
-			ws->v[i].load,
-			json__integer(json_object_get(values, ws->v[i].workload->name), "value",
-				      -1));
+		load__set_remote_acked(ws->v[i].load,
+				       json_object_get(values, ws->v[i].workload->name));
 }
 
 static bool has_clients(const struct workload_set *ws, const struct instance *instance)

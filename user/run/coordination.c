@@ -54,7 +54,7 @@ bool coordination__needs_decider(const struct experiment *e)
 
 json_t *coordination__report(const struct experiment *e, const json_t *status)
 {
-	bool roles = false, checks = false, writes = false, reads = false;
+	bool roles = false, checks = false, writes = false;
 
 	for (size_t i = 0; i < e->n_faults; i++) {
 		roles |= e->faults[i].only_if.resource || e->faults[i].after.leader_change;
@@ -62,25 +62,26 @@ json_t *coordination__report(const struct experiment *e, const json_t *status)
 	}
 	for (size_t i = 0; i < e->n_steps; i++)
 		checks |= e->steps[i].kind == STEP_CHECK;
-	for (size_t i = 0; i < e->n_workloads; i++)
-		reads |= e->workloads[i].reads > 0;
 	return json_pack("{s:o*,s:o*,s:O*,s:O*,s:O*}", "roles", roles ? roles_of(status) : NULL,
 			 "checks", checks ? checks_of(status) : NULL, "writes",
 			 writes ? json_object_get(status, "writes") : NULL, "last_acked",
-			 reads ? json_object_get(status, "last_acked") : NULL, "decisions",
+			 json_object_get(status, "last_acked"), "decisions",
 			 json_object_get(status, "decisions"));
 }
 
-/* Keeps the latest acknowledged write of each workload. */
-static void keep_latest(json_t *latest, const json_t *writes)
+/* Adds the last acknowledged @writes of one machine to the list of each workload. */
+static void collect_acked(json_t *lists, const json_t *writes)
 {
 	const char *workload;
 	json_t *x;
 
-	json_object_foreach((json_t *)writes, workload, x)
-		if (json__integer(x, "t_ns", 0) >
-		    json__integer(json_object_get(latest, workload), "t_ns", 0))
-			json_object_set(latest, workload, x);
+	json_object_foreach((json_t *)writes, workload, x) {
+		if (!json_is_object(x))
+			continue;
+		if (!json_object_get(lists, workload))
+			json_object_set_new(lists, workload, json_array());
+		json_array_append(json_object_get(lists, workload), x);
+	}
 }
 
 json_t *coordination__view(const json_t *reports, const char *node, const struct decider *decider)
@@ -95,7 +96,7 @@ json_t *coordination__view(const json_t *reports, const char *node, const struct
 			continue;
 		json_object_update(roles, json_object_get(report, "roles"));
 		writes += CLAMP(json__integer(report, "writes", 0), 0, WRITES_MAX);
-		keep_latest(last_acked, json_object_get(report, "last_acked"));
+		collect_acked(last_acked, json_object_get(report, "last_acked"));
 	}
 	if (decider->node && !strcmp(decider->node, node))
 		return json_pack("{s:o,s:O,s:I,s:I}", "last_acked", last_acked, "roles", roles,

@@ -122,6 +122,19 @@ static void add_to_batch(struct ledger *g, struct batch_ring *r, int64_t value, 
 	pthread_mutex_unlock(&g->m->lock);
 }
 
+void ledger__record_remote(struct ledger *g, size_t instance, int64_t value)
+{
+	struct batch_ring *r = &g->m->rings[instance];
+	const uint64_t n = r->n;
+	const int64_t now = clock__now();
+
+	if (n && r->v[(n - 1) % BATCHES].value == value)
+		return;
+	/* This needs no lock, because nobody else writes here and a batch is complete when counted. */
+	r->v[n % BATCHES] = (struct write_batch){now, now, value, value};
+	r->n = n + 1;
+}
+
 int64_t ledger__current(const struct ledger *g, const struct request *rq)
 {
 	return g->m->current[rq->key % KEYS];

@@ -37,6 +37,11 @@ int64_t ledger__current(const struct ledger *g, const struct request *rq);
 /* Record the response to @rq. @overwritten is what ledger__current() has returned. */
 void ledger__record(struct ledger *g, size_t instance, const struct request *rq,
 		    const struct response *resp, int64_t overwritten, bool retried);
+/*
+ * In the controller: another machine reports that @instance has acknowledged @value, or repeats
+ * that. The write is dated now, so the lag that it shows is a lower bound.
+ */
+void ledger__record_remote(struct ledger *g, size_t instance, int64_t value);
 /* @value was read, so it must stay, even if its write was never acknowledged. */
 void ledger__expect(struct ledger *g, int64_t value);
 /* Return whether @g includes all values of @other (see ledger__new_like()), or just the highest. */

@@ -6,6 +6,7 @@
 #include "spec/experiment/footprint.h"
 #include "lib/cleanup.h"
 #include "lib/algo/hash.h"
+#include "lib/json.h"
 #include "lib/memory.h"
 #include "spec/options/reader.h"
 #include "record/fields.h"
@@ -359,14 +360,34 @@ json_t *load__last_acked(const struct load *l)
 
 	if (!ns || !l->journal)
 		return NULL;
-	return json_pack("{s:I,s:I}", "value", (json_int_t)l->common->own_acked, "t_ns",
-			 (json_int_t)(ns - journal__shared_t0(l->journal)));
+	return json_pack("{s:I,s:I,s:I}", "value", (json_int_t)l->common->own_acked, "t_ns",
+			 (json_int_t)(ns - journal__shared_t0(l->journal)), "instance",
+			 (json_int_t)l->common->own_acked_instance);
 }
 
-void load__set_remote_acked(struct load *l, int64_t value)
+void load__set_remote_acked(struct load *l, const json_t *writes)
 {
-	if (value > 0 && value != l->remote_acked && value <= VALUE_MAX)
-		l->common->last_acked = l->remote_acked = value;
+	int64_t latest = 0, latest_ns = INT64_MIN;
+	const json_t *x;
+	size_t i;
+
+	json_array_foreach(writes, i, x) {
+		const int64_t value = json__integer(x, "value", -1),
+			      t_ns = json__integer(x, "t_ns", 0);
+		const size_t instance = (size_t)json__integer(x, "instance", -1);
+
+		if (value <= 0 || value > VALUE_MAX)
+			continue;
+		if (l->ledger && instance < l->n_instances &&
+		    l->instances[instance].instance.netns_fd < 0)
+			ledger__record_remote(l->ledger, instance, value);
+		if (t_ns > latest_ns) {
+			latest_ns = t_ns;
+			latest = value;
+		}
+	}
+	if (latest && latest != l->remote_acked)
+		l->common->last_acked = l->remote_acked = latest;
 }
 
 void load__latency(const struct load *l, struct load_latency *ret)

@@ -84,6 +84,7 @@ struct load_shared {
 	_Atomic int64_t last_acked; /* value that was acknowledged last; -1 = none yet */
 	_Atomic int64_t own_acked,
 		own_acked_ns; /* the last value acknowledged on this machine, and when */
+	_Atomic size_t own_acked_instance;
 	/* the longest delay until an acknowledged write was visible on the same server */
 	_Atomic int64_t visibility_ns;
 };

@@ -158,7 +158,7 @@ static void test_a_view_has_the_reports_of_the_others(void **state)
 	json_auto_t *reports = load(
 		"{'m1': {'roles': {'a': [1]}, 'writes': 2, 'last_acked': {'w': {'value': 9, 't_ns': 1}}}, 'm2': {'roles': 7, 'writes': -5, 'last_acked': {'w': {'value': 3, 't_ns': 2}}}, 'm3': {'roles': {'c': [3]}, 'writes': 40}}");
 	json_auto_t *expected = load(
-		"{'roles': {'a': [1]}, 'writes': 2, 'lead_ns': 5, 'last_acked': {'w': {'value': 3, 't_ns': 2}}}");
+		"{'roles': {'a': [1]}, 'writes': 2, 'lead_ns': 5, 'last_acked': {'w': [{'value': 9, 't_ns': 1}, {'value': 3, 't_ns': 2}]}}");
 	json_auto_t *view = coordination__view(reports, "m3", &(struct decider){"m3", 5});
 
 	(void)state;
