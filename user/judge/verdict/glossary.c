@@ -22,6 +22,17 @@ static void print_metric(FILE *f, const struct metric *m)
 		fprintf(f, "      Also named %s.\n", m->old_name);
 }
 
+/* An expectation writes latency.intended_ms.p50 as latency.intended.p50. */
+static bool starts_with(const char *path, const char *prefix)
+{
+	const char *unit = strstr(path, "_ms.");
+	const size_t n = unit ? (size_t)(unit - path) : 0;
+
+	if (unit && !strncmp(path, prefix, n) && prefix[n] == '.')
+		return starts_with(unit + strlen("_ms"), prefix + n);
+	return !strncmp(path, prefix, strlen(prefix));
+}
+
 size_t glossary__print(FILE *f, const char *start)
 {
 	char prefix[160], path[160], old[200];
@@ -34,7 +45,7 @@ size_t glossary__print(FILE *f, const char *start)
 		metric__strip_indexes(m->path, path, sizeof(path));
 		last = strrchr(path, '.') ?: path;
 		snprintf(old, sizeof(old), "%.*s.%s", (int)(last - path), path, m->old_name ?: "");
-		if (strncmp(path, prefix, strlen(prefix)) && (!m->old_name || strcmp(old, prefix)))
+		if (!starts_with(path, prefix) && (!m->old_name || strcmp(old, prefix)))
 			continue;
 		print_metric(f, m);
 		n++;
