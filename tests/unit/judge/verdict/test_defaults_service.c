@@ -617,9 +617,9 @@ static void half_of_all_responses_are_errors(void **state)
 
 /*
  * One client in a closed loop, whose responses take the @before and @after times in turn, which end
- * with 0. The request in flight at the cut from 10 to 15 s is served after it.
+ * with 0. The request in flight at the cut from 10 to 15 s is served after it. Returns the recovery time.
  */
-static void closed_loop(const int *before, const int *after, int end_ms, const char *verdict)
+static double closed_loop(const int *before, const int *after, int end_ms, const char *verdict)
 {
 	_cleanup_json_ json_t *s = NULL;
 	struct ev_record e;
@@ -644,6 +644,7 @@ static void closed_loop(const int *before, const int *after, int end_ms, const c
 	ev__phase(&e, end_ms, "final");
 	s = ev__complete(&e, 60000);
 	assert_string_at(s, "verdict", verdict);
+	return json_number_value(json_object_get(json_object_get(s, "recovery"), "time_s"));
 }
 
 static void a_slow_closed_loop_recovers(void **state)
@@ -656,6 +657,9 @@ static void a_slow_closed_loop_recovers(void **state)
 	closed_loop(uneven, uneven, 30000, "pass");
 	closed_loop(even, (const int[]){4000, 4000, 0}, 30000, "fail");
 	closed_loop(uneven, (const int[]){1500, 6000, 0}, 30000, "unknown");
+	/* A difference that chance explains is no evidence of a late recovery. */
+	assert_true(closed_loop((const int[]){20, 20, 20, 20, 600, 0},
+				(const int[]){20, 20, 20, 20, 900, 0}, 19000, "unknown") < 1);
 }
 
 /*

@@ -584,7 +584,7 @@ static struct recovery_time review_sparse(const struct history *h, const struct 
 		return x;
 	if (s.after.n && RECOVERED_CLOSED * s.after.sum <= s.after.n)
 		return until_next_demand(b->v[i].demand, w.start_ns, s.in_flight_ns);
-	if (x.ns != HISTORY_NEVER || (s.after.n && is_slower(&s.before, &s.after)))
+	if (s.after.n ? is_slower(&s.before, &s.after) : x.ns != HISTORY_NEVER)
 		return x;
 	return (struct recovery_time){ns < window__length(w) ? ns : window__length(w), true};
 }
