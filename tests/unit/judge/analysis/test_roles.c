@@ -62,6 +62,37 @@ static void only_a_replica_may_refuse(void **state)
 	}
 }
 
+/* n2 is a follower whose samples end at the fault, and which then refuses reads as well as writes. */
+static void a_follower_that_served_reads_may_not_refuse_them(void **state)
+{
+	(void)state;
+	for (int sampled = 0; sampled < 2; sampled++) {
+		_cleanup_json_ json_t *s = NULL;
+		struct ev_record e;
+
+		ev__open(&e);
+		ev__line(&e, "{\"t_ns\":0,\"type\":\"run\",\"version\":2,\"name\":\"test\","
+			     "\"duration_ns\":30000000000,\"traffic_bin_ns\":100000000,"
+			     "\"nodes\":[\"n1\",\"n2\",\"n3\"],\"faults\":[" CUT "],"
+			     "\"resources\":[" ROLES "],\"workloads\":[" WORKLOAD_OF("own") "]}");
+		ev__armed(&e, "cut", 10000);
+		ev__cleared(&e, "cut", 20000, 1);
+		ev__roles(&e, "n2", 0, 30000, 0, -1);
+		if (sampled)
+			ev__line(&e,
+				 "{\"t_ns\":5000000000,\"type\":\"replica\",\"workload\":\"set\","
+				 "\"node\":\"n2\",\"has_until_ns\":4900000000}");
+		for (int k = 1; k < 300; k++) {
+			ev__add(&e, "n1", k, 100 * k, 100 * k + 1, "ok");
+			refuse(&e, "add", 100 * k + 10, "error_response");
+			if (k >= 250)
+				refuse(&e, "read", 100 * k + 20, "error_response");
+		}
+		s = ev__complete(&e, 30000);
+		assert_number(s, "requests.failed", sampled ? 50 : 0);
+	}
+}
+
 /* Both accept writes until a fault at 10 s. From then on n2 refuses them. */
 static json_t *stops_accepting(const char *workload, const char *cause, int n1_from, int n1_to)
 {
@@ -265,6 +296,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(only_a_replica_may_refuse),
+		cmocka_unit_test(a_follower_that_served_reads_may_not_refuse_them),
 		cmocka_unit_test(one_of_several_writers_is_no_replica),
 		cmocka_unit_test(phases_classify_requests_as_the_run_does),
 		cmocka_unit_test(a_follower_forwards_to_the_leader_of_its_epoch),

@@ -173,6 +173,33 @@ static bool served_reads(const struct history *h, size_t workload, int node)
 	return served_ns != HISTORY_NONE && served_ns >= end_ns - NS_PER_S;
 }
 
+bool finals__is_read_replica(const struct history *h, size_t workload, int node)
+{
+	int64_t fault_ns = INT64_MAX, acked_ns = INT64_MAX;
+
+	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++)
+		if (f->actual.n && f->actual.v[0].start_ns < fault_ns)
+			fault_ns = f->actual.v[0].start_ns;
+	for (size_t i = 0; i < h->n_ops && history__op(h, i).return_ns < fault_ns; i++) {
+		const struct history_op o = history__op(h, i);
+
+		if (o.workload != (int)workload || o.kind != OP_ADD || o.outcome != OP_OK)
+			continue;
+		if (o.node == node)
+			return false;
+		acked_ns = o.return_ns < acked_ns ? o.return_ns : acked_ns;
+	}
+	/* A sample reads nothing until it knows of a write, and in a cluster it may know of none. */
+	for (size_t i = 0; i < h->n_replica_samples; i++) {
+		const struct history_replica_sample *s = &h->replica_samples[i];
+
+		if (s->workload == (int)workload && s->node == node && s->t_ns < fault_ns &&
+		    s->t_ns - NS_PER_S > acked_ns && h->n_hosts <= 1)
+			return true;
+	}
+	return false;
+}
+
 /* Decides whether the node whose last read @f has failed is a replica. */
 static void classify_failed_read(const struct history *h, const struct history_final *f,
 				 struct finals *x)
@@ -181,7 +208,8 @@ static void classify_failed_read(const struct history *h, const struct history_f
 	const size_t workload = (size_t)f->workload;
 
 	x->is_replica[f->node] =
-		state != SERVER_EXITED && (!f->no_replica || served_reads(h, workload, f->node));
+		state != SERVER_EXITED && (!f->no_replica || served_reads(h, workload, f->node) ||
+					   finals__is_read_replica(h, workload, f->node));
 	x->loading |= state == SERVER_RESTARTED && has_acknowledged(h, workload, f->node);
 }
 

@@ -48,6 +48,11 @@ void finals__compute(const struct history *h, size_t workload, const struct clai
  * of others still ran, or HISTORY_NEVER.
  */
 int64_t finals__earliest_read(const struct history *h, size_t workload);
+/*
+ * Returns whether @node served reads of @workload before the first fault, while only others accepted
+ * writes. If it refuses reads later, the reason is not that it is no leader.
+ */
+bool finals__is_read_replica(const struct history *h, size_t workload, int node);
 void finals__free(struct finals *f);
 /* Returns 1 if the replicas have diverged, 0 if they have not, or -1 if that is unknown. */
 int finals__diverged(const struct finals *f);

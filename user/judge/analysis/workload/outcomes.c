@@ -21,6 +21,7 @@
 #include "judge/analysis/connectivity.h"
 #include "judge/analysis/intervals.h"
 #include "judge/analysis/leadership/claims.h"
+#include "judge/analysis/workload/finals.h"
 #include "lib/array.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
@@ -57,6 +58,7 @@ struct site {
 	int64_t reads_pending;	/* served since its last refused write */
 	int64_t replica_reads;	/* served between two refused writes */
 	int64_t refused_reads;
+	bool is_read_replica;	 /* finals__is_read_replica(), if it has refused a read */
 	int64_t last_failure_ns; /* when a request that was sent last failed */
 };
 
@@ -105,7 +107,7 @@ static bool is_refused(const struct classifier *c, const struct history_op *o, e
 static bool may_be_replica(const struct classifier *c, const struct history_op *o)
 {
 	const struct site *s = site_of(c, o);
-	const bool serves_reads = s->replica_reads > READS_IN_FLIGHT;
+	const bool serves_reads = s->replica_reads > READS_IN_FLIGHT || s->is_read_replica;
 	const int server = workload__server(c->h, (size_t)o->workload, o->node);
 	bool known_follower = false;
 
@@ -195,8 +197,12 @@ static void find_replicas(struct classifier *c)
 			c->writers[o.workload].baseline_nodes++;
 		}
 	}
-	for (size_t i = 0; i < n_sites; i++)
+	for (size_t i = 0; i < n_sites; i++) {
 		end_refusals(c->t, &c->sites[i], INT64_MAX);
+		c->sites[i].is_read_replica =
+			c->sites[i].refused_reads &&
+			finals__is_read_replica(c->h, i / c->h->nodes.n, (int)(i % c->h->nodes.n));
+	}
 }
 
 static bool is_declined(const struct classifier *c, const struct history_op *o)
