@@ -275,4 +275,19 @@ wait_until 60 grep -q "f17: first packet hit" "$tmp/fault"
 heal
 n=$(jq '.faults[] | select(.name == "f17").hits.dropped' "$tmp/run/summary.json")
 check "18 consecutive faults: the last one hits as well ($n packets)" test "${n:-0}" -gt 0 || diag "$(cat "$tmp/fault")"
+
+# ---- endpoints that are isolated together ----
+
+serve "$B" 7321
+cat >"$tmp/together.yaml" <<END
+apiVersion: netchaos.dev/v1alpha1
+kind: Experiment
+spec:
+  duration: 200s
+  endpoints: {app: netns:$A, db: {netns: $B, ports: 7321}}
+  faults: [{name: cut, at: 0s, partition: {isolate: [app, db]}}]
+END
+start_and_wait_armed run "$tmp/together.yaml" --out "$tmp/together"
+check "isolated endpoints reach each other, although only one has ports" wait_until 30 echoes "$A" 192.0.2.2 7321
+heal
 finish

@@ -59,6 +59,7 @@ void dp_plan__reset(struct dp_plan *p)
 		}
 		free(f->edges);
 		free(f->excluded);
+		free(f->isolated);
 		free(f->table);
 		free(f->name);
 	}

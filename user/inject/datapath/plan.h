@@ -98,6 +98,8 @@ struct dp_fault {
 	bool internal;	  /* a side with @any includes the members of the other side */
 	size_t *excluded; /* members whose packets the fault does not affect */
 	size_t n_excluded;
+	size_t *isolated; /* members that no side with @any includes, whichever edge they are in */
+	size_t n_isolated;
 	/*
 	 * When the fault is active (borrowed); NULL: always. next_window is the first window that
 	 * has not ended. If it changes while dataplane__has_deferred_rules() is true, call

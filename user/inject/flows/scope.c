@@ -64,6 +64,7 @@ static void fault__reset(struct scope_fault *f)
 		side__reset(&f->edges[i].to);
 	}
 	side__reset(&f->except);
+	side__reset(&f->isolated);
 	free(f->edges);
 	free(f->sports);
 	free(f->dports);
@@ -241,7 +242,7 @@ static bool read_fault(const struct scope_run *r, const json_t *j, struct scope_
 	ok = f->name && read_ranges(j, "sports", &f->sports, &f->n_sports) &&
 	     read_ranges(j, "dports", &f->dports, &f->n_dports) &&
 	     read_ranges(j, "ports", &f->ports, &f->n_ports) &&
-	     read_side(r, j, "except", &f->except);
+	     read_side(r, j, "except", &f->except) && read_side(r, j, "isolated", &f->isolated);
 	json_array_foreach(edges, i, e) {
 		f->n_edges++;
 		ok = ok && read_side(r, e, "from", &f->edges[i].from) &&
@@ -465,6 +466,9 @@ bool scope_fault__matches(struct scope_run *r, const struct scope_fault *f, uint
 	to_bits = members_of(r, to);
 	if (f->except.members &&
 	    (in_members(r, &f->except, from_bits) || in_members(r, &f->except, to_bits)))
+		return false;
+	if (f->isolated.members && in_members(r, &f->isolated, from_bits) &&
+	    in_members(r, &f->isolated, to_bits))
 		return false;
 	for (size_t i = 0; i < f->n_edges; i++) {
 		const struct scope_edge *e = &f->edges[i];

@@ -30,7 +30,8 @@ struct scope_fault {
 	bool not_ports; /* neither of the two may be in ports */
 	struct scope_edge *edges;
 	size_t n_edges;
-	struct scope_side except; /* neither end may be one of its members */
+	struct scope_side except;   /* neither end may be one of its members */
+	struct scope_side isolated; /* not both ends may be */
 
 	bool active;
 	int64_t until_ns; /* CLOCK_MONOTONIC; the fault ends by itself at this time */

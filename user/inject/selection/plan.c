@@ -554,17 +554,22 @@ static int add_edge(const struct plan *p, struct dp_fault *f, struct edge_end fr
 
 /*
  * Endpoints that are isolated together still reach each other, so the other side is everyone
- * outside the whole set.
+ * outside the whole set, even if its members have different ports and so are in different edges.
  */
 static int add_together(const struct plan *p, struct dp_fault *f, const struct edges *edges)
 {
 	_cleanup_free_ size_t *named = xcalloc(edges->n + 1, sizeof(*named));
+	_cleanup_free_ const struct selection_member **members = NULL;
 	struct edge_end set = {.v = named}, any = {0};
+	size_t n;
 	int r;
 
 	for (size_t i = 0; i < edges->n; i++)
 		if (edges->v[i].to == EDGE_ANY)
 			named[set.n++] = edges->v[i].from;
+	members = members_of(p, set, &n);
+	for (size_t i = 0; i < n; i++)
+		*ARRAY_ADD(f->isolated, f->n_isolated) = members[i]->member;
 	r = add_edge(p, f, set, any);
 	if (r)
 		return r;

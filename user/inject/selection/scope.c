@@ -151,21 +151,28 @@ static json_t *edges_json(const struct dp_plan *p, const struct dp_fault *f)
 	return a;
 }
 
+static json_t *members_json(const size_t *v, size_t n)
+{
+	json_t *a = json_array();
+
+	for (size_t i = 0; i < n; i++)
+		json_array_append_new(a, json_integer((json_int_t)v[i]));
+	return json_pack("{s:o}", "members", a);
+}
+
 static json_t *fault_json(const struct dp_plan *p, const struct dp_fault *f, const struct fault *of)
 {
 	const struct chaos_match *m = &f->rule.match;
-	json_t *excluded = json_array();
 	char description[256];
 
-	for (size_t i = 0; i < f->n_excluded; i++)
-		json_array_append_new(excluded, json_integer((json_int_t)f->excluded[i]));
-	return json_pack("{s:s,s:s,s:i,s:o,s:o,s:o,s:b,s:o,s:{s:o}}", "name", f->name, "does",
+	return json_pack("{s:s,s:s,s:i,s:o,s:o,s:o,s:b,s:o,s:o,s:o}", "name", f->name, "does",
 			 fault__describe(of, description, sizeof(description)), "proto", m->proto,
 			 "sports", ranges_json(m->sport, m->n_sport), "dports",
 			 ranges_json(m->dport, m->n_dport), "ports",
 			 ranges_json(m->port, m->n_port), "not_ports",
 			 m->flags & CHAOS_MATCH_NOT_PORT, "edges", edges_json(p, f), "except",
-			 "members", excluded);
+			 members_json(f->excluded, f->n_excluded), "isolated",
+			 members_json(f->isolated, f->n_isolated));
 }
 
 static json_t *exempt_json(const struct dp_exempt *x)

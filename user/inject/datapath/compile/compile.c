@@ -78,6 +78,7 @@ struct compiler {
 	struct set_edge *edges;
 	size_t n_edges;
 	uint32_t *excluded;	    /* per fault: the excluded set, or SET_ANY for none */
+	uint32_t *isolated;	    /* the same for dp_fault.isolated */
 	struct csr netns_instances; /* the instances that are the whole netns or a device of it */
 	ssize_t *member_netns;	    /* its first namespace, ignoring by_socket; -1: none */
 	bool *by_socket;	    /* per netns: it has members that are selected by socket */
@@ -399,16 +400,26 @@ static int build_edges(struct compiler *c)
 	return 0;
 }
 
+static int optional_set(struct compiler *c, const struct dp_fault *f, size_t *members, size_t n,
+			uint32_t *ret)
+{
+	const struct dp_side side = {.members = members, .n_members = n, .any = !n};
+
+	return side_set(c, f, &side, &c->sets, ret);
+}
+
 static int build_excluded(struct compiler *c)
 {
 	c->excluded = xcalloc(c->plan->n_faults, sizeof(*c->excluded));
+	c->isolated = xcalloc(c->plan->n_faults, sizeof(*c->isolated));
 	for (size_t i = 0; i < c->plan->n_faults; i++) {
 		const struct dp_fault *f = &c->plan->faults[i];
-		const struct dp_side side = {
-			.members = f->excluded, .n_members = f->n_excluded, .any = !f->n_excluded};
+		int r;
 
-		int r = side_set(c, f, &side, &c->sets, &c->excluded[i]);
-
+		r = optional_set(c, f, f->excluded, f->n_excluded, &c->excluded[i]);
+		if (r)
+			return r;
+		r = optional_set(c, f, f->isolated, f->n_isolated, &c->isolated[i]);
 		if (r)
 			return r;
 	}
@@ -1662,12 +1673,19 @@ static bool list_at(const struct compiler *c, const struct group_list *l, size_t
 	return l->v || l->except == SET_ANY || !compiler__group_has(c, *ret, l->except);
 }
 
+/* Returns the set that is left out of the side SET_ANY of @e, whose other side is @other. */
+static uint32_t not_in_any(const struct compiler *c, const struct set_edge *e, uint32_t other)
+{
+	if (c->plan->faults[e->fault].internal)
+		return SET_ANY;
+	return c->isolated[e->fault] != SET_ANY ? c->isolated[e->fault] : other;
+}
+
 static int edge_uses(struct compiler *c, const struct csr *set_groups, const struct set_edge *e,
 		     bool observe_only, struct edge_uses *u)
 {
-	const bool internal = c->plan->faults[e->fault].internal;
-	struct group_list from = side_groups(c, set_groups, e->from, internal ? SET_ANY : e->to);
-	struct group_list to = side_groups(c, set_groups, e->to, internal ? SET_ANY : e->from);
+	struct group_list from = side_groups(c, set_groups, e->from, not_in_any(c, e, e->to));
+	struct group_list to = side_groups(c, set_groups, e->to, not_in_any(c, e, e->from));
 	uint32_t s, d, excluded = c->excluded[e->fault];
 	int r;
 
@@ -2184,6 +2202,7 @@ static void compiler__reset(struct compiler *c)
 	free(c->by_socket);
 	free(c->edges);
 	free(c->excluded);
+	free(c->isolated);
 	intern__reset(&c->rule_lists);
 	free(c->slot_cache);
 	free(c->member_sig);
