@@ -14,6 +14,8 @@
 
 #include <fcntl.h>
 #include <malloc.h>
+#include <netinet/in.h>
+#include <netinet/tcp.h>
 #include <pthread.h>
 #include <signal.h>
 #include <stdarg.h>
@@ -141,6 +143,36 @@ static int setup(const struct worker_job *job, struct error *err)
 					(getuid() ? 0 : CAP_BIT(CAP_DAC_OVERRIDE)));
 }
 
+/* The handler of SIGURG. Descriptors are allocated from the lowest, so a long gap is their end. */
+static void abort_unreachable(int sig)
+{
+	enum { GAP = 1024 };
+	const int saved_errno = errno;
+
+	(void)sig;
+	for (int fd = 0, last = 0; fd < last + GAP; fd++) {
+		struct tcp_info info = {0};
+		socklen_t size = sizeof(info);
+
+		if (!getsockopt(fd, IPPROTO_TCP, TCP_INFO, &info, &size) || errno != EBADF)
+			last = fd;
+		if (info.tcpi_state == TCP_SYN_SENT || info.tcpi_retransmits)
+			shutdown(fd, SHUT_RDWR);
+	}
+	errno = saved_errno;
+}
+
+static void handle_sigurg(void)
+{
+	const struct sigaction action = {.sa_handler = abort_unreachable, .sa_flags = SA_RESTART};
+	sigset_t set;
+
+	sigemptyset(&set);
+	sigaddset(&set, SIGURG);
+	sigaction(SIGURG, &action, NULL);
+	sigprocmask(SIG_UNBLOCK, &set, NULL);
+}
+
 static _Noreturn void worker_main(const struct worker_job *job, int status_w, pid_t parent)
 {
 	struct error err = {0};
@@ -157,6 +189,7 @@ static _Noreturn void worker_main(const struct worker_job *job, int status_w, pi
 	if (write(status_w, &err, sizeof(err)) != sizeof(err) || r)
 		_exit(1);
 	close(status_w);
+	handle_sigurg();
 	job->run(job->arg);
 	/* _exit(), not exit(): the buffers and exit handlers belong to the parent. */
 	_exit(0);
@@ -268,6 +301,13 @@ bool worker__has_failed(const struct worker *w, char *buf, size_t size)
 	else
 		snprintf(buf, size, "SIG%s", sigabbrev_np(info.si_status) ?: "?");
 	return true;
+}
+
+void worker__abort_unreachable(const struct worker *w, int64_t from_ns, int64_t until_ns)
+{
+	for (int64_t at = from_ns; w->pid && at < until_ns && wait__for(w->pidfd, POLLIN, at) <= 0;
+	     at = clock__now() + 50 * NS_PER_MS)
+		kill(w->pid, SIGURG);
 }
 
 bool worker__join(struct worker *w, int64_t until_ns)

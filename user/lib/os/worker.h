@@ -82,6 +82,11 @@ void worker__signal_stop(const struct worker *w);
  * "SIGSEGV", in @buf.
  */
 bool worker__has_failed(const struct worker *w, char *buf, size_t size);
+/*
+ * Wait until the worker has exited, at most until @until_ns. From @from_ns on, abort its TCP
+ * connections whose peer does not acknowledge, as after the peer has got another address.
+ */
+void worker__abort_unreachable(const struct worker *w, int64_t from_ns, int64_t until_ns);
 /* Stop the worker and wait for it, killing it at @until_ns. Returns whether run() returned. */
 bool worker__join(struct worker *w, int64_t until_ns);
 

@@ -27,6 +27,7 @@
  * How long clients may take to stop on a busy host, in addition to the timeout of their attempts.
  */
 #define STOP_NS (10 * NS_PER_S)
+#define UNREACHABLE_NS (250 * NS_PER_MS) /* a little more than the first timeout of TCP */
 /* How often clients check whether the start time is set. */
 #define START_POLL_NS (10 * NS_PER_MS)
 
@@ -458,6 +459,7 @@ static void record_stats(struct load *l)
 void load__suspend(struct load *l, size_t index, bool remote)
 {
 	worker__signal_stop(&l->instances[index].worker);
+	l->instances[index].suspended_ns = clock__now();
 	l->instances[index].instance.netns_fd = -1; /* the caller may close it now */
 	l->instances[index].instance.remote = remote;
 }
@@ -465,10 +467,12 @@ void load__suspend(struct load *l, size_t index, bool remote)
 void load__join(struct load *l, size_t index)
 {
 	struct load_worker *p = &l->instances[index];
+	const int64_t until_ns = clock__now() + POOL_RETRY_NS + l->cfg.w.timeout_ns + STOP_NS;
 
-	if (!worker__join(&p->worker,
-			  clock__now() + POOL_RETRY_NS + l->cfg.w.timeout_ns + STOP_NS) &&
-	    !p->counts->ended)
+	/* Requests to an address that is gone would hold up the new clients, and the whole run. */
+	if (p->suspended_ns > p->resumed_ns)
+		worker__abort_unreachable(&p->worker, p->suspended_ns + UNREACHABLE_NS, until_ns);
+	if (!worker__join(&p->worker, until_ns) && !p->counts->ended)
 		l->unrecorded = p->instance.node;
 }
 

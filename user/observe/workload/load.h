@@ -151,7 +151,8 @@ const char *load__has_failed(const struct load *l, char *buf, size_t size);
 /*
  * These handle an instance whose network namespace has gone, or has moved to another node
  * (@remote). load__suspend() signals its clients to stop. load__join() waits for them, at most one
- * timeout. load__resume() restarts them in the new namespace. In the open model, operations that
+ * timeout, and aborts their connections to peers that are gone. load__resume() restarts them in
+ * the new namespace. In the open model, operations that
  * were due in between are recorded as failed and never sent; after @remote they are skipped.
  * @aux_ip is the new address for all clients, or NULL if unchanged. If load__resume() fails,
  * the clients stay stopped.

@@ -31,8 +31,9 @@ struct load_worker {
 	struct load *load;
 	struct load_instance instance; /* the namespace, and the server to use */
 	struct worker worker;
-	int64_t resumed_ns; /* when its clients were resumed; 0: they were never suspended */
-	bool skip_overdue;  /* they skip operations that were due before @resumed_ns */
+	int64_t suspended_ns; /* when its clients were last suspended, or 0 */
+	int64_t resumed_ns;   /* when its clients were resumed; 0: they were never suspended */
+	bool skip_overdue;    /* they skip operations that were due before @resumed_ns */
 	struct instance_counts *counts;
 };
 
