@@ -60,23 +60,31 @@ heal
 ip netns exec "$B" python3 -m http.server -d "$tmp/lab" 8080 >/dev/null 2>&1 &
 bg+=($!)
 check "a server outside a lab" wait_until 120 ip netns exec "$A" bash -c 'exec 2>&- 3<>/dev/tcp/192.0.2.2/8080'
+C=pc$$
+pair_cleanup()
+{
+	ip netns del "$C"
+}
+add_netns "$C"
+ip -n "$C" addr add 198.51.100.9/24 dev lo
 cat >"$tmp/host.yaml" <<EOF
 apiVersion: netchaos.dev/v1alpha1
 kind: Experiment
 spec:
   duration: 10m
-  endpoints: {web: "netns:$B", address: 192.0.2.2, unnamed: 192.0.2.7}
+  endpoints: {web: "netns:$B", address: 192.0.2.2, unnamed: 192.0.2.7, replicas: ["netns:$B", "netns:$C"]}
   faults: [{name: act, at: 1s, to: web, command: {run: "readlink /proc/self/ns/mnt >$tmp/mnt", sh: true}}]
   observe:
     probes: [{name: lookup, command: getent hosts unnamed, ok: 192.0.2.7, every: 1s, timeout: 30s}]
     workloads:
       - {name: name, system: http, url: "http://web:8080/", rate: 3/s, timeout: 30s}
+      - {name: replicas, system: http, url: "http://replicas:8080/", rate: 3/s, timeout: 30s}
       - {name: ip, system: http, url: "http://\${web.ip}:8080/", rate: 3/s, timeout: 30s}
       - {name: cidr, system: http, url: "http://\${address.ip}:8080/", rate: 3/s, timeout: 30s}
 EOF
 ip netns exec "$A" "${own_hosts[@]}" "$CHAOS" run - --out "$tmp/host" <"$tmp/host.yaml" >"$tmp/fault" 2>&1 &
 fault=$!
-for workload in name ip cidr; do
+for workload in name replicas ip cidr; do
 	check "clients on this machine reach an endpoint by $workload" wait_until 60 served host $workload ||
 		diag "$(cat "$tmp/fault")"
 done

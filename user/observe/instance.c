@@ -590,16 +590,15 @@ static char *hosts_of(const struct instances *set, bool all)
 
 	for (size_t i = 0; e->resolved && i < e->n_endpoints; i++) {
 		const char *name = e->endpoints[i].name;
-		const struct instance *p;
-		size_t n;
 
 		if (!e->endpoints[i].n_selectors ||
 		    !(all || endpoint__is_named_in(name, e->resolved)))
 			continue;
-		p = only_address(set, name, &n);
-		if (p && !p->lab)
-			text__add(&t, "%s %s\n", is_on_this_machine(p) ? local_address(p) : p->ip,
-				  name);
+		/* As in Compose, the name of a service with replicas has all their addresses. */
+		for (const struct instance *p = NULL; (p = instances__next(set, name, p));)
+			if (*p->ip && !p->lab)
+				text__add(&t, "%s %s\n",
+					  is_on_this_machine(p) ? local_address(p) : p->ip, name);
 	}
 	return text__take(&t);
 }
