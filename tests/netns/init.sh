@@ -92,6 +92,32 @@ like "the service is found by its calls" ": tree:$app( |$)" "$out"
 like "and its call is cut" "^    - .*halves: " "$out"
 kill "$app" "$proxy"
 
+# This stands in for Docker's, with the same name and options.
+cat >"$tmp/docker-proxy" <<'END'
+#!/bin/sh
+exec python3 -c 'import ctypes, socket, sys, threading
+ctypes.CDLL(None).prctl(15, b"docker-proxy")
+def copy(a, b):
+    while data := a.recv(4096):
+        b.sendall(data)
+server = socket.create_server(("127.0.0.1", int(sys.argv[2])))
+while True:
+    ends = server.accept()[0], socket.create_connection((sys.argv[4], int(sys.argv[6])))
+    for pair in ends, ends[::-1]:
+        threading.Thread(target=copy, args=pair, daemon=True).start()' "$@"
+END
+ip netns exec "$A" sh "$tmp/docker-proxy" -host-port 6379 -container-ip 192.0.2.2 -container-port 6379 &
+proxy=$!
+bg+=("$proxy")
+wait_until 120 listens 6379
+PORT=8083 ip netns exec "$A" python3 "$(dirname "$0")/tools/shop.py" redis=127.0.0.1 &
+app=$!
+bg+=("$app")
+check "a service that uses a published port responds" wait_until 120 ip netns exec "$A" curl -sf http://127.0.0.1:8083/
+init "through docker-proxy" "pid:$app" --url http://localhost:8083/cart
+like "the server behind it is cut off as a whole" "^    - .*isolate: ($B|redis)" "$out"
+kill "$app" "$proxy"
+
 # shellcheck disable=SC2016
 init "a URL that looks like a template" "pid:$web" "netns:$B" --url 'http://localhost:8080/cart?q=${x}'
 

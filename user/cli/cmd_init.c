@@ -123,6 +123,14 @@ static bool is_used(const struct survey *v, const struct app_service *x)
 	return false;
 }
 
+static bool is_proxied(const struct survey *v, const struct app_service *x)
+{
+	for (const struct service_call *c = v->calls; c < v->calls + v->n_calls; c++)
+		if (c->to == x && c->proxied)
+			return x != v->entry;
+	return false;
+}
+
 /* Appends the faults on @x from time @at on, as comments unless @active. Returns when they end. */
 static int add_faults(struct text *t, const struct survey *v, const struct app_service *x, int at,
 		      bool active)
@@ -143,7 +151,12 @@ static int add_faults(struct text *t, const struct survey *v, const struct app_s
 				      !y->known && (y->own || v->entry->proxy)))
 			text__add(&callers, "%s%s", callers.n ? ", " : "", y->name);
 	}
-	has_callers = callers.n;
+	has_callers = callers.n && !is_proxied(v, x);
+	if (is_proxied(v, x))
+		text__add(
+			t,
+			"    # docker-proxy hides who calls %s, so its faults hit all its clients.\n",
+			x->name);
 	text__add(t, "%s{name: %s-down, at: %ds, for: %ds, partition: ", prefix, x->name, at,
 		  partition_s(v));
 	if (has_callers)

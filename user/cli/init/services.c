@@ -6,6 +6,7 @@
 #include "lib/addr.h"
 #include "lib/cleanup.h"
 #include "lib/file.h"
+#include "lib/units.h"
 #include "systems/system.h"
 
 #include <arpa/inet.h>
@@ -447,16 +448,57 @@ static bool listens_at(const struct snapshot *s, const struct discover_owner *o,
 					: has_address(&s->netns[o->netns], addr));
 }
 
+/* Returns the argument of @p that follows @option, or "". */
+static const char *option_of(const struct discover_process *p, const char *option)
+{
+	for (const char *arg = p->argv, *end = arg + p->argv_len; arg < end; arg += strlen(arg) + 1)
+		if (!strcmp(arg, option) && arg + strlen(arg) + 1 < end)
+			return arg + strlen(arg) + 1;
+	return "";
+}
+
+/*
+ * Docker publishes a port on loopback through docker-proxy, which opens connections of its own. If
+ * that listens at *@addr and *@port, this replaces them by those of the container and returns true.
+ */
+static bool follow_proxy(const struct snapshot *s, uint32_t netns, struct chaos_addr *addr,
+			 uint16_t *port)
+{
+	for (const struct discover_owner *o = s->owners; o < s->owners + s->n_owners; o++) {
+		const struct discover_process *p = &s->processes[o->process];
+		struct chaos_addr container;
+		uint64_t number;
+
+		if (strcmp(p->comm, "docker-proxy") != 0 || !listens_at(s, o, netns, addr, *port) ||
+		    addr__parse(option_of(p, "-container-ip"), &container) ||
+		    !units__unsigned(option_of(p, "-container-port"), UINT16_MAX, &number))
+			continue;
+		*addr = container;
+		*port = (uint16_t)number;
+		return true;
+	}
+	return false;
+}
+
+bool app_services__is_proxied(const struct app_services *all, uint32_t netns, uint8_t family,
+			      const uint8_t addr[16], uint16_t port)
+{
+	struct chaos_addr a = addr__from(family, addr);
+
+	return follow_proxy(all->s, netns, &a, &port);
+}
+
 struct app_service *app_services__server(const struct app_services *all, uint32_t netns,
 					 uint8_t family, const uint8_t addr[16], uint16_t port)
 {
 	const struct snapshot *s = all->s;
-	const struct chaos_addr a = addr__from(family, addr);
+	struct chaos_addr a = addr__from(family, addr);
 	struct app_service *found = NULL;
 	char ip[sizeof(all->v->ip)];
 	uint32_t found_in = 0;
 	bool ambiguous = false;
 
+	follow_proxy(s, netns, &a, &port);
 	for (const struct discover_owner *o = s->owners; o < s->owners + s->n_owners; o++) {
 		if (!all->of_process[o->process] || !listens_at(s, o, netns, &a, port))
 			continue;
@@ -524,9 +566,10 @@ struct app_service *app_services__add_server(struct app_services *all, uint32_t 
 {
 	const struct snapshot *s = all->s;
 	const struct discover_process *self = snapshot__process(s, s->self);
-	const struct chaos_addr a = addr__from(family, addr);
+	struct chaos_addr a = addr__from(family, addr);
 	size_t n_namespaces = 0;
 
+	follow_proxy(s, netns, &a, &port);
 	/* Separate networks may use the same address, and then only the address is certain. */
 	for (size_t i = 0; i < s->n_netns && !addr__is_loopback(&a); i++)
 		n_namespaces += has_address(&s->netns[i], &a);
@@ -572,7 +615,14 @@ static char *guess_by_translation(const struct app_services *all, uint16_t port)
 static char *guess_by_port(const struct app_services *all, uint16_t port)
 {
 	const struct app_service *found = NULL;
+	struct chaos_addr a;
 
+	addr__parse("127.0.0.1", &a);
+	for (uint32_t i = 0; i < all->s->n_netns; i++)
+		if (all->s->netns[i].self && follow_proxy(all->s, i, &a, &port))
+			found = app_services__server(all, i, AF_INET6, (const uint8_t *)&a, port);
+	if (found)
+		return xasprintf("`%s#%u`", found->selector, port);
 	for (const struct app_service *x = all->v; x < all->v + all->n; x++)
 		if (app_service__listens_on(x, port) && (!found || all->s->netns[x->netns].self))
 			found = x;

@@ -60,6 +60,9 @@ struct app_service *app_services__owner(const struct app_services *all, uint32_t
 /* The service that a client in @netns reaches at the address and port; NULL if none or several fit. */
 struct app_service *app_services__server(const struct app_services *all, uint32_t netns,
 					 uint8_t family, const uint8_t addr[16], uint16_t port);
+/* Returns whether docker-proxy is in between, so that the packets to that service are its own. */
+bool app_services__is_proxied(const struct app_services *all, uint32_t netns, uint8_t family,
+			      const uint8_t addr[16], uint16_t port);
 /*
  * Adds the server that app_services__server() has not found: a process that was not selected, or else
  * the address, as of another machine. Returns NULL for the machine's own daemons.

@@ -496,6 +496,9 @@ static void find_calls(struct survey *v, const struct snapshot *before)
 			if (from == to)
 				continue;
 			call = call_of(v, from, to);
+			call->proxied |=
+				!k->accepted && app_services__is_proxied(all, n, k->family,
+									 k->remote, k->remote_port);
 			call->from_host |=
 				k->accepted ? app_services__is_host(all, k->family, k->remote)
 					    : netns->self;
