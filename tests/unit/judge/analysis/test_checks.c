@@ -132,6 +132,23 @@ static json_t *read_on_other_host(const char *clocks)
 	return finish(&e);
 }
 
+static void operations_of_one_host_keep_their_order(void **state)
+{
+	_cleanup_json_ json_t *s = NULL;
+	struct ev_record e;
+
+	(void)state;
+	ev__run(&e,
+		(struct ev_run){
+			.workloads = WORKLOAD("register"),
+			.more = ",\"cluster\":{\"nodes\":[{\"node\":\"a\",\"clock_epsilon_ns\":200000000},{\"node\":\"b\",\"clock_epsilon_ns\":200000000}]}"});
+	op(&e, 2, 1000, 1001, "write", "4", "ok", ",\"key\":3,\"host\":\"b\"");
+	op(&e, 1, 11899, 11900, "write", "7", "ok", ",\"key\":3,\"host\":\"a\"");
+	op(&e, 1, 11905, 11906, "read", "4", "ok", ",\"key\":3,\"found\":true,\"host\":\"a\"");
+	s = finish(&e);
+	assert_string_at(s, "checks.0.verdict", "fail");
+}
+
 static void clocks_of_two_hosts(void **state)
 {
 	_cleanup_json_ json_t *certain = read_on_other_host("\"clock_epsilon_ns\":149000000");
@@ -757,6 +774,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(stale_register),
 		cmocka_unit_test(clocks_of_two_hosts),
+		cmocka_unit_test(operations_of_one_host_keep_their_order),
 		cmocka_unit_test(queue_on_two_hosts),
 		cmocka_unit_test(a_lock_that_nobody_gets),
 		cmocka_unit_test(a_read_of_an_invalid_value_is_wrong),

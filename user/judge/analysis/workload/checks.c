@@ -1437,6 +1437,47 @@ static bool any_failed(const json_t *results)
 	return false;
 }
 
+static bool has_ops_on(const struct history *h, size_t w, size_t host)
+{
+	for (size_t i = 0; i < h->n_ops; i++)
+		if (history__op(h, i).workload == (int)w && history__op(h, i).host == (int)host)
+			return true;
+	return false;
+}
+
+/*
+ * Like run_checks(). The reference clock leaves even the operations of one host unordered if they are
+ * closer than its error. So a history that passes is checked again on the clock of each host, as far
+ * as that takes no longer than one check of the longest history.
+ */
+static void run_checks_on_each_clock(const struct history *h, size_t w, const struct finals *finals,
+				     bool settled, json_t *out)
+{
+	_cleanup_free_ struct history_host *hosts = xcalloc(h->n_hosts + 1, sizeof(*hosts));
+	struct history view = *h;
+	size_t checked = 0;
+
+	view.hosts = hosts;
+	run_checks(h, w, finals, settled, out);
+	for (size_t own = 0; own < h->n_hosts && !any_failed(out) && checked < WHOLE_MAX; own++) {
+		json_auto_t *results = json_array();
+
+		if (!h->hosts[own].error_ns || !has_ops_on(h, w, own))
+			continue;
+		for (size_t i = 0; i < h->n_hosts; i++) {
+			hosts[i] = h->hosts[i];
+			hosts[i].error_ns =
+				i == own ? 0 : hosts[i].error_ns + h->hosts[own].error_ns;
+		}
+		checked += h->n_ops;
+		run_checks(&view, w, finals, settled, results);
+		if (any_failed(results)) {
+			json_array_clear(out);
+			json_array_extend(out, results);
+		}
+	}
+}
+
 /* Makes @result unknown if it is a pass. */
 static void withdraw_pass(json_t *result, const char *why)
 {
@@ -1492,11 +1533,11 @@ static void check_workload(const struct history *h, size_t w, const struct claim
 	finals__compute(h, w, claims, &f);
 	if (lists && !f.responded)
 		return add_result(&c, "", h->workloads[w].check, "unknown", NULL, no_final, out);
-	run_checks(h, w, &f, true, results);
+	run_checks_on_each_clock(h, w, &f, true, results);
 	why_unknown = any_failed(results) ? why_final_unknown(&f, checker) : NULL;
 	if (why_unknown) {
 		json_array_clear(results);
-		run_checks(h, w, &f, false, results);
+		run_checks_on_each_clock(h, w, &f, false, results);
 	} else if (f.attempted && !f.responded) {
 		why_unknown = no_final;
 	}
