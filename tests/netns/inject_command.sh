@@ -51,6 +51,8 @@ is "a wrong selector is a usage error" 2 $?
 check "... and the command does not run" test ! -e "$tmp/ran"
 like "a pattern of arguments matches neither chaos, nor its caller, nor the waiting command" "no process with arguments" \
 	"$(timeout -k 1 60 "$CHAOS" inject kill --to "args:*no-such-$$*" -- true 2>&1)"
+like "a shifted clock would misplace the fault, and is refused" "time namespace" \
+	"$(unshare --time --monotonic 3 --fork "${reset[@]}" -- true 2>&1)"
 like "a command that enters a namespace needs --from" "from netns:NAME" \
 	"$("$CHAOS" inject reset --to 192.0.2.2 -- ip netns exec "$A" true 2>&1)"
 "${reset[@]}" -- no-such-program 2>/dev/null
