@@ -281,6 +281,9 @@ static int open_workload(struct workload_set *ws, struct active_workload *aw, in
 	if (ws->cfg->node)
 		cfg.shared_run_id =
 			ws->cfg->run_number ?: (uint64_t)journal__start_realtime(ws->cfg->journal);
+	/* The agent of a cluster has reserved memory for only so many. */
+	if (cfg.shared_run_id && !ws->cfg->e->has_ssh)
+		cfg.w.max_clients = footprint__clients(w);
 	if (cfg.shared_run_id) {
 		cfg.process_name = ws->cfg->node;
 		cfg.peers = (struct load_peers){ws->cfg->exchange_reads, ws->cfg->lock_reads,

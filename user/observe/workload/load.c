@@ -3,7 +3,6 @@
  * load.c: starts and stops a workload. client.c (stores) and loop.c (HTTP) have its clients,
  * final.c the final reads. Clients and reads run in processes of their own (state.h).
  */
-#include "spec/experiment/footprint.h"
 #include "lib/cleanup.h"
 #include "lib/algo/hash.h"
 #include "lib/json.h"
@@ -301,8 +300,6 @@ int load__open(const struct load_config *cfg, struct load **ret, struct error *e
 	l->sessions = cfg->w.check && !strcmp(cfg->w.check, "session");
 	l->run = request_variables__new_run();
 	l->cfg = *cfg;
-	if (cfg->shared_run_id)
-		l->cfg.w.max_clients = footprint__clients(&cfg->w);
 	if (cfg->w.mode == LOAD_CLOSED || l->cfg.w.max_clients < cfg->w.clients)
 		l->cfg.w.max_clients = cfg->w.clients;
 	if (l->ops && !l->cfg.w.port)
