@@ -44,6 +44,7 @@ level()
 		  systems:
 		    - {name: own, http: 'http://\${ip}/', leader: leader}
 		    - {name: store, workload: {set: {add: {http: 'http://lb/\${value}'}, read: {http: 'http://lb/', ok: leader}, list: {http: 'http://lb/', value: '^([0-9]+)'}}}}
+		    - {name: seeds, workload: {set: {add: &seeds {command: 'echo db://n1:80,n2:80'}, read: *seeds, list: {<<: *seeds, value: '^([0-9]+)'}}}}
 		  settle: 0s
 		  observe:
 		    roles: [{resource: r, system: own, endpoints: [n1, n2], every: 200ms}]
@@ -56,6 +57,8 @@ level()
 put='system: http, method: PUT'
 is "clients that use their own servers show writes on both sides" L3 "$(level own "$put, endpoints: [n1, n2], url: 'http://\${ip}/'")"
 is "behind a load balancer, their nodes prove nothing" "at least L1" "$(level both "$put, endpoints: [n1, n2], url: 'http://lb/'")"
-is "nor does a single node prove that only one side wrote" "at least L1" "$(level one "$put, endpoints: [n1], url: 'http://lb/'")"
+is "nor does a single node prove that only one side wrote" "at least L1" "$(level one "$put, endpoints: [n1], url: 'http://lb/\${node}'")"
 is "the same holds for a custom system" "at least L1" "$(level custom "system: store, check: set, reads: 0, endpoints: [n1, n2]")"
+level seeds "system: seeds, check: set, reads: 0, endpoints: [n1, n2]" >/dev/null
+is "a list of servers does not stand for its first" null "$(head -n1 "$tmp/seeds/events.jsonl" | jq '.workloads[0].via')"
 finish

@@ -214,12 +214,22 @@ static const struct custom_workload *custom_of(const struct experiment *e, const
 	return NULL;
 }
 
+/* Returns @url up to the end of its host and port, for the caller to free. */
+static char *origin_of(const char *url)
+{
+	const char *host = strstr(url, "//") ?: url;
+
+	host += strspn(host, "/");
+	return xstrndup(url, (size_t)(host - url) + strcspn(host, "/?#"));
+}
+
 static bool is_own_url(const char *url)
 {
 	static const char *const own[] = {"${ip", "${node}", "//localhost", "//127.", "//[::1]"};
+	_cleanup_free_ char *origin = origin_of(url);
 
 	for (size_t i = 0; i < ARRAY_SIZE(own); i++)
-		if (strstr(url, own[i]))
+		if (strstr(origin, own[i]))
 			return true;
 	return false;
 }
@@ -235,34 +245,46 @@ static bool routes_requests(const struct experiment *e, const struct workload *w
 	return system__routes(w->system);
 }
 
-/* Returns the endpoint that @text names, or NULL if that is none or several. */
+/* Returns the endpoint that @text names, or NULL if that is none or several, as in db://a,b. */
 static const char *only_endpoint_in(const struct experiment *e, const char *text)
 {
 	const char *found = NULL;
 	size_t n = 0;
 
 	for (const struct endpoint *ep = e->endpoints; text && ep < e->endpoints + e->n_endpoints;
-	     ep++)
-		if (endpoint__is_named_in(ep->name, text) && !n++)
+	     ep++) {
+		_cleanup_free_ char *in_list = xasprintf(",%s", ep->name);
+
+		if ((endpoint__is_named_in(ep->name, text) || strstr(text, in_list)) && !n++)
 			found = ep->name;
+	}
 	return n == 1 ? found : NULL;
 }
 
-/* Returns the endpoint that all requests of @w name, such as a load balancer, or NULL. */
-static const char *named_server(const struct experiment *e, const struct workload *w)
+/* Returns the endpoint that all requests of @c name, unless it is a server with a role. */
+static const char *named_proxy(const struct experiment *e, const struct custom_workload *c)
 {
-	const struct custom_workload *c = custom_of(e, w);
-	const char *first;
+	const char *first = only_endpoint_in(e, c->session
+							?: c->n_exchanges ? c->exchanges[0].text
+									  : NULL);
 
-	if (!c)
-		return only_endpoint_in(e, w->http.url);
-	if (c->session)
-		return only_endpoint_in(e, c->session);
-	first = c->n_exchanges ? only_endpoint_in(e, c->exchanges[0].text) : NULL;
-	for (size_t i = 1; i < c->n_exchanges; i++)
+	for (size_t i = 1; !c->session && i < c->n_exchanges; i++)
 		if (only_endpoint_in(e, c->exchanges[i].text) != first)
 			return NULL;
+	/* A client may use such a server only to find the leader. */
+	for (size_t i = 0; first && i < e->n_roles; i++)
+		if (names__contain(e->roles[i].endpoints, e->roles[i].n_endpoints, first))
+			return NULL;
 	return first;
+}
+
+/* Returns the endpoint to which all requests of @w go, such as a load balancer, or NULL. */
+static const char *named_server(const struct experiment *e, const struct workload *w)
+{
+	_cleanup_free_ char *origin = w->http.url ? origin_of(w->http.url) : NULL;
+	const struct custom_workload *c = custom_of(e, w);
+
+	return c ? named_proxy(e, c) : only_endpoint_in(e, origin);
 }
 
 /* Returns the method of the requests if it may change the state of the server, or else NULL. */
