@@ -279,6 +279,8 @@ check "18 consecutive faults: the last one hits as well ($n packets)" test "${n:
 # ---- endpoints that are isolated together ----
 
 serve "$B" 7321
+serve "$B" 7322
+wait_until 60 echoes "$A" 192.0.2.2 7322
 cat >"$tmp/together.yaml" <<END
 apiVersion: netchaos.dev/v1alpha1
 kind: Experiment
@@ -289,5 +291,6 @@ spec:
 END
 start_and_wait_armed run "$tmp/together.yaml" --out "$tmp/together"
 check "isolated endpoints reach each other, although only one has ports" wait_until 30 echoes "$A" 192.0.2.2 7321
+is "but not the other ports at that address" cut "$(echoes "$A" 192.0.2.2 7322 || echo cut)"
 heal
 finish

@@ -467,12 +467,12 @@ bool scope_fault__matches(struct scope_run *r, const struct scope_fault *f, uint
 	if (f->except.members &&
 	    (in_members(r, &f->except, from_bits) || in_members(r, &f->except, to_bits)))
 		return false;
-	if (f->isolated.members && in_members(r, &f->isolated, from_bits) &&
-	    in_members(r, &f->isolated, to_bits))
-		return false;
 	for (size_t i = 0; i < f->n_edges; i++) {
 		const struct scope_edge *e = &f->edges[i];
 
+		if (f->isolated.members && (e->from.any || e->to.any) &&
+		    in_members(r, &f->isolated, e->from.any ? from_bits : to_bits))
+			continue;
 		if (on_side(r, &e->from, &e->to, from, from_bits) &&
 		    on_side(r, &e->to, &e->from, to, to_bits))
 			return !is_exempt(r, proto, from) && !is_exempt(r, proto, to);

@@ -31,7 +31,7 @@ struct scope_fault {
 	struct scope_edge *edges;
 	size_t n_edges;
 	struct scope_side except;   /* neither end may be one of its members */
-	struct scope_side isolated; /* not both ends may be */
+	struct scope_side isolated; /* no side with @any includes its members */
 
 	bool active;
 	int64_t until_ns; /* CLOCK_MONOTONIC; the fault ends by itself at this time */

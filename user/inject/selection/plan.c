@@ -552,6 +552,47 @@ static int add_edge(const struct plan *p, struct dp_fault *f, struct edge_end fr
 		}
 }
 
+/* Replaces the ports of @side by those that none of the @n members @v has. */
+static void set_other_ports(const struct selection_member **v, size_t n, struct dp_side *side)
+{
+	_cleanup_free_ bool *taken = xcalloc(UINT16_MAX + 1, sizeof(*taken));
+
+	for (size_t i = 0; i < n; i++)
+		for (size_t k = 0; k < v[i]->selector->ports.n; k++)
+			for (unsigned int port = v[i]->selector->ports.v[k].lo;
+			     port <= v[i]->selector->ports.v[k].hi; port++)
+				taken[port] = true;
+	free(TAKE_PTR(side->ports));
+	side->n_ports = 0;
+	for (unsigned int port = 1; port <= UINT16_MAX; port++) {
+		if (taken[port])
+			continue;
+		if (port == 1 || taken[port - 1])
+			ARRAY_ADD(side->ports, side->n_ports)->lo = (uint16_t)port;
+		side->ports[side->n_ports - 1].hi = (uint16_t)port;
+	}
+}
+
+/* Adds an edge between port class @own of the isolated @set and the other ports of class @peer. */
+static void add_other_ports(const struct plan *p, struct dp_fault *f, struct edge_end set,
+			    size_t own, size_t peer, bool outgoing)
+{
+	struct dp_edge e = {.at_sender = needs_sender_side(p, set)};
+	struct dp_side *other = outgoing ? &e.to : &e.from;
+	size_t n;
+	_cleanup_free_ const struct selection_member **v = members_of(p, set, &n);
+	uint8_t proto;
+
+	build_side(p, set, own, outgoing ? &e.from : &e.to, &proto);
+	build_side(p, set, peer, other, &proto);
+	if (other->n_ports)
+		set_other_ports(v, n, other);
+	if (other->n_ports)
+		*ARRAY_ADD(f->edges, f->n_edges) = e;
+	else
+		free_edge(&e);
+}
+
 /*
  * Endpoints that are isolated together still reach each other, so the other side is everyone
  * outside the whole set, even if its members have different ports and so are in different edges.
@@ -573,6 +614,11 @@ static int add_together(const struct plan *p, struct dp_fault *f, const struct e
 	r = add_edge(p, f, set, any);
 	if (r)
 		return r;
+	/* The rest of a member's address is outside. Another machine cannot tell the two apart. */
+	for (size_t own = 0; !p->e->has_ssh && port_class(members, n, own); own++)
+		for (size_t peer = 0; port_class(members, n, peer); peer++)
+			for (int outgoing = 0; outgoing < 2 && peer != own; outgoing++)
+				add_other_ports(p, f, set, own, peer, outgoing);
 	return add_edge(p, f, any, set);
 }
 
