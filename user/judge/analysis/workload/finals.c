@@ -173,31 +173,44 @@ static bool served_reads(const struct history *h, size_t workload, int node)
 	return served_ns != HISTORY_NONE && served_ns >= end_ns - NS_PER_S;
 }
 
+/* A sample that ends later than this after a write has begun after it. */
+#define SAMPLE_MAX_NS (500 * NS_PER_MS)
+
+/* What one node has done for a workload. */
+struct node_service {
+	bool led;   /* it has claimed to lead, or acknowledged a write */
+	bool reads; /* it has served a read */
+};
+
 bool finals__is_read_replica(const struct history *h, size_t workload, int node)
 {
-	int64_t fault_ns = INT64_MAX, acked_ns = INT64_MAX;
+	_cleanup_free_ struct node_service *v = xcalloc(h->nodes.n + 1, sizeof(*v));
+	int64_t acked_ns = INT64_MAX;
+	bool followers_read = false;
 
-	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++)
-		if (f->actual.n && f->actual.v[0].start_ns < fault_ns)
-			fault_ns = f->actual.v[0].start_ns;
-	for (size_t i = 0; i < h->n_ops && history__op(h, i).return_ns < fault_ns; i++) {
+	for (size_t i = 0; i < h->n_roles; i++)
+		v[h->roles[i].node].led |= h->roles[i].claim;
+	for (size_t i = 0; i < h->n_ops; i++) {
 		const struct history_op o = history__op(h, i);
 
-		if (o.workload != (int)workload || o.kind != OP_ADD || o.outcome != OP_OK)
+		if (o.workload != (int)workload || o.outcome != OP_OK)
 			continue;
-		if (o.node == node)
-			return false;
-		acked_ns = o.return_ns < acked_ns ? o.return_ns : acked_ns;
+		v[o.node].reads |= o.kind == OP_READ;
+		v[o.node].led |= o.kind != OP_READ;
+		if (o.kind != OP_READ && o.return_ns < acked_ns)
+			acked_ns = o.return_ns;
 	}
 	/* A sample reads nothing until it knows of a write, and in a cluster it may know of none. */
 	for (size_t i = 0; i < h->n_replica_samples; i++) {
 		const struct history_replica_sample *s = &h->replica_samples[i];
 
-		if (s->workload == (int)workload && s->node == node && s->t_ns < fault_ns &&
-		    s->t_ns - NS_PER_S > acked_ns && h->n_hosts <= 1)
-			return true;
+		if (s->workload == (int)workload && h->n_hosts <= 1 &&
+		    s->t_ns - SAMPLE_MAX_NS > acked_ns)
+			v[s->node].reads = true;
 	}
-	return false;
+	for (size_t i = 0; i < h->nodes.n; i++)
+		followers_read |= v[i].reads && !v[i].led;
+	return followers_read && (v[node].reads || v[node].led);
 }
 
 /* Decides whether the node whose last read @f has failed is a replica. */

@@ -49,8 +49,8 @@ void finals__compute(const struct history *h, size_t workload, const struct clai
  */
 int64_t finals__earliest_read(const struct history *h, size_t workload);
 /*
- * Returns whether @node served reads of @workload before the first fault, while only others accepted
- * writes. If it refuses reads later, the reason is not that it is no leader.
+ * Returns whether @node has served @workload, and some node that never led has served its reads. If
+ * @node refuses reads later, the reason is then not that it is no leader.
  */
 bool finals__is_read_replica(const struct history *h, size_t workload, int node);
 void finals__free(struct finals *f);

@@ -19,7 +19,7 @@
  * A time below 1 s is not used as a bound, because faults that close together act as one.
  *
  * A closed loop with slow responses has too few of them for this, so a single slow one would count
- * as an outage. After its last heal, its response times are compared with the baseline directly.
+ * as an outage. After each heal, its response times are compared with the baseline directly.
  *
  * A workload that ends while its requests fail gives a lower bound too, unless another workload of
  * the same service shows the recovery afterwards. So does a command whose rate stays low.
@@ -523,7 +523,7 @@ static void add_in_flight(struct sparse_series *s, const struct history_op *o, b
 }
 
 static struct sparse_series sum_up(const struct history *h, const struct goodput_bins *b,
-				   size_t series, struct window w)
+				   size_t series, struct window w, bool last)
 {
 	struct sparse_series s = {.failed_ns = w.start_ns, .in_flight_ns = w.start_ns};
 
@@ -534,6 +534,10 @@ static struct sparse_series sum_up(const struct history *h, const struct goodput
 
 		if (request__series(&o) != series || result == REQUEST_REPLICA_REFUSED ||
 		    result == REQUEST_STALLED || o.scheduled_ns >= w.end_ns)
+			continue;
+		/* The next fault has hit it. */
+		if (!last && o.return_ns >= w.end_ns &&
+		    o.scheduled_ns > w.end_ns - window__length(w) / 2)
 			continue;
 		if (served && o.return_ns <= b->outcomes->series[series].baseline_end_ns)
 			weight_sums__add(&s.before, outcomes__weight(b->outcomes, &o));
@@ -561,13 +565,13 @@ static struct recovery_time until_next_demand(const struct demand *d, int64_t he
 }
 
 /*
- * Rechecks @x, which says that the service did not recover after the last heal. If nothing failed
+ * Rechecks @x, which says that the service did not recover after a heal. If nothing failed
  * in the second half of @w, the service has recovered if it is as fast as before, and has not if it
  * is significantly slower. In between, there are too few requests to tell.
  */
 static struct recovery_time review_sparse(const struct history *h, const struct timing *t,
 					  const struct goodput_bins *b, size_t i, struct window w,
-					  struct recovery_time x)
+					  bool last, struct recovery_time x)
 {
 	const int64_t active_ns = window__length(timing__active(h, t, i / 2));
 	struct sparse_series s;
@@ -576,7 +580,7 @@ static struct recovery_time review_sparse(const struct history *h, const struct 
 	if (!h->workloads[i / 2].closed ||
 	    b->v[i].all * NS_PER_S > SPARSE_PER_S * (double)active_ns)
 		return x;
-	s = sum_up(h, b, i, w);
+	s = sum_up(h, b, i, w, last);
 	ns = s.in_flight_ns - w.start_ns;
 	if (s.failed_ns - w.start_ns > window__length(w) / 2 ||
 	    (ns > window__length(w) / 2 &&
@@ -717,8 +721,8 @@ static void analyze_heal(const struct history *h, const struct timing *t,
 		if (!s->bins || w.start_ns < 0 || (last && lasts_to_the_end(h, t, t->faults.v[k])))
 			continue;
 		x = recovery_in(h, t, b, i, seen, ends);
-		if (ends && !is_recovered(x))
-			x = review_sparse(h, t, b, i, seen, x);
+		if ((ends || window__length(seen) >= INTERVAL_MIN_NS) && !is_recovered(x))
+			x = review_sparse(h, t, b, i, seen, ends, x);
 		if (!ends && !is_recovered(x))
 			end = RECOVERY_NEXT_FAULT;
 		x = record_heal(s, seen, ends, x);
