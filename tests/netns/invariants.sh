@@ -86,6 +86,8 @@ invariant exponent-0 "command: echo size1.0e+00, ok: 1"
 invariant part-of-word "$(sql "select ''unpaid''"), ok: paid"
 invariant part-of-name "command: echo not_in_sync node10, ok: node1"
 invariant crlf "command: 'printf \"n=1\\r\\nn=0\"', sh: true, value: '^n=(\\d+)\$', expect: 0"
+invariant fraction "command: echo lag 1.0s, ok: 0s"
+invariant sentence "command: echo it is paid., ok: paid"
 invariant hyphen "command: echo not-paid, ok: paid"
 invariant quoted "command: echo 10 0.5, ok: '0'"
 invariant whole-lines "command: 'echo a 0; echo b 5; echo c 0', sh: true, value: '^\\w+ (\\d+)\\s', expect: 0"
@@ -152,6 +154,8 @@ exponent-0 pass
 part-of-word fail
 part-of-name fail
 hyphen fail
+fraction fail
+sentence pass
 crlf fail
 quoted fail
 whole-lines fail

@@ -143,6 +143,21 @@ static int setup(const struct worker_job *job, struct error *err)
 					(getuid() ? 0 : CAP_BIT(CAP_DAC_OVERRIDE)));
 }
 
+/* Makes a connection fail within two seconds if it waits for a peer that is gone. */
+static void probe_peer(int fd)
+{
+	const int one = 1;
+	int count = 0;
+	socklen_t size = sizeof(count);
+
+	if (getsockopt(fd, IPPROTO_TCP, TCP_KEEPCNT, &count, &size) || count == one)
+		return;
+	setsockopt(fd, IPPROTO_TCP, TCP_KEEPCNT, &one, size);
+	setsockopt(fd, IPPROTO_TCP, TCP_KEEPINTVL, &one, size);
+	setsockopt(fd, SOL_SOCKET, SO_KEEPALIVE, &one, size);
+	setsockopt(fd, IPPROTO_TCP, TCP_KEEPIDLE, &one, size);
+}
+
 /* The handler of SIGURG. Descriptors are allocated from the lowest, so a long gap is their end. */
 static void abort_unreachable(int sig)
 {
@@ -158,6 +173,8 @@ static void abort_unreachable(int sig)
 			last = fd;
 		if (info.tcpi_state == TCP_SYN_SENT || info.tcpi_retransmits)
 			shutdown(fd, SHUT_RDWR);
+		else if (info.tcpi_state == TCP_ESTABLISHED)
+			probe_peer(fd);
 	}
 	errno = saved_errno;
 }

@@ -602,7 +602,8 @@ static void match_as_value(const struct yaml_node *n, struct custom_exchange *x)
 	if (!ok)
 		return;
 	x->ok_is_number = n && n->plain && strpbrk(ok, "0123456789") &&
-			  !ok[strspn(ok, "-0123456789.")] && strchr(ok, '.') == strrchr(ok, '.');
+			  !ok[strspn(ok, "-0123456789.")] && !strchr(ok + 1, '-') &&
+			  strchr(ok, '.') == strrchr(ok, '.');
 	if (x->ok_is_number)
 		x->patterns[CUSTOM_OK] = number_pattern(ok);
 	else if (x->via == VIA_SQL && !strcasecmp(ok, "true"))
@@ -612,7 +613,8 @@ static void match_as_value(const struct yaml_node *n, struct custom_exchange *x)
 	else if (is_word(ok) && !ok[strspn(ok, "0123456789")])
 		x->patterns[CUSTOM_OK] = number_pattern(ok);
 	else if (is_word(ok))
-		x->patterns[CUSTOM_OK] = xasprintf("(^|[^[:alnum:]_-])%s($|[^[:alnum:]_-])", ok);
+		x->patterns[CUSTOM_OK] = xasprintf(
+			"(^|[^[:alnum:]_.-]|(^|[^0-9])[.])%s($|[^[:alnum:]_.-]|[.]($|[^0-9]))", ok);
 	else
 		x->patterns[CUSTOM_OK] = TAKE_PTR(ok);
 }
