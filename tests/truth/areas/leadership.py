@@ -487,21 +487,24 @@ def a_fault_that_the_leader_outlasted_has_no_election(t, run):
 
 
 @prop
-def a_partition_of_some_ports_proves_no_slow_election(t, run):
-    """The leader is cut off for 5 s and stays. Later it is killed, and replaced within 2 s."""
+def only_a_fault_that_stops_the_leader_proves_a_slow_election(t, run):
+    """The leader is cut off, at some ports or at all, or has a slow disk, for 5 s and stays. Later it is killed, and replaced within 2 s."""
     if t.real or t.s['family'] != 'elections' or t.s['seed'] % 4 != 3:
         return
     rng, s = random.Random(t.s['seed']), copy.deepcopy(t.s)
     s.update(duration=11, script=[], faults=[], workloads=[], impairments=[], expect=[], allow=[], busy_host=None, roles=0.2)
-    filtered, elected = rng.random() < 0.5, uniform(rng, 0.5, 2)
-    add_fault(s, 'partition', 1, 5, sides=isolate(s, 'n1'), filtered=filtered)
+    how, elected = rng.choice(['all', 'ports', 'disk']), uniform(rng, 0.5, 2)
+    if how == 'disk':
+        add_fault(s, 'disk latency', 1, 5, target='n1', syncs=3)
+    else:
+        add_fault(s, 'partition', 1, 5, sides=isolate(s, 'n1'), filtered=how == 'ports')
     add_fault(s, 'kill', 7, 3, target='n1')
     add_episode(s, 'lead', ['n1'], 0, 7, epoch=1)
     add_episode(s, 'lead', ['n2'], round(7 + elected, 3), epoch=2)
-    summary, low = chaos.run_virtual(s)[1].summary, elected if filtered else 5
+    summary, low = chaos.run_virtual(s)[1].summary, 5 if how == 'all' else elected
     found = summary['availability']['t_elect_s']
-    if not low - 0.01 <= found <= low + 0.5 or 'availability.t_elect_s' not in summary['bounds']:
-        yield f"t_elect is {found} with the bounds {summary['bounds']}, expected at least {low}"
+    if not low - 0.01 <= found <= low + 0.5 or ('availability.t_elect_s' in summary['bounds']) == (how == 'disk'):
+        yield f"t_elect is {found} with the bounds {summary['bounds']}, expected {low} after a fault on {how}"
 
 
 @prop

@@ -31,6 +31,7 @@
 #include "lib/memory.h"
 
 #include <stdlib.h>
+#include <string.h>
 
 /* A time that is uncertain by less than this is not reported as a bound. */
 #define RESOLUTION_NS (NS_PER_S / 4)
@@ -127,9 +128,13 @@ static const struct claim *successor(const struct claims *c, const struct claim 
 
 /* ---- the faults from which a failover is measured ---- */
 
+/* Whether a fault that hits the leader calls for a failover. */
+enum failover_need { NEED_NONE, NEED_POSSIBLE, NEED_CERTAIN };
+
 struct disruption {
 	int64_t start_ns, end_ns;
-	bool partition, filtered;
+	bool partition;
+	enum failover_need need;
 	int hit;	   /* the leader that it hit, or -1 */
 	int64_t joined_ns; /* when the first fault began that was merged into it later, or 0 */
 };
@@ -147,6 +152,16 @@ static bool is_in_minority(const struct connectivity *net, int node, int64_t t_n
 	return g->of[node] >= 0 && 2 * g->size[g->of[node]] <= net->n_servers;
 }
 
+/* A leader may well go on with a slow disk or a wrong clock. */
+static enum failover_need need_of(const struct history_fault *f)
+{
+	for (size_t i = 0; !f->partition && i < f->types.n; i++)
+		if (!strncmp(f->types.v[i], "disk", strlen("disk")) ||
+		    !strcmp(f->types.v[i], "clock"))
+			return NEED_NONE;
+	return f->filtered ? NEED_POSSIBLE : NEED_CERTAIN;
+}
+
 static struct disruption disruption_of(const struct connectivity *net, const struct claims *c,
 				       const struct history_fault *f, struct window w)
 {
@@ -156,8 +171,12 @@ static struct disruption disruption_of(const struct connectivity *net, const str
 	for (size_t i = 0; leader && !f->command && i < f->processes_of.n; i++)
 		hits |= f->processes_of.v[i] == leader->node ||
 			f->processes_of.v[i] == net->h->endpoint_of[leader->node];
-	return (struct disruption){
-		w.start_ns, w.end_ns, f->partition, f->filtered, hits ? leader->node : -1, 0};
+	return (struct disruption){w.start_ns,
+				   w.end_ns,
+				   f->partition,
+				   hits ? need_of(f) : NEED_NONE,
+				   hits ? leader->node : -1,
+				   0};
 }
 
 static bool is_background(const struct disruption *d)
@@ -175,8 +194,7 @@ static bool merge_disruption(struct disruption *to, const struct disruption *d)
 		to->joined_ns = d->start_ns;
 	to->end_ns = max_ns(to->end_ns, d->end_ns);
 	to->partition |= d->partition;
-	if (d->hit >= 0)
-		to->filtered = d->filtered && (to->filtered || to->hit < 0);
+	to->need = d->need > to->need ? d->need : to->need;
 	to->hit = to->hit >= 0 ? to->hit : d->hit;
 	return true;
 }
@@ -297,7 +315,7 @@ static void longest_time__add_pending(struct longest_time *x, const struct disru
 				      int64_t ns)
 {
 	x->pending_ns = max_ns(x->pending_ns, ns);
-	if (!d->filtered)
+	if (d->need == NEED_CERTAIN)
 		x->certainly_pending_ns = max_ns(x->certainly_pending_ns, ns);
 }
 
@@ -335,7 +353,7 @@ static void find_failovers(const struct history *h, const struct timing *t, cons
 		if (!old && !i)
 			old = first_sampled_claim(h, c, r, v.at_ns);
 		measure_failover(c, t, old, old || i, next < n ? d[next].start_ns : INT64_MAX, &v);
-		if (d[i].hit >= 0) {
+		if (d[i].need != NEED_NONE) {
 			const int64_t end_ns = d[i].end_ns < t->end_ns ? d[i].end_ns : t->end_ns;
 			const bool elected = v.elect_ns != HISTORY_NONE;
 
