@@ -367,6 +367,22 @@ expect "clients read the writes of other machines" remote '.reads.stale > 0' tru
 is "a setup runs once" 1 "$(on m1 redis-cli get setups)"
 is "the output of a command arrives" "all is well" "$(cat "$d/remote/workloads/suite.log")"
 
+on m1 redis-cli sadd reused 7 >/dev/null
+run slow_setup <<-'END'
+	duration: 1s
+	endpoints: {a: ssh:m1, b: ssh:m2}
+	systems:
+	  - name: own
+	    workload:
+	      setup: sh -c 'sleep 1; redis-cli -h 10.77.0.1 del reused'
+	      set:
+	        add: {command: 'redis-cli -h 10.77.0.1 sadd reused ${value}'}
+	        read: {command: 'redis-cli -h 10.77.0.1 sismember reused ${value}', ok: '^1', none: '^0'}
+	        list: {command: redis-cli -h 10.77.0.1 smembers reused, value: '^([0-9]+)'}
+	observe: {workloads: [{name: own, system: own, check: set, endpoints: [a, b], reads: 0, rate: 4/s, timeout: 10s}]}
+END
+expect "the other machines wait until it has removed old values" slow_setup .status '"complete"'
+
 # Like a broker, `list` hides the messages while it reads them.
 cat >"$d/list" <<-'END'
 	redis-cli -h 10.77.0.1 rename "$1" "$1-held" | grep -q OK || exit 0

@@ -706,12 +706,14 @@ int load__initial_read(struct load *l, int64_t until_ns, const _Atomic int *stop
 	struct final_reader *readers;
 	const struct final_reader *unresponsive;
 	int64_t limit = l->cfg.w.timeout_ns < NS_PER_S ? l->cfg.w.timeout_ns : NS_PER_S;
+	bool awaits_setup = false;
 	int r;
 
 	if (l->ops && !load__has_state(l) && !l->sessions && !l->cfg.log)
 		return 0; /* There is nothing to read. */
 	readers = alloc_readers(l->n_instances);
 	do {
+		l->base = awaits_setup ? 0 : l->base;
 		start_all(l, readers, 0, 0, limit, stop);
 		end_all(l, readers, stop);
 		for (size_t i = 0; i < l->n_instances && l->object == OBJECT_SET; i++) {
@@ -725,7 +727,10 @@ int load__initial_read(struct load *l, int64_t until_ns, const _Atomic int *stop
 		if (limit < until_ns - clock__now())
 			limit *= 2;
 		r = check_prepared(readers, l->n_instances, err);
-	} while (!r && unresponsive && clock__now() < until_ns &&
+		/* The setup, which removes old values, may still be running on another machine. */
+		awaits_setup = l->cfg.shared_run_id && l->cfg.custom && l->cfg.custom->setup &&
+			       (r || l->base);
+	} while ((awaits_setup || (!r && unresponsive)) && clock__now() < until_ns &&
 		 !pause_until(clock__now() + RETRY_INTERVAL_NS, stop));
 	l->common->next_value = l->base;
 	if (l->cfg.in_lab && l->base)
