@@ -795,7 +795,7 @@ spec:
       message: "a random set: expected `random`, or `role` and optionally `follow`"
     - expression: "variables.t29.all(l0, l0.all(self, ['of'].all(k, !(k in self) || (type(self[k]) == list ? self[k] : [self[k]]).all(x, type(x) == map || [string(x)].all(v, v in variables.endpoints))) && ['of'].all(k, !(k in self) || [(type(self[k]) == list ? self[k] : [self[k]])].all(l, l.all(a, l.exists_one(b, a == b))))))"
       message: "a random set: unknown endpoint in `of`, or one that is listed twice; expected names of spec.endpoints"
-    - expression: "variables.t29.all(l0, l0.all(self, has(self.role) || int(self.random) <= size(has(self.of) ? (type(self.of) == list ? self.of : [self.of]) : variables.endpoints.map(e, e))))"
+    - expression: "variables.t29.all(l0, l0.all(self, has(self.role) || int(self.random) <= size(has(self.of) ? (type(self.of) == list ? self.of : [self.of]) : variables.endpoints.map(e, e)) || has(self.of) && size((type(self.of) == list ? self.of : [self.of])) == 1 && (type(self.of) == list ? self.of : [self.of]).map(n, variables.endpoints[n]).all(e, type(e) == map && has(e.pods) && !has(e.pick))))"
       message: "a random set: `random` is more than the endpoints to sample from"
     - expression: "variables.t29.all(l0, l0.all(self, !['role'].exists(k, k in self) || (variables.roles.exists_one(r, r.resource == self[?'resource'].orValue(dyn(r.resource))))))"
       message: "a random set: `role` needs a role probe in `observe.roles`, and its `resource` if there are several"
@@ -1414,7 +1414,7 @@ spec:
   validations:
     - expression: "variables.t2.all(self, [self.templates.map(t, t.name)].all(l, l.all(a, l.exists_one(b, a == b))))"
       message: "a Workflow: two templates have the same name"
-    - expression: "variables.t2.all(self, [self.templates.map(t, t.name)].all(names, self.templates.all(t, t.children.all(c, c != t.name && c in names) && t.conditionalBranches.all(b, b.target != t.name && b.target in names))))"
+    - expression: "variables.t2.all(self, [self.templates.map(t, t.name)].all(names, variables.reached.all(t, t.children.all(c, c != t.name && c in names) && t.conditionalBranches.all(b, b.target != t.name && b.target in names))))"
       message: "a Workflow: a child or the target of a branch is not the name of another template"
     - expression: "variables.t2.all(self, !variables.too_deep)"
       message: "a Workflow: the templates form a cycle, or are nested too deeply"

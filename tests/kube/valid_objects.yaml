@@ -77,6 +77,8 @@ Workflow:
           templateType: Schedule
           deadline: 1m
           schedule: {schedule: "@every 10s", concurrencyPolicy: Allow, type: DNSChaos, dnsChaos: {action: error, mode: all, selector: {}, duration: 5s}}
+    # `entry` does not lead to the second template, so its child need not exist.
+    - templates: [{<<: *kill, name: a}, {name: unused, templateType: Serial, children: [gone]}]
 Experiment:
   base:
     duration: 1m
@@ -96,6 +98,7 @@ Experiment:
     - faults: [{name: slow, at: 5s, for: 5s, every: 10s, times: 3, from: a, to: [b], except: c, direction: both,
                 delay: {latency: 100ms, jitter: 10ms, correlation: 25%, distribution: normal, order: keep}}]
     - faults: [{at: 5s, for: 20s, ramp: 10s, from: {random: 1, of: [a, b]}, internal: true, delay: 10ms..100ms, reorder: {probability: 5%, gap: 2}}]
+    - faults: [{at: 5s, from: a, to: {random: 2, of: b}, loss: 1%}, {at: 5s, to: {random: 3, of: [c]}, delay: 1ms}]
     - faults: [{at: 5s, flap: {down: 1s..2s, up: 3s}, to: a, loss: {probability: 5%, burst: 3}, duplicate: 1%, corrupt: {probability: 1%, kind: silent}}]
     - faults: [{at: 5s, to: a, loss: {gemodel: {p: 1%, r: 10%, h: 50%, k: 99%}}}, {at: 5s, to: b, loss: {state: {p13: 1%, p31: 10%, p14: 1%}}}]
     - faults: [{at: 5s, to: a, rate: {bandwidth: 1mbit, burst: 16kb, queue: 50ms, per: sender}, mtu: 1400, ttl: 5, ecn: 5%}]

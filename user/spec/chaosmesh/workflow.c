@@ -343,7 +343,7 @@ static const struct cel_rule workflow_rules[] = {
 /* clang-format off */
 static const struct cel_rule workflow_policy[] = {
 	{CEL_UNIQUE("self.templates.map(t, t.name)"), "two templates have the same name"},
-	{"[self.templates.map(t, t.name)].all(names, self.templates.all(t, t.children.all(c, c != t.name && c in names)"
+	{"[self.templates.map(t, t.name)].all(names, variables.reached.all(t, t.children.all(c, c != t.name && c in names)"
 	 " && t.conditionalBranches.all(b, b.target != t.name && b.target in names)))",
 	 "a child or the target of a branch is not the name of another template"},
 	{"!variables.too_deep", "the templates form a cycle, or are nested too deeply"},

@@ -133,7 +133,10 @@ static const struct option_def random_options[] = {
 static const struct cel_rule policy[] = {
 	{CEL_COUNT("'random', 'role'") " > 0 && (has(self.role) || !has(self.follow))", "expected `random`, or `role` and optionally `follow`"},
 	ENDPOINTS_RULE("'of'", "`of`"),
-	{"has(self.role) || int(self.random) <= size(has(self.of) ? " CEL_LIST("self.of") " : variables.endpoints.map(e, e))",
+	/* With a single endpoint of pods, the sample is of its pods, whose number is not known here. */
+	{"has(self.role) || int(self.random) <= size(has(self.of) ? " CEL_LIST("self.of") " : variables.endpoints.map(e, e))"
+	 " || has(self.of) && size(" CEL_LIST("self.of") ") == 1 && " CEL_LIST("self.of") ".map(n, variables.endpoints[n])"
+	 ".all(e, type(e) == map && has(e.pods) && !has(e.pick))",
 	 "`random` is more than the endpoints to sample from"},
 	{CEL_IF("'role'", "variables.roles.exists_one(r, r.resource == " CEL_GET("resource", "r.resource") ")"),
 	 "`role` needs a role probe in `observe.roles`, and its `resource` if there are several"},
