@@ -251,6 +251,11 @@ def judge(tool, cases):
         return [c for part in pool.map(run, (cases[i:i + 1000] for i in range(0, len(cases), 1000))) for c in part]
 
 
+def collection(obj):
+    plural = obj["kind"].lower() + ("" if obj["kind"].endswith("Chaos") else "s")
+    return f"/apis/{obj['apiVersion']}/namespaces/default/{plural}"
+
+
 class Server:
     def __init__(self):
         with open(os.environ["KUBECONFIG"], encoding="utf-8") as f:
@@ -258,12 +263,12 @@ class Server:
         self.cluster, self.token = config["clusters"][0]["cluster"], config["users"][0]["user"]["token"]
         self.local = threading.local()
 
-    def request(self, method, path, body=None):
+    def request(self, method, path, body=None, content_type="application/json"):
         if not hasattr(self.local, "connection"):
             context = ssl.create_default_context(cafile=self.cluster["certificate-authority"])
             self.local.connection = http.client.HTTPSConnection(self.cluster["server"].split("//")[1], context=context, timeout=120)
         self.local.connection.request(method, path, body and json.dumps(body, default=str).encode(),
-                                      {"Authorization": f"Bearer {self.token}", "Content-Type": "application/json"})
+                                      {"Authorization": f"Bearer {self.token}", "Content-Type": content_type})
         response = self.local.connection.getresponse()
         return response.status, json.load(response)
 
@@ -273,10 +278,14 @@ class Server:
 
     def rejection(self, obj):
         """Makes the request of `kubectl apply --dry-run=server` for a new object. Returns the message, or ""."""
-        plural = obj["kind"].lower() + ("" if obj["kind"].endswith("Chaos") else "s")
-        status, body = self.request("POST", f"/apis/{obj['apiVersion']}/namespaces/default/{plural}?dryRun=All&fieldValidation=Strict", obj)
+        status, body = self.request("POST", f"{collection(obj)}?dryRun=All&fieldValidation=Strict", obj)
         if status not in (201, 400, 403, 422):
             sys.exit(f"Bail out! {status}: {body}")
+        return "" if status == 201 else body["message"]
+
+    def apply_rejection(self, obj):
+        """The same for server-side apply, which Helm 4 uses. It does not drop a null that the schema forbids."""
+        status, body = self.request("PATCH", f"{collection(obj)}/x?dryRun=All&fieldManager=test", obj, "application/apply-patch+yaml")
         return "" if status == 201 else body["message"]
 
     def wait_for_policies(self):
@@ -322,6 +331,7 @@ def main():
     server.wait_for_policies()
     valid = judge(tool, (Case(o, "spec", "unchanged") for seed, _, _ in seeds for o in [seed, *nested(seed)]))
     report("the parser accepts the valid objects", [f"{c.obj}: {c.refusal}" for c in valid if c.refusal and "a schedule" not in c.refusal])
+    report("server-side apply accepts them", [f"{seed}: {why}" for seed, _, _ in seeds if (why := server.apply_rejection(seed))])
     judged = judge(tool, mutants(seeds))
     cases = list(judged) if everything else sample(judged)
     # The ways to embed a spec take turns. Where there is only one, a tenth of the mutants is enough.

@@ -46,6 +46,7 @@ Schedule:
   base: {type: PodChaos, podChaos: {action: pod-kill, mode: one, selector: {}}}
   specs:
     - {schedule: "0 3 * * 1-5", concurrencyPolicy: Allow, historyLimit: 2, startingDeadlineSeconds: 60}
+    - {schedule: "*/5 * * * *", startingDeadlineSeconds: null}
 ExperimentSchedule:
   base: {experiment: {duration: 5s}}
   specs:

@@ -542,6 +542,7 @@ spec:
                   description: "Number of finished objects to keep. Default: 1."
                 startingDeadlineSeconds:
                   minimum: 0
+                  nullable: true
                   type: integer
                   description: Deadline in seconds for starting a missed occurrence.
                 networkChaos:
@@ -1585,6 +1586,7 @@ spec:
                                 description: "Number of finished objects to keep. Default: 1."
                               startingDeadlineSeconds:
                                 minimum: 0
+                                nullable: true
                                 type: integer
                                 description: Deadline in seconds for starting a missed occurrence.
                               networkChaos:
@@ -3912,6 +3914,7 @@ spec:
                             description: "Number of finished objects to keep. Default: 1."
                           startingDeadlineSeconds:
                             minimum: 0
+                            nullable: true
                             type: integer
                             description: Deadline in seconds for starting a missed occurrence.
                           networkChaos:

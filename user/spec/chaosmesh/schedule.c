@@ -105,7 +105,7 @@ static void read_policy(struct reader *r, const struct yaml_node *n, void *obj)
 	OPTION("historyLimit", CUSTOM, .parse = schedule_number, .value_type = OPTION_UINT, .lo = 1, \
 	       .help = "Number of finished objects to keep. Default: 1."), \
 	OPTION("startingDeadlineSeconds", CUSTOM, .parse = schedule_number, \
-	       .value_type = OPTION_UINT, \
+	       .value_type = OPTION_UINT, .forms = FORM_SCALAR | FORM_NULL, \
 	       .help = "Deadline in seconds for starting a missed occurrence."), \
 	CHAOSMESH_KIND_OPTIONS
 /* clang-format on */
