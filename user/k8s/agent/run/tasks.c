@@ -129,9 +129,11 @@ int task_runner__check(struct task_runner *tr, char **ret_message)
 		tr->step++;
 	if (tr->step >= e->n_steps)
 		return 0;
+	/* No schema describes the container, and by default the server drops a misspelled key. */
 	if (api_call__is_idle(&tr->request))
 		api_call__send(&tr->request, "POST", build_pod(tr, tr->step, NS_PER_S), on_dry_run,
-			       "/api/v1/namespaces/%s/pods?dryRun=All", tr->object->ns);
+			       "/api/v1/namespaces/%s/pods?dryRun=All&fieldValidation=Strict",
+			       tr->object->ns);
 	return -EAGAIN;
 }
 

@@ -61,8 +61,10 @@ static void a_dry_run_precedes_the_run(void **state)
 	put_pod(w, "web-1", "n1", "10.1.0.5");
 	put_flow(w, "{}");
 	assert_null(find(w, "PATCH", FLOW, "selectedAt"));
-	respond(w, expect(w, "POST", "/api/v1/namespaces/shop/pods?dryRun=All", NULL), 201,
-		json_object());
+	respond(w,
+		expect(w, "POST", "/api/v1/namespaces/shop/pods?dryRun=All&fieldValidation=Strict",
+		       NULL),
+		201, json_object());
 	settle(w);
 	expect(w, "PATCH", FLOW "/status", "selectedAt");
 
@@ -78,7 +80,10 @@ static void what_is_not_admitted_is_refused(void **state)
 
 	put_pod(w, "web-1", "n1", "10.1.0.5");
 	put_flow(w, "{}");
-	respond(w, expect(w, "POST", "/api/v1/namespaces/shop/pods?dryRun=All", NULL), 403, NULL);
+	respond(w,
+		expect(w, "POST", "/api/v1/namespaces/shop/pods?dryRun=All&fieldValidation=Strict",
+		       NULL),
+		403, NULL);
 	advance_time(w, NS_PER_S);
 	advance_time(w, NS_PER_S);
 	status = json_object_get(expect(w, "PATCH", FLOW "/status", "phase")->body, "status");
