@@ -34,12 +34,17 @@ static void on_response(void *call, const struct kube_response *resp)
 	c->done(c, resp);
 }
 
+static const char *patch_type(const json_t *body)
+{
+	return json_is_array(body) ? "application/json-patch+json" : "application/merge-patch+json";
+}
+
 void api_call__send(struct api_call *c, const char *method, json_t *body, api_done_fn *done,
 		    const char *fmt, ...)
 {
 	struct kube_request rq = {
 		.method = method,
-		.content_type = strcmp(method, "PATCH") ? NULL : "application/merge-patch+json",
+		.content_type = strcmp(method, "PATCH") ? NULL : patch_type(body),
 		.body = body,
 		.done = on_response,
 		.arg = c,

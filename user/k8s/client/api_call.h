@@ -59,7 +59,8 @@ bool api_call__is_idle(const struct api_call *c);
 /*
  * Send a request to the path given by @fmt. Takes ownership of @body. It counts as a failure, and
  * nothing is sent, if the path is invalid or if @body is NULL for a method other than GET: a DELETE
- * without preconditions could hit a new object of the same name.
+ * without preconditions could hit a new object of the same name. The body of a PATCH is a merge
+ * patch, or a JSON patch if it is an array.
  */
 void api_call__send(struct api_call *c, const char *method, json_t *body, api_done_fn *done,
 		    const char *fmt, ...) __attribute__((format(printf, 5, 6)));

@@ -82,9 +82,38 @@ const char *foreign__reason(const json_t *obj, int64_t installed_ns)
 	return NULL;
 }
 
-json_t *foreign__release_patch(const json_t *obj)
+static json_t *inert_spec(const char *kind)
 {
-	json_t *others, *name;
+	json_t *spec;
+
+	if (!strcmp(kind, "Workflow"))
+		return json_pack("{s:s,s:[{s:s,s:s,s:s,s:o}]}", "entry", "a", "templates", "name",
+				 "a", "templateType", "PodChaos", "deadline", "1s", "podChaos",
+				 inert_spec("PodChaos"));
+	if (!strcmp(kind, "NetworkChaos"))
+		spec = json_pack("{s:s}", "action", "partition");
+	else if (!strcmp(kind, "PodChaos"))
+		spec = json_pack("{s:s}", "action", "pod-failure");
+	else if (!strcmp(kind, "DNSChaos"))
+		spec = json_pack("{s:s}", "action", "error");
+	else if (!strcmp(kind, "HTTPChaos"))
+		spec = json_pack("{s:s,s:i,s:b}", "target", "Request", "port", 80, "abort", true);
+	else
+		return NULL;
+	json_object_update_new(spec, json_pack("{s:s,s:{s:{s:s}}}", "mode", "one", "selector",
+					       "labelSelectors", "netchaos.dev/deleted", "true"));
+	return spec;
+}
+
+static json_t *replace_op(const char *path, json_t *value)
+{
+	return json_pack("{s:s,s:s,s:o}", "op", "replace", "path", path, "value", value);
+}
+
+json_t *foreign__release_patch(const json_t *obj, const char *kind, bool replace_spec)
+{
+	const char *version = kube__meta(obj, "resourceVersion");
+	json_t *others, *name, *spec;
 	size_t i;
 
 	if (!kube__meta(obj, "deletionTimestamp") || !has_mesh_finalizer(obj))
@@ -93,6 +122,12 @@ json_t *foreign__release_patch(const json_t *obj)
 	json_array_foreach(metadata(obj, "finalizers"), i, name)
 		if (!is_mesh_finalizer(name))
 			json_array_append(others, name);
-	return json_pack("{s:{s:s,s:o}}", "metadata", "resourceVersion",
-			 kube__meta(obj, "resourceVersion"), "finalizers", others);
+	spec = replace_spec ? inert_spec(kind) : NULL;
+	/* A merge patch would keep the old keys of the spec. */
+	if (spec)
+		return json_pack(
+			"[o,o,o]", replace_op("/metadata/resourceVersion", json_string(version)),
+			replace_op("/metadata/finalizers", others), replace_op("/spec", spec));
+	return json_pack("{s:{s:s,s:o}}", "metadata", "resourceVersion", version, "finalizers",
+			 others);
 }

@@ -21,9 +21,10 @@ const char *foreign__reason(const json_t *obj, int64_t installed_ns);
 bool foreign__has_status_manager(const json_t *obj);
 
 /*
- * A merge patch that removes the finalizer of Chaos Mesh. Returns NULL unless @obj has it and is
- * being deleted.
+ * A patch that removes the finalizer of Chaos Mesh. Returns NULL unless @obj has it and is being
+ * deleted. Before Kubernetes 1.30, the API server rejects each change that leaves an invalid spec.
+ * So with @replace_spec, the patch also replaces the spec by one that selects no pod.
  */
-json_t *foreign__release_patch(const json_t *obj);
+json_t *foreign__release_patch(const json_t *obj, const char *kind, bool replace_spec);
 
 #endif

@@ -81,6 +81,7 @@ struct agent_run {
 	bool foreign;	     /* the object is left alone; see foreign.h */
 	struct api_call release;  /* removes the finalizer of Chaos Mesh */
 	int64_t release_since_ns; /* since when that finalizer blocks the deletion, or 0 */
+	bool release_invalid;	  /* the API server has rejected the last such patch as invalid */
 	struct api_call review;	  /* of the agents' permission for the request of a probe */
 	size_t n_reviewed;	  /* probes whose permission has been confirmed */
 
@@ -1281,12 +1282,14 @@ static void on_released(struct api_call *c, const struct kube_response *resp)
 
 	run_object__handle_response(&r->object, c, resp);
 	r->release_since_ns = 0;
+	r->release_invalid = resp->status == 422;
 }
 
 /* Without Chaos Mesh, nothing else removes its finalizer, and a deletion would never end. */
 static void release_finalizer(struct agent_run *r)
 {
-	json_auto_t *patch = foreign__release_patch(r->object.json);
+	json_auto_t *patch =
+		foreign__release_patch(r->object.json, r->object.kind->kind, r->release_invalid);
 
 	if (patch &&
 	    run_object__has_waited(&r->object, &r->release_since_ns, RELEASE_AFTER_S * NS_PER_S) &&

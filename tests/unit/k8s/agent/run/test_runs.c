@@ -458,6 +458,27 @@ static void a_run_stops_if_its_annotations_cannot_be_read(void **state)
 	assert_non_null(strstr(w->events, "AnnotationsNotRead"));
 }
 
+/* Before Kubernetes 1.30, no patch is accepted that leaves the spec invalid. */
+static void an_invalid_object_of_chaos_mesh_can_be_deleted(void **state)
+{
+	struct world *w = *state;
+	json_t *obj = object(w, "{}");
+	struct sent_request *a;
+
+	json_object_update_new(json_object_get(obj, "metadata"),
+			       json_pack("{s:s,s:[s]}", "deletionTimestamp", "2020-01-01T00:00:00Z",
+					 "finalizers", "chaos-mesh/records"));
+	put_settled(w, obj);
+	advance_time(w, 30 * NS_PER_S);
+	a = expect(w, "PATCH", PATH, NULL);
+	assert_true(json_is_object(a->body));
+	respond(w, a, 422, NULL);
+	settle(w);
+	advance_time(w, 30 * NS_PER_S);
+	a = expect(w, "PATCH", PATH, NULL);
+	assert_string_equal(json__text(json_array_get(a->body, 2), "path", ""), "/spec");
+}
+
 /* This also applies while all requests are still in flight. */
 static void runs_over_the_quota_are_queued(void **state)
 {
@@ -604,6 +625,7 @@ UNIT_TESTS(TEST(pods_are_selected_once_and_the_start_comes_when_all_are_ready),
 	   TEST(malformed_objects_are_ignored), TEST(a_step_has_a_time_budget_and_starves_no_run),
 	   TEST(slow_specs_are_refused_and_starve_no_other_namespace),
 	   TEST(metadata_over_a_limit_is_refused),
+	   TEST(an_invalid_object_of_chaos_mesh_can_be_deleted),
 	   TEST(a_run_stops_if_its_annotations_cannot_be_read),
 	   TEST(runs_over_the_quota_are_queued), TEST(a_namespace_cannot_fill_the_memory),
 	   TEST(a_namespace_has_at_most_2000_runs), TEST(many_namespaces_cannot_fill_the_memory),
