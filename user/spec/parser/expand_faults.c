@@ -288,6 +288,9 @@ static const char *random_source(const struct yaml_node *endpoints, const struct
 {
 	const struct yaml_node *of = yaml__get(n, "of"), *from;
 
+	/* The replacement would silently drop these keys. */
+	if (yaml__get(n, "role") || yaml__get(n, "follow"))
+		return NULL;
 	if (of && of->kind == YAML_SEQUENCE && of->n == 1)
 		of = of->items[0];
 	from = yaml__get(n, "random") && of && of->kind == YAML_SCALAR
