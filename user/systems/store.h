@@ -183,6 +183,8 @@ struct store_ops {
 	 * runs and other applications do not matter, and there is no list() before the run.
 	 */
 	bool marks;
+	/* An indeterminate pop may hide a message until the server closes its connection. */
+	bool requeues;
 	bool routes;	    /* it chooses the server by itself, or follows redirections */
 	bool only_requests; /* http: it stores nothing, and the other members are unused */
 	bool ordered;	    /* a consumer: it receives each partition in order */
@@ -209,6 +211,11 @@ struct store_ops {
 	 * On entry @ret is empty. Messages in @ret are valid even if @resp reports a failure.
 	 */
 	void (*poll)(void *store, struct poll_result *ret, struct response *resp);
+	/*
+	 * Of a consumer: after prepare(), create its subscription and wait until that can deliver.
+	 * As with prepare(), the first poll must be able to do the same. May be NULL.
+	 */
+	void (*subscribe)(void *store, struct response *resp);
 	/* Of a consumer: delete its subscription, which nobody uses any more. May be NULL. */
 	void (*unsubscribe)(void *store);
 	/*

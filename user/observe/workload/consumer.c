@@ -175,6 +175,51 @@ void consumers__run(struct load *l, struct load_worker *p)
 	p->counts->ended = true;
 }
 
+struct subscriber {
+	struct store *store;
+	struct response resp;
+	pthread_t thread;
+	bool has_thread;
+};
+
+static void *subscribe(void *arg)
+{
+	struct subscriber *s = arg;
+
+	s->store->ops->subscribe(s->store, &s->resp);
+	return NULL;
+}
+
+/* Each subscription may have to elect a leader, so they are created in parallel. */
+struct response consumers__subscribe(const struct load_worker *p, int64_t deadline_ns)
+{
+	const struct load *l = p->load;
+	struct subscriber v[CONSUMERS_MAX];
+	struct response resp = {0};
+	size_t n = 0;
+
+	for (size_t i = load__first_client(l, p); i < l->cfg.w.clients; i += l->n_instances) {
+		const struct store_spec spec = load__spec(l, p, (int)i);
+		struct subscriber *s = &v[n++];
+
+		*s = (struct subscriber){.store = store__open(l->ops, &spec)};
+		s->store->deadline_ns = deadline_ns;
+		s->has_thread = !pthread_create(&s->thread, NULL, subscribe, s);
+		if (!s->has_thread)
+			subscribe(s);
+		if (l->cfg.w.consumer.group)
+			break;
+	}
+	for (struct subscriber *s = v; s < v + n; s++) {
+		if (s->has_thread)
+			pthread_join(s->thread, NULL);
+		if (s->resp.outcome != OUTCOME_OK)
+			resp = s->resp;
+		store__close(s->store);
+	}
+	return resp;
+}
+
 static int open_tls(void *arg, struct error *err)
 {
 	return load__open_tls(arg, err);

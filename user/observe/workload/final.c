@@ -8,6 +8,8 @@
  *   - while the replicas differ, for at most 30 s;
  *   - while all lack a write, until nothing has changed for 3 s, and for at most 30 s. If a server
  *     took longer than 2 s to show its own writes during the run, it gets 1.5 times that instead;
+ *   - while a queue lacks a message that the server may still hold for a connection that a client
+ *     has abandoned, for at most 30 s;
  *   - while a server does not respond, for at most 10 s;
  *   - or else for the time that the experiment has as `settle`.
  * A node of a cluster cannot compare its replicas with those of other nodes. It waits 30 s for the
@@ -26,6 +28,7 @@
 #include "record/fields.h"
 #include "systems/transport/http.h"
 #include "observe/workload/state.h"
+#include "observe/workload/consumer.h"
 #include "observe/workload/final.h"
 #include "observe/workload/objects.h"
 
@@ -187,6 +190,8 @@ static struct response read_store(struct final_reader *rd)
 	if (!rd->attempt && l->ops->prepare)
 		l->ops->prepare(s, &resp);
 	rd->report->misconfigured = resp.non_retryable;
+	if (resp.outcome == OUTCOME_OK && l->ops->subscribe)
+		resp = consumers__subscribe(rd->owner, rd->deadline_ns);
 	if (resp.outcome == OUTCOME_OK && !l->cfg.log && !is_empty)
 		resp = object__list(l, s, rd->deadline_ns, &rd->values);
 	if (l->object == OBJECT_BANK && resp.found && resp.value < 0)
@@ -400,7 +405,8 @@ bool load__has_state(const struct load *l)
 struct final_state {
 	size_t responded, rejecting, unresponsive, remote;
 	bool differ, changed;
-	uint64_t digest; /* of the first replica that has responded */
+	bool may_requeue; /* see store_ops.requeues */
+	uint64_t digest;  /* of the first replica that has responded */
 	/* Whether the reads of the remote instances are included above. */
 	enum { REMOTE_UNKNOWN, REMOTE_AWAITED, REMOTE_INCLUDED } peers;
 	int64_t missing; /* the most writes that a replica lacks */
@@ -424,7 +430,8 @@ struct settling {
 static struct final_state compare_reads(struct settling *s)
 {
 	const struct last_read *first = NULL;
-	struct final_state x = {0};
+	struct final_state x = {.may_requeue = s->load->ops->requeues &&
+					       ledger__has_indeterminate_pop(s->load->ledger)};
 
 	for (size_t i = 0; i < s->load->n_instances; i++) {
 		const struct final_reader *rd = &s->readers[i];
@@ -461,12 +468,12 @@ static void add_peers(const struct load *l, bool popped, struct final_state *x)
 	if (!peers->exchange || !x->remote || x->remote == l->n_instances)
 		return;
 	all = peers->exchange(peers->arg, l->cfg.w.name,
-			      json_pack("{s:I,s:b,s:b,s:b,s:b,s:I,s:I}", "instances",
+			      json_pack("{s:I,s:b,s:b,s:b,s:b,s:b,s:I,s:I}", "instances",
 					(json_int_t)(l->n_instances - x->remote), "responded",
 					x->responded > 0, "declined", x->rejecting > 0,
 					"unresponsive", x->unresponsive > 0, "differ", x->differ,
-					"digest", (json_int_t)x->digest, "missing",
-					(json_int_t)x->missing));
+					"may_requeue", x->may_requeue, "digest",
+					(json_int_t)x->digest, "missing", (json_int_t)x->missing));
 	json_object_foreach((json_t *)all, name, o) {
 		const uint64_t digest = (uint64_t)json__integer(o, "digest", 0);
 		const int64_t missing = json__integer(o, "missing", 0);
@@ -474,6 +481,7 @@ static void add_peers(const struct load *l, bool popped, struct final_state *x)
 		known += (size_t)json__integer(o, "instances", 0);
 		x->rejecting += json_is_true(json_object_get(o, "declined"));
 		x->unresponsive += json_is_true(json_object_get(o, "unresponsive"));
+		x->may_requeue |= json_is_true(json_object_get(o, "may_requeue"));
 		if (!json_is_true(json_object_get(o, "responded")))
 			continue;
 		if (!x->responded++)
@@ -522,6 +530,8 @@ static const char *waits_for(const struct settling *s, int64_t ns, int64_t settl
 		return "another machine has not been read yet";
 	if (x->missing && (!quiet || lacks_remote_reads(x)))
 		return "acknowledged writes are missing";
+	if (x->missing && x->may_requeue)
+		return "the server may still hold messages for a connection that was abandoned";
 	if ((x->unresponsive || !x->responded) && waited < SETTLE_UNRESPONSIVE_NS)
 		return "a server does not respond";
 	if (x->rejecting && waited < REJECTED_NS)

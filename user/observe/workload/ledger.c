@@ -23,6 +23,7 @@ struct batch_ring {
 struct ledger_memory {
 	pthread_mutex_t lock; /* for the batches; the controller must never take it */
 	_Atomic int64_t increments;
+	_Atomic bool indeterminate_pop;
 	_Atomic int64_t current[KEYS]; /* by key of a register: the last acknowledged value */
 	_Atomic uint64_t n_indeterminate;
 	_Atomic int64_t indeterminate[INDETERMINATE];
@@ -151,6 +152,8 @@ void ledger__record(struct ledger *g, size_t instance, const struct request *rq,
 		m->n_indeterminate++;
 		pthread_mutex_unlock(&m->lock);
 	}
+	if (rq->action == ACTION_POP && resp->outcome == OUTCOME_UNKNOWN)
+		m->indeterminate_pop = true;
 	if (resp->outcome != OUTCOME_OK)
 		return;
 	if (rq->action == ACTION_ADD)
@@ -186,6 +189,11 @@ int64_t ledger__missing(const struct ledger *g, const struct values *v)
 			n += values__has(v, g->base + i * 64 + __builtin_ctzll(bits)) == registers;
 	}
 	return n;
+}
+
+bool ledger__has_indeterminate_pop(const struct ledger *g)
+{
+	return g->m->indeterminate_pop;
 }
 
 uint64_t ledger__batches(const struct ledger *g, size_t instance)

@@ -48,6 +48,7 @@ void ledger__expect(struct ledger *g, int64_t value);
 bool ledger__includes(const struct ledger *g, const struct ledger *other, bool only_highest);
 /* Return how many writes the final read @v lacks. */
 int64_t ledger__missing(const struct ledger *g, const struct values *v);
+bool ledger__has_indeterminate_pop(const struct ledger *g);
 
 /* Return the number of batches of @instance so far. The newest may still grow. */
 uint64_t ledger__batches(const struct ledger *g, size_t instance);

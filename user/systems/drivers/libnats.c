@@ -2,6 +2,7 @@
 #include "systems/drivers/libnats.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
+#include "lib/json.h"
 #include "lib/memory.h"
 #include "lib/text.h"
 #include "systems/sni.h"
@@ -284,18 +285,27 @@ bool nats__send(struct nats_store *n, const char *subject, const char *body, boo
 bool nats__receive(struct nats_store *n, int64_t wait_ms, struct nats_reply *ret,
 		   struct response *resp)
 {
-	const bool optional = wait_ms && wait_ms < left_ms(n);
-	const int64_t ms = optional ? wait_ms : left_ms(n);
+	const int64_t ms = wait_ms < left_ms(n) ? wait_ms : left_ms(n);
 	natsMsg *m = NULL;
 	const natsStatus s = nats.natsSubscription_NextMsg(&m, n->replies, ms > 0 ? ms : 1);
 	int r;
 
-	if ((optional && s == NATS_TIMEOUT) || !check_status(n, s, resp))
+	if (s == NATS_TIMEOUT || !check_status(n, s, resp))
 		return false;
 	r = copy_reply(m, ret);
 	ret->ours = !strncmp(nats.natsMsg_GetSubject(m) ?: "", n->prefix, strlen(n->prefix));
 	nats.natsMsg_Destroy(m);
 	return check_status(n, r ? NATS_PROTOCOL_ERROR : NATS_OK, resp);
+}
+
+bool nats__has_leader(const json_t *info, const char *what, struct response *resp)
+{
+	const json_t *cluster = json_object_get(info, "cluster");
+
+	if (!json_object_get(cluster, "name") || *json__text(cluster, "leader", ""))
+		return true;
+	response__error(resp, OUTCOME_FAIL, "%s has no leader", what);
+	return false;
 }
 
 json_t *nats__api(struct nats_store *n, const char *what, const char *more, const char *body,

@@ -105,8 +105,8 @@ void nats__reset_reply(struct nats_reply *r);
 /*
  * Send a message without waiting. With @wants_replies, any number of replies may follow, and
  * nats__receive() waits for the next. On failure, both functions close the connection and return
- * false with the error in @resp. Unless @wait_ms is 0, nats__receive() also returns false after that
- * time, but without an error.
+ * false with the error in @resp. After @wait_ms or at the deadline, nats__receive() also returns
+ * false, but without an error.
  */
 bool nats__send(struct nats_store *n, const char *subject, const char *body, bool wants_replies,
 		struct response *resp);
@@ -119,5 +119,10 @@ bool nats__receive(struct nats_store *n, int64_t wait_ms, struct nats_reply *ret
  */
 json_t *nats__api(struct nats_store *n, const char *what, const char *more, const char *body,
 		  enum outcome if_no_reply, struct response *resp);
+/*
+ * The replicas of a new stream or consumer respond before they have elected a leader, but serve no
+ * client. Returns false, with an error about @what in @resp, if the reply @info shows that.
+ */
+bool nats__has_leader(const json_t *info, const char *what, struct response *resp);
 
 #endif

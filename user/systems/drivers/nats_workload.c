@@ -54,15 +54,10 @@ static bool ensure_stream(struct nats_store *n, struct response *resp)
 static json_t *read_config(struct nats_store *n, struct response *resp)
 {
 	json_auto_t *o = nats__api(n, "STREAM.INFO", NULL, "", OUTCOME_FAIL, resp);
-	json_t *config = json_object_get(o, "config"), *cluster = json_object_get(o, "cluster");
+	json_t *config = json_object_get(o, "config");
 
-	if (!o || nats__error(o, OUTCOME_FAIL, resp))
+	if (!o || nats__error(o, OUTCOME_FAIL, resp) || !nats__has_leader(o, "the stream", resp))
 		return NULL;
-	/* The replicas of a new stream respond before they have elected one, and accept no write. */
-	if (json_object_get(cluster, "name") && !*json__text(cluster, "leader", "")) {
-		response__error(resp, OUTCOME_FAIL, "stream %.32s has no leader", n->stream);
-		return NULL;
-	}
 	if (!config)
 		response__errno(resp, -EPROTO, false);
 	return json_incref(config);
@@ -72,9 +67,8 @@ static json_t *read_config(struct nats_store *n, struct response *resp)
  * Create the stream, and check that it is as the experiment says: it may have existed, and the
  * server ignores settings that it does not know.
  */
-static void nats_prepare(void *store, struct response *resp)
+static void prepare_stream(struct nats_store *n, struct response *resp)
 {
-	struct nats_store *n = store;
 	json_auto_t *wanted = nats__stream_config(&n->store.spec, n->stream), *actual = NULL;
 	const char *retention;
 
@@ -217,6 +211,7 @@ static bool create_consumer(struct nats_store *n, struct response *resp)
 		 "\",\"deliver_policy\":\"all\",\"ack_policy\":\"explicit\",\"ack_wait\":%" PRId64
 		 ",\"max_deliver\":-1,\"max_ack_pending\":-1}}",
 		 n->stream, (int64_t)ACK_WAIT_NS);
+	*resp = (struct response){0};
 	o = nats__api(n, "CONSUMER.DURABLE.CREATE", CONSUMER, body, OUTCOME_FAIL, resp);
 	return o && !nats__error(o, OUTCOME_FAIL, resp);
 }
@@ -233,7 +228,8 @@ static bool ensure_consumer(struct nats_store *n, struct response *resp)
 	if (n->has_consumer)
 		return true;
 	o = info(n, &missing, resp);
-	n->has_consumer = o || (missing && create_consumer(n, resp));
+	n->has_consumer =
+		o ? nats__has_leader(o, "the consumer", resp) : missing && create_consumer(n, resp);
 	return n->has_consumer;
 }
 
@@ -462,6 +458,16 @@ static void nats_list(void *store, struct values *ret, struct response *resp)
 }
 
 /* --- the store -------------------------------------------------------------------------------- */
+
+/* The consumer of a queue has an election of its own, during which pops would fail. */
+static void nats_prepare(void *store, struct response *resp)
+{
+	struct nats_store *n = store;
+
+	prepare_stream(n, resp);
+	if (resp->outcome == OUTCOME_OK && n->store.spec.object == OBJECT_QUEUE)
+		ensure_consumer(n, resp);
+}
 
 const struct store_ops store_nats = {
 	.marks = true,

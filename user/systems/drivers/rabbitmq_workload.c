@@ -7,6 +7,10 @@
  * and acknowledges it. The broker does not reply to an acknowledgement, and redelivers the message
  * if that is lost. So the client follows it with a passive queue.declare, and the pop succeeds with
  * the reply to that. Each new connection declares the queue.
+ *
+ * If the reply to a get is lost, the broker holds the message until it learns that the connection
+ * is closed, which after a partition can take minutes. AMQP does not show such messages. So the
+ * outcome of that pop is unknown, and the final reads wait for the message.
  */
 #include "lib/cleanup.h"
 #include "lib/clock.h"
@@ -351,8 +355,11 @@ static int get(struct rabbit *q, uint64_t *ret_tag, int64_t *ret_value, struct r
 
 	amqp.amqp_set_rpc_timeout(q->conn, &tv);
 	r = amqp.amqp_basic_get(q->conn, CHANNEL, bytes(q->store.spec.name), 0);
-	/* Without an acknowledgement the message stays in the queue. */
-	if (!is_normal(q, r, OUTCOME_FAIL, resp))
+	/* A broker that closes the channel requeues its messages. */
+	if (!is_normal(q, r,
+		       r.reply_type == AMQP_RESPONSE_SERVER_EXCEPTION ? OUTCOME_FAIL
+								      : OUTCOME_UNKNOWN,
+		       resp))
 		return -EIO;
 	if (r.reply.id != AMQP_BASIC_GET_OK_METHOD)
 		return 0;
@@ -363,7 +370,7 @@ static int get(struct rabbit *q, uint64_t *ret_tag, int64_t *ret_value, struct r
 		e = -EPROTO;
 	if (!e)
 		return 1;
-	response__errno(resp, e, false);
+	response__errno(resp, e, e != -EPROTO);
 	disconnect(q);
 	return -EIO;
 }
@@ -461,6 +468,7 @@ static int load(struct error *err)
 }
 
 const struct store_ops store_rabbitmq = {
+	.requeues = true,
 	.port = 5672,
 	.load = load,
 	.client_library = LIBRARY_RABBITMQ,
