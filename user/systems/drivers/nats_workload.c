@@ -211,7 +211,6 @@ static bool create_consumer(struct nats_store *n, struct response *resp)
 		 "\",\"deliver_policy\":\"all\",\"ack_policy\":\"explicit\",\"ack_wait\":%" PRId64
 		 ",\"max_deliver\":-1,\"max_ack_pending\":-1}}",
 		 n->stream, (int64_t)ACK_WAIT_NS);
-	*resp = (struct response){0};
 	o = nats__api(n, "CONSUMER.DURABLE.CREATE", CONSUMER, body, OUTCOME_FAIL, resp);
 	return o && !nats__error(o, OUTCOME_FAIL, resp);
 }
@@ -465,8 +464,9 @@ static void nats_prepare(void *store, struct response *resp)
 	struct nats_store *n = store;
 
 	prepare_stream(n, resp);
-	if (resp->outcome == OUTCOME_OK && n->store.spec.object == OBJECT_QUEUE)
-		ensure_consumer(n, resp);
+	if (resp->outcome == OUTCOME_OK && n->store.spec.object == OBJECT_QUEUE &&
+	    ensure_consumer(n, resp))
+		*resp = (struct response){0};
 }
 
 const struct store_ops store_nats = {
