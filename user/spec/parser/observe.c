@@ -604,14 +604,12 @@ static void match_as_value(const struct yaml_node *n, struct custom_exchange *x)
 	x->ok_is_number = n && n->plain && strpbrk(ok, "0123456789") &&
 			  !ok[strspn(ok, "-0123456789.")] && !strchr(ok + 1, '-') &&
 			  strchr(ok, '.') == strrchr(ok, '.');
-	if (x->ok_is_number)
+	if (x->ok_is_number || (is_word(ok) && !ok[strspn(ok, "0123456789")]))
 		x->patterns[CUSTOM_OK] = number_pattern(ok);
 	else if (x->via == VIA_SQL && !strcasecmp(ok, "true"))
 		x->patterns[CUSTOM_OK] = xstrdup("^(true|True|TRUE|t|1)$");
 	else if (x->via == VIA_SQL && !strcasecmp(ok, "false"))
 		x->patterns[CUSTOM_OK] = xstrdup("^(false|False|FALSE|f|0)$");
-	else if (is_word(ok) && !ok[strspn(ok, "0123456789")])
-		x->patterns[CUSTOM_OK] = number_pattern(ok);
 	else if (is_word(ok))
 		x->patterns[CUSTOM_OK] = xasprintf(
 			"(^|[^[:alnum:]_.-]|(^|[^0-9])[.])%s($|[^[:alnum:]_.-]|[.]($|[^0-9]))", ok);
