@@ -41,9 +41,12 @@ END
 fault=$!
 check "the clients are served" wait_until 60 seen '.type == "op" and .outcome == "ok"'
 
+# Some requests have been acknowledged and get no response, and later ones cannot even connect.
+kill -STOP "${bg[0]}"
+wait_until 60 sh -c "ip netns exec $B ss -Htn state established | grep -qv '^0 '"
 ip -n "$A" link del eth0
 check "and then wait" wait_until 60 sh -c "ip netns exec $A ss -Htn state syn-sent | grep -q ."
-kill "${bg[0]}"
+{ kill -KILL "${bg[0]}" && wait "${bg[0]}"; } 2>/dev/null
 ip netns del "$B"
 ip netns add "$B"
 ip -n "$B" link set lo up

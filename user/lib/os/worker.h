@@ -53,8 +53,8 @@ struct worker_job {
 	 */
 	int (*open)(void *arg, struct error *err);
 	/*
-	 * Called without privileges; the worker exits when it returns. Signals are blocked, so it
-	 * must watch worker.halt.
+	 * Called without privileges; the worker exits when it returns. Signals are blocked, except
+	 * for that of worker__abort_unreachable(), so it must watch worker.halt.
 	 */
 	void (*run)(void *arg);
 	void *arg; /* the worker's copy of the caller's memory */
