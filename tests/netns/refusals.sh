@@ -230,7 +230,7 @@ inject delay 1ms --to @ | localhost:$port | tree:$pid#$port
 inject delay 1ms --to @ | :$port | tree:$pid#$port
 inject delay 1ms --to @ | 127.0.0.1:$port | tree:$pid#$port
 inject delay 1ms --from @ | 127.0.0.1:$port | tree:$pid#$port
-inject delay 1ms --to @ | redis://user:secret@192.0.2.2:6379/0 | 192.0.2.2:6379
+inject delay 1ms --from netns:$B --to @ | redis://user:secret@192.0.2.9:6379/0 | 192.0.2.9:6379
 inject delay 1ms --to @ | localhost:1 | comm:NAME#1
 inject delay 1ms --to @ | $B | netns:$B
 inject delay 1ms --to @ | $server:$port | comm:$server#$port
