@@ -12,7 +12,7 @@
  *
  * If one fault caused a failover, and a longer one that hit the leader did not, the length of that
  * one is a lower bound. A partition with a `match` may have spared the ports on which the servers
- * talk, so then only the time of the failover is.
+ * talk, so then only the time of the failover is. A fault on the disk or the clock gives no bound.
  *
  * Each pulse of a fault counts as a fault. A pulse that begins while there is no leader extends the
  * previous pulse's failover, unless that pulse belonged to another fault and the leader outlasted

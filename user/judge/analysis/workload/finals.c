@@ -173,7 +173,7 @@ static bool served_reads(const struct history *h, size_t workload, int node)
 	return served_ns != HISTORY_NONE && served_ns >= end_ns - NS_PER_S;
 }
 
-/* A sample that ends later than this after a write has begun after it. */
+/* A sample that reads nothing ends at once, so one this long after a write has read it. */
 #define SAMPLE_MAX_NS (500 * NS_PER_MS)
 
 /* What one node has done for a workload. */
