@@ -106,7 +106,9 @@ move_role_unnoticed()
 		faults: [{name: cut, at: 2500ms, for: 1s, partition: {isolate: {role: leader}}}]
 		guard: [{when: requests.failed > 1000}]
 	END
-	wait_until 60 grep -q 'a claims to lead' "$d/out"
+	# The decider waits for a server of which it has no report at all, and then decides correctly. Reports and the record
+	# share the connection, so the first report is here once a sample of 0.3 s is.
+	wait_until 60 jq -se 'any(.type == "role" and .t_ns > 3e8)' "$d/stale/machines/1.jsonl" >/dev/null
 	set_delay 3
 	lead m2 2
 	wait_until 60 grep -q '"type":"end"' "$d"/m1/chaos-record-*/run/events.jsonl
