@@ -540,8 +540,11 @@ like "and the isolation of one of them" '.a. and .b. are both known only by addr
 
 # ---- jump hosts ----
 
-# Neither end of the control connection knows the hop from the controller to m3, which is no endpoint.
-printf 'Host behind\nHostName 10.77.0.2\nProxyJump m3\n' >>"$d/ssh_config"
+# Neither end of the control connection knows the hop from the controller to m3, which is no endpoint. Its socket
+# belongs to a ProxyCommand.
+set_delay 0
+printf '%s\n' 'Host gate' 'HostName 10.77.0.3' "ProxyCommand python3 $tap_root/tests/tools/delay_proxy.py %h $d/delay" \
+	'Host behind' 'HostName 10.77.0.2' 'ProxyJump gate' >>"$d/ssh_config"
 run jump <<-'END'
 	duration: 9s
 	allowHost: true

@@ -278,9 +278,17 @@ const struct discover_process *snapshot__process(const struct snapshot *s, pid_t
 	return i < s->n_processes && s->processes[i].pid == pid ? &s->processes[i] : NULL;
 }
 
-bool discover_process__is_ssh(const struct discover_process *p)
+bool snapshot__is_ssh(const struct snapshot *s, const struct discover_process *p)
 {
-	return !strcmp(p->comm, "ssh") || !strncmp(p->comm, "sshd", strlen("sshd"));
+	if (!strncmp(p->comm, "sshd", strlen("sshd")))
+		return true;
+	/* The bound ends the loop if /proc reports a cycle of parents. */
+	for (size_t steps = 0; p && steps <= s->n_processes; steps++) {
+		if (!strcmp(p->comm, "ssh"))
+			return true;
+		p = snapshot__process(s, p->ppid);
+	}
+	return false;
 }
 
 const char *discover_process__args(const struct discover_process *p, char *buf, size_t size)

@@ -54,7 +54,7 @@ static void add_process(const struct snapshot *s, const struct discover_process 
 	if (p->kernel || (comm && strncmp(p->comm, comm, 15)) ||
 	    process__is_ancestor(s, p, snapshot__process(s, s->self)))
 		return;
-	if (ret->spares_ssh && discover_process__is_ssh(p) && p->netns != DISCOVER_NONE &&
+	if (ret->spares_ssh && snapshot__is_ssh(s, p) && p->netns != DISCOVER_NONE &&
 	    s->netns[p->netns].self)
 		return;
 	fd = discover_process__open(p->pid, p->start);

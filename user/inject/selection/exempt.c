@@ -167,7 +167,7 @@ static void add_ssh_hops(struct dp_plan *plan)
 		struct chaos_addr addr;
 
 		if (!n->self || k->proto != DISCOVER_TCP || k->listening ||
-		    !discover_process__is_ssh(&s.processes[s.owners[i].process]))
+		    !snapshot__is_ssh(&s, &s.processes[s.owners[i].process]))
 			continue;
 		addr = addr__from(k->family, k->accepted ? k->remote : k->local);
 		append_ssh(plan, &addr, k->accepted ? k->remote_port : k->local_port);
