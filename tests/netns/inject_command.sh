@@ -79,6 +79,10 @@ kill -TERM "$fault"
 wait "$fault"
 is "a signal reaches the command, which handles it under the fault" 42 $?
 
+# Only then does a shell end its loop at Ctrl-C.
+is "if the command dies of SIGINT, so does chaos" -2 "$(python3 -c 'import subprocess, sys; print(subprocess.call(sys.argv[1:]))' \
+	"${reset[@]}" -- env --default-signal=INT sh -c 'kill -INT $$' 2>/dev/null)"
+
 start_command
 kill -STOP "$fault"
 check "if chaos is suspended, the fault ends" wait_until 60 echoes "$A" 192.0.2.2 7000

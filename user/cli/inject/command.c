@@ -120,7 +120,7 @@ static void reap(struct child_status *command, struct child_status *controller)
 			*controller = (struct child_status){0, status};
 }
 
-/* Forwards signals to the command until it has exited. Returns its status as a shell would. */
+/* Forwards signals to the command until it has exited. Returns its status as waitpid() does. */
 static int supervise(pid_t pid, struct child_status *controller, const sigset_t *signals)
 {
 	struct child_status command = {.pid = pid};
@@ -133,14 +133,27 @@ static int supervise(pid_t pid, struct child_status *controller, const sigset_t 
 		if (sig > 0 && sig != SIGCHLD && (info.si_code != SI_KERNEL || sig == SIGHUP))
 			kill(pid, sig);
 	}
-	return WIFSIGNALED(command.status) ? EXIT_SIGNAL + WTERMSIG(command.status)
-					   : WEXITSTATUS(command.status);
+	return command.status;
+}
+
+/* A shell ends a loop or a script at Ctrl-C only if its child has died of that signal. */
+static void die_of_interrupt(void)
+{
+	sigset_t interrupt;
+
+	sigemptyset(&interrupt);
+	sigaddset(&interrupt, SIGINT);
+	signal(SIGINT, SIG_DFL);
+	sigprocmask(SIG_UNBLOCK, &interrupt, NULL);
+	raise(SIGINT);
 }
 
 static int wait_for_both(pid_t command, pid_t pid, const sigset_t *signals)
 {
 	struct child_status controller = {.pid = pid};
-	const int command_status = supervise(command, &controller, signals);
+	const int end = supervise(command, &controller, signals);
+	const int command_status =
+		WIFSIGNALED(end) ? EXIT_SIGNAL + WTERMSIG(end) : WEXITSTATUS(end);
 	int status = controller.status;
 
 	if (controller.pid) {
@@ -152,7 +165,11 @@ static int wait_for_both(pid_t command, pid_t pid, const sigset_t *signals)
 				  strsignal(WTERMSIG(status)));
 	status = WIFEXITED(status) ? WEXITSTATUS(status) : 0;
 	/* Without the fault, the result of the command means nothing. */
-	return status == EXIT_USAGE || status == EXIT_RUNTIME ? status : command_status ?: status;
+	if (status == EXIT_USAGE || status == EXIT_RUNTIME)
+		return status;
+	if (WIFSIGNALED(end) && WTERMSIG(end) == SIGINT)
+		die_of_interrupt();
+	return command_status ?: status;
 }
 
 static void forwarded_signals(sigset_t *ret)
