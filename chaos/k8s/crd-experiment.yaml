@@ -4262,7 +4262,7 @@ spec:
                           ok:
                             minLength: 1
                             type: string
-                            description: "With http and grpc: regular expression that the first MiB of the body must match, if the status is 2xx or OK."
+                            description: "With http and grpc: regular expression that the first MiB of the body must match, if the status is 2xx or OK, or no 2xx is expected."
                           keys:
                             properties:
                               count:

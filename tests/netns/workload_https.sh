@@ -131,6 +131,7 @@ auth='ca_file: ca.crt, token: {env: TOKEN}'
 	workload wrong-body http web "url: $url/, $auth, ok: receipt"
 	workload not-empty http web "url: $url/, $auth, ok: '^$'"
 	workload expected http web "url: $url/busy, $auth, expect_status: [200, 429], ok: receipt"
+	workload wrong-error http web "url: $url/busy, $auth, expect_status: [429], ok: receipt"
 	workload retried http web "url: $url/busy/retried, $auth, headers: {Idempotency-Key: '\${id}'}, retry: {policy: immediate, attempts: 2}"
 	workload late http web "url: $url/, $auth, at: 2s, for: 3s"
 	workload unchecked described web 'check: none'
@@ -180,8 +181,9 @@ like "the finding names the gRPC status" 'early ever succeeded; the most common 
 is "a compressed body is decompressed" ok "$(results gzip)"
 is "the server needs the token" "status 401" "$(results no-token)"
 is "the body is checked" "the body does not match \`ok\`" "$(results wrong-body)"
+is "so is that of an error, if no success is expected" "the body does not match \`ok\`" "$(results wrong-error)"
 is "the end of its last line is no empty body" "the body does not match \`ok\`" "$(results not-empty)"
-like "the finding counts wrong bodies" '[0-9]+ responses had a success status and a wrong body' "$(jq -r '.finding_details[].text' run/summary.json)"
+like "the finding counts wrong bodies" '[0-9]+ responses had an expected status and a wrong body' "$(jq -r '.finding_details[].text' run/summary.json)"
 is "a service that is not serving fails its health check" "the health check does not report SERVING" "$(results draining)"
 is "the gRPC status is the outcome" "gRPC status NOT_FOUND: no such order" "$(results find)"
 is "a prompt DEADLINE_EXCEEDED is a response, not a timeout" error_response \

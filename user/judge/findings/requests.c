@@ -605,7 +605,7 @@ static void wrong_responses(struct finding *f)
 			f, "%s%s %s%s", r->wrong_at_least ? "At least " : "",
 			as_plural(n, "response had", "responses had").v,
 			r->wrong_declared ? "wrong content (`cause: wrong_response`)"
-					  : "a success status and a wrong body",
+					  : "an expected status and a wrong body",
 			r->wrong_at_most
 				? ", but a fault may have modified or truncated it; `allow: [requests.wrong]` accepts that"
 				: "");

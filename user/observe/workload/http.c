@@ -54,12 +54,16 @@ static bool header_value(const char *line, size_t n, const char *name, char *buf
 }
 
 /* libcurl passes trailers here too. */
-static size_t on_grpc_header(const char *line, size_t item_size, size_t n, void *arg)
+static size_t on_header(const char *line, size_t item_size, size_t n, void *arg)
 {
 	struct loop_client *lc = arg;
 	uint64_t status;
 	char text[8];
 
+	if (n > strlen("HTTP/") && !strncmp(line, "HTTP/", strlen("HTTP/")))
+		lc->in_headers = true;
+	else if (n && (*line == '\r' || *line == '\n'))
+		lc->in_headers = false;
 	if (header_value(line, n, "grpc-status", text, sizeof(text)) &&
 	    units__unsigned(text, GRPC_STATUSES - 1, &status))
 		lc->grpc_status = (int)status;
@@ -161,6 +165,16 @@ static size_t body_size(const struct loop_client *lc)
 	return lc->response.n < RESPONSE_MAX ? lc->response.n : (size_t)received;
 }
 
+/* Beside a success, an expected error such as 429 has another body, which `ok` does not describe. */
+static bool is_body_checked(const struct http_workload *h, long status)
+{
+	bool expects_success = h->grpc;
+
+	for (long s = 200; h->ok && s < 300; s++)
+		expects_success |= statuses__has(&h->expected, s);
+	return h->ok && (status / 100 == 2 || !expects_success);
+}
+
 static void classify_response(const struct http_loop *lp, struct loop_client *lc)
 {
 	const struct http_workload *h = &lp->load->cfg.w.http;
@@ -176,7 +190,7 @@ static void classify_response(const struct http_loop *lp, struct loop_client *lc
 		classify_grpc(h, lc);
 	else if (!statuses__has(&h->expected, lc->status))
 		response__error(resp, OUTCOME_FAIL, "status %ld", lc->status);
-	if (resp->outcome == OUTCOME_OK && h->ok && lc->status / 100 == 2)
+	if (resp->outcome == OUTCOME_OK && is_body_checked(h, lc->status))
 		check_body(lp, lc);
 }
 
@@ -280,6 +294,9 @@ static void classify(struct http_loop *lp, struct loop_client *lc, CURLcode code
 		r = -ECONNRESET;
 	if (r == -ECONNRESET && has_whole_response(lc))
 		r = 0;
+	/* libcurl takes a connection that is closed in the middle of the headers for an empty body. */
+	if (!r && lc->in_headers)
+		r = -ECONNRESET;
 	if (code == CURLE_COULDNT_RESOLVE_HOST)
 		response__fail(resp, OUTCOME_FAIL, CAUSE_CONNECTION,
 			       "the host name in the URL does not resolve");
@@ -444,6 +461,7 @@ void http__begin(struct http_loop *lp, struct loop_client *lc)
 
 	lc->tries = 0;
 	lc->response.n = 0;
+	lc->in_headers = false;
 	lc->grpc_status = -1;
 	*lc->grpc_message = '\0';
 	if (set_request(lp, lc, &err) || !add_transfer(lp, lc, lp->repeats_preface)) {
@@ -479,10 +497,8 @@ void http__add(struct http_loop *lp, struct loop_client *lc)
 		curl_easy_setopt(e, CURLOPT_FRESH_CONNECT, 1L);
 		curl_easy_setopt(e, CURLOPT_FORBID_REUSE, 1L);
 	}
-	if (h->grpc) {
-		curl_easy_setopt(e, CURLOPT_HEADERFUNCTION, on_grpc_header);
-		curl_easy_setopt(e, CURLOPT_HEADERDATA, lc);
-	}
+	curl_easy_setopt(e, CURLOPT_HEADERFUNCTION, on_header);
+	curl_easy_setopt(e, CURLOPT_HEADERDATA, lc);
 	curl_easy_setopt(e, CURLOPT_OPENSOCKETFUNCTION, on_open_socket);
 	curl_easy_setopt(e, CURLOPT_OPENSOCKETDATA, lc);
 	http__prepare(e, h->grpc ? NULL : h->method);

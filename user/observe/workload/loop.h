@@ -30,6 +30,7 @@ struct loop_client {
 	struct curl_slist *headers;
 	struct text body;     /* of the request */
 	struct text response; /* the start of its body, if that is checked */
+	bool in_headers;      /* the status line has arrived, but not the end of the headers */
 	int grpc_status;      /* -1: none */
 	char grpc_message[80];
 	/* The attempt may not open a connection; libcurl has tried to. See http_loop. */

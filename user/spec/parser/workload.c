@@ -810,7 +810,7 @@ static const struct option_def workload_options[] = {
 	      .forms = FORM_SCALAR | FORM_LIST, .def = "200..399",
 	      .help = "With http: the status codes and ranges that count as success, as in [200..399, 429]; with `ok`, the default is 200..299. With grpc: their names, as in [OK, NOT_FOUND]."),
 	FIELD("ok", CUSTOM, workload, http.ok, .parse = read_ok, .value_type = OPTION_STRING,
-	      .help = "With http and grpc: regular expression that the first MiB of the body must match, if the status is 2xx or OK."),
+	      .help = "With http and grpc: regular expression that the first MiB of the body must match, if the status is 2xx or OK, or no 2xx is expected."),
 	FIELD("keys", CUSTOM, workload, http, .parse = read_keys, .sub = &keys_table,
 	      .forms = FORM_MAP | FORM_SCALAR),
 };

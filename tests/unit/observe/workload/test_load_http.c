@@ -250,6 +250,8 @@ static void test_garbage(void **state)
 		{WEB_HANG_UP, NULL, "unknown", "the server closed the connection"},
 		{WEB_NO_KEEPALIVE, "HTTP/1.1 200 OK\r\nContent-Length: 100\r\n\r\nab", "unknown",
 		 "the server closed the connection"},
+		{WEB_NO_KEEPALIVE, "HTTP/1.1 200 OK\r\nServer: a\r\n", "unknown",
+		 "the server closed the connection"},
 	};
 
 	(void)state;
