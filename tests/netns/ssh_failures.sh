@@ -79,6 +79,18 @@ with_program()
 	# shellcheck disable=SC2016
 	on m2 sh -c 'rm -f /run/bin/*; printf "#!/bin/sh\n%s\n" "$2" >"/run/bin/$1"; chmod +x "/run/bin/$1"' sh "$@"
 }
+
+with_program only-here true
+experiment programs <<-'END'
+	duration: 1s
+	endpoints: {a: {ssh: m1}, b: {ssh: m2}}
+	observe:
+	  probes: [{name: there, command: only-here, endpoints: [b]}, {name: built-in, command: exit, sh: true, endpoints: [a]}]
+END
+check "a program is needed only where it runs" "${controller[@]}" "$CHAOS" check "$d/programs.yaml"
+sed -i 's/\[b\]/[a, b]/' "$d/programs.yaml"
+like "a machine that lacks it is named before the run" 'm1: .*only-here. is not in PATH' \
+	"$("${controller[@]}" "$CHAOS" check "$d/programs.yaml" 2>&1)"
 with_program uname 'echo Linux sparc64'
 refused "another architecture" m2 'its architecture is sparc64.*install chaos'
 with_program head '/usr/bin/head "$@" >/dev/null; echo "#!/lib/missing"'

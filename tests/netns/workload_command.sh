@@ -167,5 +167,7 @@ is "a failed connect of k6 counts with \`results\` too" "ok 200; unknown refused
 like "iterations that k6's log calls interrupted are reported" 'workload .grpc. gave up at least 3 of' "$(cat run/summary.json)"
 is "a shell gets a path without spaces" "ok <testcase/>" "$(operations space) $(cat run/workloads/space.results)"
 sed -i "s/'true'/absent-program/" e.yaml
-like "a command that cannot start ends the run" 'cannot run absent-program: No such file' "$("$CHAOS" run e.yaml --out absent 2>&1)"
+like "a program that is not installed is refused" 'e.yaml:[0-9:]+ .absent-program. is not in PATH' "$("$CHAOS" check e.yaml 2>&1)"
+sed -i 's|absent-program|./&|' e.yaml
+like "a command that cannot start ends the run" 'cannot run ./absent-program: No such file' "$("$CHAOS" run e.yaml --out absent 2>&1)"
 finish

@@ -3,6 +3,7 @@
 #include "cli/cli.h"
 #include "cli/examples.h"
 
+#include "cli/check/programs.h"
 #include "cli/init/services.h"
 #include "cli/loopback.h"
 #include "judge/verdict/expect.h"
@@ -419,6 +420,8 @@ int cli__precheck(const struct experiment *e, const char *members, json_t **ret_
 			return err__prefix(err, "%s:%d:%d: %s", e->file, p->pos.line, p->pos.col,
 					   p->resource),
 			       EXIT_USAGE;
+	if (programs__check(e, err))
+		return EXIT_USAGE;
 	/* A run started by the agent builds its plan immediately anyway. */
 	if (members)
 		return 0;

@@ -41,14 +41,6 @@ static const char *lookup_with_reason(const char *name, void *arg)
 	return lookup(x->instance, name, &x->why);
 }
 
-const struct custom_system *custom_system__find(const struct experiment *e, const char *name)
-{
-	for (size_t i = 0; name && i < e->n_systems; i++)
-		if (!strcmp(e->systems[i].name, name))
-			return &e->systems[i];
-	return NULL;
-}
-
 char *instance__expand(const struct instance *p, const char *template, struct error *err)
 {
 	struct instance_expansion x = {.instance = p};

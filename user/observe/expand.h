@@ -19,7 +19,4 @@ char *instance__expand(const struct instance *p, const char *template, struct er
 int instance__expand_system(const struct instance *p, const struct custom_system *sys,
 			    struct custom_system *ret, struct error *err);
 void expanded_system__reset(struct custom_system *s);
-/* Returns the custom system that @e defines under @name, or NULL. */
-const struct custom_system *custom_system__find(const struct experiment *e, const char *name);
-
 #endif

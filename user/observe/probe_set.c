@@ -150,7 +150,7 @@ static int start_probe(struct probe_set *ps, struct instance_probe *pr, struct e
 	const struct probe_spec *spec = pr->spec;
 	const struct instance *instance = pr->instance;
 	_cleanup_free_ char *url = NULL, *identity = NULL;
-	const struct custom_system *system = custom_system__find(ps->cfg->e, spec->system);
+	const struct custom_system *system = experiment__system(ps->cfg->e, spec->system);
 	struct probe_config cfg = spec->config;
 
 	if ((cfg.url && !(url = instance__expand(instance, cfg.url, err))) ||

@@ -228,7 +228,7 @@ static int open_workload(struct workload_set *ws, struct active_workload *aw, in
 			 struct error *err)
 {
 	const struct workload *w = aw->workload;
-	const struct custom_system *system = custom_system__find(ws->cfg->e, w->system);
+	const struct custom_system *system = experiment__system(ws->cfg->e, w->system);
 	const struct load *log = find_load(ws, w->consumer.log);
 	struct load_config cfg;
 	int r;

@@ -208,10 +208,9 @@ static bool names_other_endpoint(const struct experiment *e, const struct worklo
 
 static const struct custom_workload *custom_of(const struct experiment *e, const struct workload *w)
 {
-	for (size_t i = 0; i < e->n_systems; i++)
-		if (!strcmp(e->systems[i].name, w->system) && e->systems[i].workload)
-			return e->systems[i].workload;
-	return NULL;
+	const struct custom_system *s = experiment__system(e, w->system);
+
+	return s ? s->workload : NULL;
 }
 
 /* Returns @url up to the end of its host and port, for the caller to free. */

@@ -26,6 +26,14 @@ const struct endpoint *experiment__endpoint(const struct experiment *e, const ch
 	return NULL;
 }
 
+const struct custom_system *experiment__system(const struct experiment *e, const char *name)
+{
+	for (size_t i = 0; name && i < e->n_systems; i++)
+		if (e->systems[i].name && !strcmp(e->systems[i].name, name))
+			return &e->systems[i];
+	return NULL;
+}
+
 /* Returns whether the key `host` of YAML or JSON is just before @p. */
 static bool follows_host_key(const char *text, const char *p)
 {
@@ -87,6 +95,11 @@ static bool runs_on(const struct experiment *e, char *const *endpoints, size_t n
 				return true;
 	}
 	return local && !n;
+}
+
+bool experiment__observes_here(const struct experiment *e, char *const *endpoints, size_t n)
+{
+	return !e->machine || runs_on(e, endpoints, n, e->machine);
 }
 
 static bool observes_locally(const struct experiment *e)

@@ -362,6 +362,8 @@ static inline void cleanup_experiment(struct experiment **e)
 int64_t probe_spec__settle_ns(const struct experiment *e, const struct probe_spec *w);
 
 const struct endpoint *experiment__endpoint(const struct experiment *e, const char *name);
+/* Returns the entry of `systems` with this @name, which may be NULL, or NULL. */
+const struct custom_system *experiment__system(const struct experiment *e, const char *name);
 
 /* True if @text refers to the endpoint @name, as ${NAME.ip}, as the host of a URL, or as `host`. */
 bool endpoint__is_named_in(const char *name, const char *text);
@@ -381,6 +383,8 @@ static inline bool experiment__is_coordinated(const struct experiment *e)
 bool experiment__is_here(const struct experiment *e, const struct selector *s);
 /* True if this process runs the probes and clients that have no namespace of their own. */
 bool experiment__is_local(const struct experiment *e);
+/* True if this process, which is no coordinator, runs probes or clients of these @n endpoints. */
+bool experiment__observes_here(const struct experiment *e, char *const *endpoints, size_t n);
 /* False if only other machines use the address of endpoint number @endpoint, which has a `host`. */
 bool experiment__needs_address(const struct experiment *e, size_t endpoint);
 /*

@@ -110,13 +110,6 @@ const struct lab_node *parse_find_node(const struct experiment *e, const char *n
 	return i < e->n_nodes ? &e->nodes[i] : NULL;
 }
 
-const struct custom_system *parse_find_system(const struct experiment *e, const char *name)
-{
-	size_t i = INDEX_OF(e->systems, e->n_systems, name, name);
-
-	return i < e->n_systems ? &e->systems[i] : NULL;
-}
-
 void parse_report_duplicate(struct reader *r, struct pos pos, const char *what, const char *name,
 			    struct pos first)
 {

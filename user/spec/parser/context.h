@@ -49,9 +49,8 @@ void parse_default_endpoint(struct reader *r, struct pos pos, char ***names, siz
 void parse_client_of_fault(struct reader *r, const struct yaml_node *fault);
 /* Reports an error if no client or probe has used that node since. */
 void parse_check_client(struct reader *r);
-/* These return NULL if @name is not defined. */
+/* Returns NULL if @name is not defined. */
 const struct lab_node *parse_find_node(const struct experiment *e, const char *name);
-const struct custom_system *parse_find_system(const struct experiment *e, const char *name);
 /* The number of items in @n, or 0 if it is NULL. A single value counts as a list of one. */
 size_t parse_count(const struct yaml_node *n);
 /* Reports a duplicate @name, e.g. of a "fault name", whose first definition is at @first. */

@@ -53,7 +53,7 @@ static void role_system(struct reader *r, const struct yaml_node *n, void *obj)
 	text__add(&list, " or a name of `systems`");
 	if (!reader__string(r, n, "a system", &w->system) || has_role(system__find(w->system)))
 		return;
-	custom = parse_find_system(e, w->system);
+	custom = experiment__system(e, w->system);
 	if (custom) {
 		if (!custom->has_probe)
 			reader__error(r, n->pos, "system `%s` has no role probe, only a workload",
@@ -204,7 +204,7 @@ static const struct option_table role_table =
 
 static void check_role(struct reader *r, const struct yaml_node *n, const struct probe_spec *w)
 {
-	const struct custom_system *custom = parse_find_system(r->e, w->system);
+	const struct custom_system *custom = experiment__system(r->e, w->system);
 	const struct system *s = system__find(w->system);
 	const char *options = custom && custom->kind == EXCHANGE_TCP ? "port" : "";
 	const size_t errors = reader__errors(r);

@@ -326,7 +326,7 @@ static void workload_system(struct reader *r, const struct yaml_node *n, void *o
 		if (systems[i]->store)
 			names[n_names++] = systems[i]->name;
 	if (n->kind == YAML_SCALAR)
-		custom = parse_find_system(r->e, n->text);
+		custom = experiment__system(r->e, n->text);
 	if (custom && custom->workload)
 		names[n_names++] = custom->name;
 	read_one_of(r, n, "workload system", names, &w->system);
@@ -617,7 +617,7 @@ static void check_options(struct reader *r, const struct yaml_node *n, struct wo
 {
 	static const char *const http_keys[] = {"url", "method",  "body", "expect_status",
 						"ok",  "headers", "http2"};
-	const bool http = sends_http(w), custom = w->system && parse_find_system(r->e, w->system);
+	const bool http = sends_http(w), custom = w->system && experiment__system(r->e, w->system);
 	const struct yaml_node *check = yaml__get(n, "check");
 
 	reader__reject_key(r, n, "sh", "only applies to `command`");
@@ -977,7 +977,7 @@ static void check_workload_system(struct reader *r, const struct yaml_node *n,
 				  const struct workload *w)
 {
 	const struct store_ops *s = find_store(w->system);
-	const struct custom_system *custom = s ? NULL : parse_find_system(r->e, w->system);
+	const struct custom_system *custom = s ? NULL : experiment__system(r->e, w->system);
 	const struct yaml_node *check = yaml__get(n, "check");
 	const char *object = object__of_check(w->check);
 	struct pos pos = check ? check->pos : n->pos;
