@@ -92,6 +92,20 @@ check "a command resolves a name that no URL has" wait_until 60 probed host
 wait_until 60 test -s "$tmp/mnt"
 is "an action that needs no name sees the mounts of chaos" "$(readlink "/proc/$fault/ns/mnt" || echo "chaos has exited")" "$(cat "$tmp/mnt")"
 heal
+
+# This run enters no namespace, and so needs the fewest privileges.
+cat >"$tmp/address.yaml" <<EOF
+apiVersion: netchaos.dev/v1alpha1
+kind: Experiment
+spec:
+  duration: 10m
+  endpoints: {web: 192.0.2.2}
+  observe: {workloads: [{name: name, system: http, url: "http://web:8080/", rate: 3/s, timeout: 30s}]}
+EOF
+ip netns exec "$A" "$CHAOS" run "$tmp/address.yaml" --out "$tmp/address" >"$tmp/fault" 2>&1 &
+fault=$!
+check "a name resolves if all endpoints are addresses" wait_until 60 served address name || diag "$(cat "$tmp/fault")"
+heal
 sed -i 's|address: 192.0.2.2|address: 192.0.2.0/24|' "$tmp/host.yaml"
 like "a network is not an address" 'address.ip.*no single address' \
 	"$(ip netns exec "$A" "$CHAOS" run "$tmp/host.yaml" --out "$tmp/range" 2>&1)"

@@ -65,6 +65,16 @@ static bool selects_processes(const struct experiment *e, bool records)
 	return false;
 }
 
+/* The name of an endpoint resolves by a hosts file that is mounted for each worker. */
+static bool names_an_endpoint(const struct experiment *e)
+{
+	for (size_t i = 0; e->resolved && i < e->n_endpoints; i++)
+		if (e->endpoints[i].n_selectors &&
+		    endpoint__is_named_in(e->endpoints[i].name, e->resolved))
+			return true;
+	return false;
+}
+
 /*
  * Loading BPF programs requires CAP_BPF and CAP_PERFMON. The kernel accepts CAP_SYS_ADMIN in place
  * of either.
@@ -73,26 +83,16 @@ uint64_t run__privileges(const struct experiment *e)
 {
 	if (experiment__is_coordinated(e))
 		return 0;
-	if (enters_other_netns(e))
+	if (enters_other_netns(e) || names_an_endpoint(e))
 		return CAP_BIT(CAP_NET_ADMIN) | CAP_BIT(CAP_SYS_ADMIN);
 	return CAP_BIT(CAP_NET_ADMIN) | CAP_BIT(CAP_BPF) | CAP_BIT(CAP_PERFMON);
 }
 
-/* Returns true if workers may call tls__pin_host(), which mounts a file. */
-static bool pins_hosts(const struct experiment *e)
+/* Returns true if workers may mount a hosts file, for a command or for tls__pin_host(). */
+static bool may_mount_hosts(const struct experiment *e)
 {
-	bool has_host = false, has_tls = false;
-
-	for (const struct endpoint *ep = e->endpoints; ep < e->endpoints + e->n_endpoints; ep++)
-		has_host |= endpoint__is_address(ep) && ep->selectors->kind == SELECTOR_HOST;
-	for (size_t i = 0; i < e->n_roles; i++)
-		has_tls |= tls__is_on(&e->roles[i].config.tls);
-	for (size_t i = 0; i < e->n_probes; i++)
-		has_tls |= tls__is_on(&e->probes[i].health.exchange.http.tls);
-	for (size_t i = 0; i < e->n_workloads; i++)
-		has_tls |=
-			!e->workloads[i].http.url && tls__is_on(&e->workloads[i].http.options.tls);
-	return has_host && has_tls;
+	return e->n_endpoints &&
+	       (e->n_roles || e->n_probes || e->n_workloads || experiment__runs_commands(e));
 }
 
 /* VRRP roles are derived from advertisements, which are read from a packet socket. */
@@ -121,7 +121,7 @@ int run__drop_privileges(const struct experiment *e, bool has_dir, bool permanen
 	/* The caller has CAP_SYS_ADMIN in place of CAP_BPF or CAP_PERFMON. */
 	if (keep & ~privilege__effective())
 		keep |= CAP_BIT(CAP_SYS_ADMIN);
-	if (pins_hosts(e))
+	if (may_mount_hosts(e))
 		keep |= privilege__effective() & CAP_BIT(CAP_SYS_ADMIN);
 	if (selects_processes(e, has_dir))
 		keep |= CAP_BIT(CAP_SYS_PTRACE);
