@@ -27,6 +27,8 @@ def rules(rng, s):
     if rng.random() < 0.25:
         s['faults'], s['invariants'], s['command_exits'] = [], [], 12.5
         add_fault(s, 'loss', 2, 8, source='c1', target='n1', probability=1e-9)
+    elif rng.random() < 0.15:
+        s['workloads'] = []
 
 
 def heal(s):
@@ -135,6 +137,11 @@ def _(t):
 @finding('command.estimated_times')
 def _(t):
     return 'command' in t.s and t.s['command']['junit'] and bool(t.s['faults'])
+
+
+@finding('command.no_results')
+def _(t):
+    return 'command' in t.s and exit_status(t.s) == 0 and bool(t.s['faults']) and not t.s['workloads']
 
 
 @prop

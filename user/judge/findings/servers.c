@@ -202,6 +202,18 @@ static void command_estimated(struct finding *f)
 			w->name);
 }
 
+/* Load generators such as hey and wrk exit with status 0 whatever the responses are. */
+static void command_without_results(struct finding *f)
+{
+	const struct history_workload *w = command_workload(f);
+
+	if (!w->command.status && !f->h->n_ops && f->a->timing.faults.n)
+		finding__add(
+			f,
+			"Only the exit status of workload %s was judged, because no request was recorded; if its command ignores errors, as hey and wrk do, add a workload with `system: http`",
+			w->name);
+}
+
 const struct finding_type servers_findings[] = {
 	{"invariant.violated", SEVERITY_ERROR, "An invariant was violated while it was required.",
 	 invariant_violated, .metrics = {".violations"}, .each = "invariants"},
@@ -214,6 +226,9 @@ const struct finding_type servers_findings[] = {
 	 command_outlasted, .each = "commands"},
 	{"command.estimated_times", SEVERITY_INFO, "The times of a workload's tests are estimates.",
 	 command_estimated, .each = "commands"},
+	{"command.no_results", SEVERITY_WARNING,
+	 "The command of a workload exited with status 0, and no workload recorded a request.",
+	 command_without_results, .each = "commands"},
 	{"server.crashed", SEVERITY_ERROR, "A server exited by a signal or with a non-zero status.",
 	 crashes, .metrics = {"servers.crashed"}},
 	{"server.exited", SEVERITY_ERROR,
