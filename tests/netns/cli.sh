@@ -376,6 +376,8 @@ sed 's/when: "[^"]*"/when: "invariants[paid].violations > 0"/' "$tmp/nosuch.yaml
 echo '  invariants: [{name: paid, command: "true"}]' >>"$tmp/late.yaml"
 like "a guard on an invariant that is evaluated at the end" ':17:19: warning: invariant .paid. .* the guard never triggers' \
 	"$("$CHAOS" check "$tmp/late.yaml" 2>&1)"
+sed 's/^  faults:$/&\n    - {name: all, at: 0s, to: n1, loss: 1}/' "$file" >"$tmp/late.yaml"
+like "a probability without a unit" ': warning: .* 1 is 100%' "$("$CHAOS" check "$tmp/late.yaml" 2>&1)"
 usage_error "a guard on an unknown fault" ':17:26: no fault `cuts`; did you mean `cut`?' check "$tmp/nosuch.yaml"
 check "a run with a lab" eval '"$CHAOS" run -q "$file" --out "$tmp/together" >"$tmp/quiet" 2>&1'
 is "with -q it prints nothing" "" "$(cat "$tmp/quiet")"

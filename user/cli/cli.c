@@ -402,6 +402,10 @@ int cli__precheck(const struct experiment *e, const char *members, json_t **ret_
 	if (!members && cli__refuse_loopback(e, err))
 		return EXIT_USAGE;
 	warn_ineffective_guards(e);
+	if (e->fraction_pos.line)
+		fprintf(stderr,
+			"chaos: %s:%d:%d: warning: in a file, a probability without %% is a fraction, so 1 is 100%%, not 1%% as in tc; add the unit\n",
+			e->file, e->fraction_pos.line, e->fraction_pos.col);
 	if (read_secrets(e, err))
 		return EXIT_USAGE;
 	if (e->has_lab && lab__check(e, err) < 0)

@@ -240,7 +240,8 @@ static char *complement(const char *text)
 	double a = 0, b = 0;
 	if (units__probability(first, &a) || (dots && units__probability(dots + 2, &b)))
 		return xstrdup(text);
-	return dots ? xasprintf("%.12f..%.12f", 1 - a, 1 - b) : xasprintf("%.12f", 1 - a);
+	return dots ? xasprintf("%.10f%%..%.10f%%", 100 * (1 - a), 100 * (1 - b))
+		    : xasprintf("%.10f%%", 100 * (1 - a));
 }
 
 /* Set the option of @f to the flag's implied value, or else to @value. */

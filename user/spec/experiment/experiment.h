@@ -269,7 +269,8 @@ struct experiment {
 	char *resolved;
 	char *recorded; /* the same for the run directory, without secrets; NULL if it is equal */
 
-	int64_t warm_up_ns; /* `lab.warm_up`; 0 = the default */
+	int64_t warm_up_ns;	 /* `lab.warm_up`; 0 = the default */
+	struct pos fraction_pos; /* of the first probability without a unit; line 0: none */
 };
 
 /*

@@ -482,6 +482,8 @@ bool reader__ramp(struct reader *r, const struct yaml_node *n, const struct opti
 {
 	struct ramp m = {0};
 	int err = text_of(n) ? scan_ramp(n->text, o->type, &m) : -EINVAL;
+	const bool is_fraction = (o->type == OPTION_PROBABILITY || o->type == OPTION_RATIO) &&
+				 text_of(n) && !strchr(n->text, '%');
 
 	if (err == -EINVAL)
 		return reader__invalid(r, n, "is not a valid %s; expected %s", ramps[o->type].name,
@@ -491,9 +493,14 @@ bool reader__ramp(struct reader *r, const struct yaml_node *n, const struct opti
 			r->has_ramp = true;
 			r->ramp_pos = n->pos;
 		}
+		if (is_fraction && (m.from > 0 || m.to > 0) && !r->fraction_pos.line)
+			r->fraction_pos = n->pos;
 		*ret = m;
 		return true;
 	}
+	if (is_fraction && err)
+		return reader__invalid(
+			r, n, "is out of range for a fraction; expected a percentage, e.g. 5%%");
 	if (ramps[o->type].range)
 		return reader__invalid(r, n, "is out of range; expected %s", ramps[o->type].range);
 	if (o->type == OPTION_DURATION_RAMP)

@@ -47,6 +47,7 @@ struct reader {
 	/* Whether a ramp was parsed since the caller cleared this, and where the first one is. */
 	bool has_ramp;
 	struct pos ramp_pos;
+	struct pos fraction_pos; /* of the first probability without a unit; line 0: none */
 };
 
 void reader__error(struct reader *r, struct pos pos, const char *fmt, ...)

@@ -563,58 +563,23 @@ static bool command_needs_lab(const struct experiment *e, const struct probe_spe
 	return false;
 }
 
-/*
- * Returns a pattern for the decimal @number, with any number of zeros at the end of its fraction. It
- * matches neither the mantissa nor the exponent of another number, such as 1e-05 or 5e+1.
- */
-static char *number_pattern(const char *number)
-{
-	static const char before[] = "(^|[^0-9.eE+-]|(^|[^0-9])[eE]|(^|[^eE])[+])";
-	static const char after[] = "([eE][+-]?0+)?($|[^0-9.eE]|[eE]($|[^0-9+-]))";
-	const int whole = (int)strcspn(number, ".");
-	const char *fraction = number + whole + (number[whole] == '.');
-	int n = (int)strlen(fraction);
-
-	while (n && fraction[n - 1] == '0')
-		n--;
-	return xasprintf("%s%.*s(\\.%.*s0*)%s%s", before, whole, number, n, fraction, n ? "" : "?",
-			 after);
-}
-
-static bool is_word(const char *text)
-{
-	const char *s = text;
-
-	while (isalnum((unsigned char)*s) || *s == '_' || *s == '-')
-		s++;
-	return !*s && isalnum((unsigned char)*text) && isalnum((unsigned char)s[-1]) &&
-	       s - text < PATTERN_MAX / 2;
-}
-
-/*
- * An unquoted number is meant as a value, so 0 is not 10. So is a boolean, which PostgreSQL writes as
- * t, and a single word, so `paid` is not "unpaid".
- */
+/* In SQL, a boolean is meant as a value too, which PostgreSQL writes as t. */
 static void match_as_value(const struct yaml_node *n, struct custom_exchange *x)
 {
-	_cleanup_free_ char *ok = TAKE_PTR(x->patterns[CUSTOM_OK]);
+	char **ok = &x->patterns[CUSTOM_OK];
+	const char *boolean;
 
-	if (!ok)
+	if (!*ok)
 		return;
-	x->ok_is_number = n && n->plain && strpbrk(ok, "0123456789") &&
-			  !ok[strspn(ok, "-0123456789.")] && !strchr(ok + 1, '-') &&
-			  strchr(ok, '.') == strrchr(ok, '.');
-	if (x->ok_is_number || (is_word(ok) && !ok[strspn(ok, "0123456789")]))
-		x->patterns[CUSTOM_OK] = number_pattern(ok);
-	else if (x->via == VIA_SQL && !strcasecmp(ok, "true"))
-		x->patterns[CUSTOM_OK] = xstrdup("^(true|True|TRUE|t|1)$");
-	else if (x->via == VIA_SQL && !strcasecmp(ok, "false"))
-		x->patterns[CUSTOM_OK] = xstrdup("^(false|False|FALSE|f|0)$");
-	else if (is_word(ok))
-		x->patterns[CUSTOM_OK] = xasprintf(
-			"(^|[^[:alnum:]_.-]|(^|[^0-9])[.])%s($|[^[:alnum:]_.-]|[.]($|[^0-9]))", ok);
-	else
-		x->patterns[CUSTOM_OK] = TAKE_PTR(ok);
+	boolean = !strcasecmp(*ok, "true")    ? "^(true|True|TRUE|t|1)$"
+		  : !strcasecmp(*ok, "false") ? "^(false|False|FALSE|f|0)$"
+					      : NULL;
+	if (x->via == VIA_SQL && boolean) {
+		free(*ok);
+		*ok = xstrdup(boolean);
+	} else {
+		x->ok_is_number = parse_match_as_value(n, ok);
+	}
 }
 
 static void check_request(struct reader *r, const struct yaml_node *n, struct probe_spec *w)

@@ -429,6 +429,7 @@ int experiment__parse_as(const char *file, const char *text, size_t len, uint64_
 			parse_cluster_namespaces(&reader, &y);
 		if (parse_expand_members(&reader, &y) && parse_expand_faults(&reader, &y)) {
 			reader__table(&reader, y.root, &experiment_table, e);
+			e->fraction_pos = reader.fraction_pos;
 			parse_check_only_if(&reader);
 			parse_check_after(&reader);
 			parse_check_addresses(&reader);

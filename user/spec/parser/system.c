@@ -252,6 +252,7 @@ static void parse_exchange(struct reader *r, const struct yaml_node *n,
 		reader__error(r, n->pos,
 			      "%d kinds of exchange; expected one of command, http, send", kinds);
 	read_patterns(r, n, a, x);
+	parse_match_as_value(yaml__get(n, "ok"), &x->patterns[CUSTOM_OK]);
 	if (!w->session && !w->port)
 		reader__reject_key(
 			r, n, "send",

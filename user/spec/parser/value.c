@@ -141,6 +141,51 @@ void parse_pattern(struct reader *r, const struct yaml_node *n, bool operation, 
 	pattern__free(p);
 }
 
+/*
+ * Returns a pattern for the decimal @number, with any number of zeros at the end of its fraction. It
+ * matches neither the mantissa nor the exponent of another number, such as 1e-05 or 5e+1.
+ */
+static char *number_pattern(const char *number)
+{
+	static const char before[] = "(^|[^0-9.eE+-]|(^|[^0-9])[eE]|(^|[^eE])[+])";
+	static const char after[] = "([eE][+-]?0+)?($|[^0-9.eE]|[eE]($|[^0-9+-]))";
+	const int whole = (int)strcspn(number, ".");
+	const char *fraction = number + whole + (number[whole] == '.');
+	int n = (int)strlen(fraction);
+
+	while (n && fraction[n - 1] == '0')
+		n--;
+	return xasprintf("%s%.*s(\\.%.*s0*)%s%s", before, whole, number, n, fraction, n ? "" : "?",
+			 after);
+}
+
+static bool is_word(const char *text)
+{
+	const char *s = text;
+
+	while (isalnum((unsigned char)*s) || *s == '_' || *s == '-')
+		s++;
+	return !*s && isalnum((unsigned char)*text) && isalnum((unsigned char)s[-1]) &&
+	       s - text < PATTERN_MAX / 2;
+}
+
+bool parse_match_as_value(const struct yaml_node *n, char **pattern)
+{
+	_cleanup_free_ char *ok = TAKE_PTR(*pattern);
+	const bool is_number = ok && n && n->plain && strpbrk(ok, "0123456789") &&
+			       !ok[strspn(ok, "-0123456789.")] && !strchr(ok + 1, '-') &&
+			       strchr(ok, '.') == strrchr(ok, '.');
+
+	if (!ok || (!is_number && !is_word(ok)))
+		*pattern = TAKE_PTR(ok);
+	else if (is_number || !ok[strspn(ok, "0123456789")])
+		*pattern = number_pattern(ok);
+	else
+		*pattern = xasprintf(
+			"(^|[^[:alnum:]_.-]|(^|[^0-9])[.])%s($|[^[:alnum:]_.-]|[.]($|[^0-9]))", ok);
+	return is_number;
+}
+
 /* --- URLs, commands, addresses and HTTP statuses ---------------------------------------------- */
 
 void parse_check_url(struct reader *r, struct pos pos, const char *url, const char *example)

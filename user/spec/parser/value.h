@@ -24,6 +24,12 @@ bool parse_refuse_environment(struct reader *r, struct pos pos, const char *text
  */
 void parse_pattern(struct reader *r, const struct yaml_node *n, bool operation, size_t groups,
 		   const char *captures, char **ret);
+/*
+ * If @pattern, the `ok` of @n, is a number or a single word, replaces it by one that matches only
+ * that value, so 0 is not 10 and `paid` is not "unpaid". Returns true for an unquoted number. @n and
+ * *@pattern may be NULL.
+ */
+bool parse_match_as_value(const struct yaml_node *n, char **pattern);
 
 /* Checks the scheme of @url. The error message shows @example. */
 void parse_check_url(struct reader *r, struct pos pos, const char *url, const char *example);

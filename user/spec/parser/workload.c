@@ -143,9 +143,14 @@ static void read_method(struct reader *r, const struct yaml_node *n, void *http)
 			      h->method, h->grpc ? "shop.v1.Orders/Create" : "GET or PUT");
 }
 
-static void read_ok(struct reader *r, const struct yaml_node *n, void *pattern)
+static void read_ok(struct reader *r, const struct yaml_node *n, void *http)
 {
-	parse_pattern(r, n, true, 0, NULL, pattern);
+	struct http_workload *h = http;
+
+	parse_pattern(r, n, true, 0, NULL, &h->ok);
+	/* In protobuf, the bytes next to a string may be letters. */
+	if (!h->grpc)
+		parse_match_as_value(n, &h->ok);
 }
 
 static void read_status(struct reader *r, const struct yaml_node *n, void *http)
@@ -809,7 +814,7 @@ static const struct option_def workload_options[] = {
 	      .pattern = "^([1-5][0-9][0-9](\\.\\.[1-5][0-9][0-9])?|[A-Z_]+)$",
 	      .forms = FORM_SCALAR | FORM_LIST, .def = "200..399",
 	      .help = "With http: the status codes and ranges that count as success, as in [200..399, 429]; with `ok`, the default is 200..299. With grpc: their names, as in [OK, NOT_FOUND]."),
-	FIELD("ok", CUSTOM, workload, http.ok, .parse = read_ok, .value_type = OPTION_STRING,
+	FIELD("ok", CUSTOM, workload, http, .parse = read_ok, .value_type = OPTION_STRING,
 	      .help = "With http and grpc: regular expression that the first MiB of the body must match, if the status is 2xx or OK, or no 2xx is expected."),
 	FIELD("keys", CUSTOM, workload, http, .parse = read_keys, .sub = &keys_table,
 	      .forms = FORM_MAP | FORM_SCALAR),
