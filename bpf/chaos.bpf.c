@@ -106,6 +106,9 @@ static __always_inline int packet__handle(struct __sk_buff *skb, const struct ch
 	meta__finalize(hook, meta);
 	if (constants.have_owners)
 		meta__add_owners(skb, hook->flags & CHAOS_HOOK_OWNERS, ctl->owners_epoch);
+	if (constants.have_owners && constants.traffic_bin_ns && loopback &&
+	    meta->direction == CHAOS_EGRESS && (hook->flags & CHAOS_HOOK_OWNERS))
+		owner__find_local_receiver(skb, ctl->owners_epoch);
 	if (constants.traffic_bin_ns)
 		record__packet(skb, t0_ns);
 	pair = pair__of(meta);

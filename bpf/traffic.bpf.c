@@ -102,6 +102,15 @@ static __always_inline struct chaos_bin *ends__bin(const struct conn_ends *e, __
 	return series == CHAOS_SERIES_OVERFLOW ? NULL : bin__get(series, run_ns);
 }
 
+/* 127.0.0.0/8 and ::1 are in no map, because every namespace has them. */
+static __always_inline bool addr__is_loopback(const struct chaos_addr *a)
+{
+	const __u32 last = bpf_ntohl(a->w[3]);
+
+	return !a->w[0] && !a->w[1] &&
+	       (a->w[2] ? a->w[2] == bpf_htonl(0xffff) && last >> 24 == 127 : last == 1);
+}
+
 /* Returns false if @sk is not an IP socket. */
 static __always_inline bool ends__of(const struct sock_common *sk, const struct chaos_netns *ns,
 				     __u16 local_port, struct conn_ends *e)
@@ -115,7 +124,8 @@ static __always_inline bool ends__of(const struct sock_common *sk, const struct 
 	e->server = !ports__to_server(IPPROTO_TCP, e->local_port, e->remote_port);
 	e->local_ident = ident__lookup(&e->local);
 	e->remote_ident = ident__lookup(&e->remote);
-	e->remote_has_hook = e->remote_ident.endpoint & CHAOS_ENDPOINT_LOCAL;
+	e->remote_has_hook =
+		(e->remote_ident.endpoint & CHAOS_ENDPOINT_LOCAL) || addr__is_loopback(&e->remote);
 	e->local_ident.endpoint &= ~CHAOS_ENDPOINT_LOCAL;
 	e->remote_ident.endpoint &= ~CHAOS_ENDPOINT_LOCAL;
 	if (endpoint != CHAOS_ENDPOINT_OTHER)

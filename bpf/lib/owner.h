@@ -312,6 +312,30 @@ static __always_inline void owner__receiver(struct __sk_buff *skb, const struct 
 	bpf_sk_release(sk);
 }
 
+/*
+ * A packet on lo is recorded at egress, before a fault can drop it, where the rules know only its
+ * sender. Without the receiver, responses would not be in the series of their requests.
+ */
+__global_func int owner__find_local_receiver(struct __sk_buff *skb, __u32 epoch)
+{
+	struct scratch *p = scratch__get(0);
+	struct chaos_socket *s;
+	struct bpf_sock *sk;
+	__u32 owner;
+
+	if (!constants.have_owners || !p || !packet__is_tcp_or_udp(&p->pkt))
+		return 0;
+	sk = socket__lookup(skb, &p->pkt, false);
+	if (!sk)
+		return 0;
+	s = socket__get(sk);
+	owner = s ? socket__owner(s, epoch) : CHAOS_OWNER_NONE;
+	if (owner)
+		p->meta.receiver = socket__ident(s, owner, epoch, p->meta.dst).endpoint;
+	bpf_sk_release(sk);
+	return 0;
+}
+
 /* --- both ------------------------------------------------------------------------------------- */
 
 /*

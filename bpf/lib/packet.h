@@ -85,6 +85,8 @@ struct packet_meta {
 	__u32 scope;  /* chaos_pair_key.scope of its rules */
 	__u32 sent;   /* 1: locally generated in a namespace with CHAOS_HOOK_SENDER */
 	__u64 offset; /* stream offset, which seeds the random numbers (stream_offset.h) */
+	/* At the egress of lo, only for the record: the endpoint of the receiving socket, or 0. */
+	__u32 receiver;
 };
 
 /* The actions that the faults have requested. They are performed after all rules have run. */

@@ -191,12 +191,13 @@ static __always_inline bool packet__has_payload(const struct packet *pkt)
 
 /* Returns whether this is the last hook before a client that may still await its first byte. */
 static __always_inline bool packet__may_be_timed(const struct packet *pkt,
-						 const struct packet_meta *meta, __u64 now_ns)
+						 const struct packet_meta *meta, bool loopback,
+						 __u64 now_ns)
 {
 	struct chaos_recording *rec;
 
 	/* The client has a hook of its own. */
-	if (meta->direction == CHAOS_EGRESS && meta->dst_local)
+	if (meta->direction == CHAOS_EGRESS && (meta->dst_local || loopback))
 		return false;
 	if (pkt->tcp_flags & TCP_FLAG_SYN)
 		return true;
@@ -206,10 +207,10 @@ static __always_inline bool packet__may_be_timed(const struct packet *pkt,
 }
 
 /* Returns whether this hook counts the packet. @ingress_ifindex is non-zero if it is forwarded. */
-static __always_inline bool packet__counts_here(const struct packet_meta *meta,
+static __always_inline bool packet__counts_here(const struct packet_meta *meta, bool loopback,
 						__u32 ingress_ifindex)
 {
-	return meta->direction == CHAOS_EGRESS ? !ingress_ifindex : !meta->src_local;
+	return meta->direction == CHAOS_EGRESS ? !ingress_ifindex : !meta->src_local && !loopback;
 }
 
 /* Returns whether the packet is a SYN-ACK or has payload, so that a client may be awaiting it. */
@@ -260,13 +261,14 @@ __global_func int record__packet(struct __sk_buff *skb, __u64 t0_ns)
 	 * rejects.
 	 */
 	__u32 ingress_ifindex = *(volatile __u32 *)&skb->ingress_ifindex;
+	bool loopback = *(volatile __u32 *)&skb->ifindex == LOOPBACK_IFINDEX;
 	struct chaos_series series;
 	bool to_server, counts_here;
 	__u64 now_ns;
 
 	if (!p || !constants.traffic_bin_ns || !p->pkt.version)
 		return 0;
-	counts_here = packet__counts_here(&p->meta, ingress_ifindex);
+	counts_here = packet__counts_here(&p->meta, loopback, ingress_ifindex);
 	if (!counts_here && !packet__may_be_response(&p->pkt))
 		return 0;
 	now_ns = bpf_ktime_get_ns();
@@ -275,10 +277,19 @@ __global_func int record__packet(struct __sk_buff *skb, __u64 t0_ns)
 	if (packet__is_syn(&p->pkt))
 		service__add(p->pkt.dport);
 	to_server = series__of(&p->pkt, &p->meta, &series);
+	if (p->meta.receiver) {
+		/* A fault at this hook counts its drops in the series without the receiver. */
+		series__get(&series);
+		series__of(&p->pkt, &p->meta, &series);
+		if (to_server)
+			series.server = p->meta.receiver;
+		else
+			series.client = p->meta.receiver;
+	}
 	if (counts_here)
 		record__counts(skb, &p->pkt, &p->meta, &series, to_server, now_ns, now_ns - t0_ns);
 	if (!to_server && packet__may_be_response(&p->pkt) &&
-	    packet__may_be_timed(&p->pkt, &p->meta, now_ns))
+	    packet__may_be_timed(&p->pkt, &p->meta, loopback, now_ns))
 		record__response(&p->pkt, now_ns, now_ns - t0_ns);
 	return 0;
 }
