@@ -140,6 +140,9 @@ $lab, invariants: [{name: i, http: http://web/, expect: 0, @}] | json: .count | 
 endpoints: {a: @} | web | container:web
 endpoints: {a: @} | shop/web | compose:shop/web
 endpoints: {a: @} | db.invalid:5432 | host:db.invalid#5432
+endpoints: {a: @} | compose:shop/db:5432 | compose:shop/db#5432
+endpoints: {a: @} | pod/web | pod:web
+endpoints: {a: @} | deployment/web | pods:app=web
 endpoints: {a: @} | docker:web | container:web
 endpoints: {a: {@}} | compose: shop/web | container: {compose: shop/web}
 endpoints: {a: {@}} | ip: 10.0.0.7 | cidr: 10.0.0.7

@@ -184,6 +184,11 @@ static void forwarded_signals(sigset_t *ret)
 
 static int not_found(const char *program)
 {
+	if (strpbrk(program, " ="))
+		return cli__error(
+			EXIT_NOT_FOUND,
+			"%s: command not found; it runs without a shell, so use `-- sh -c 'COMMAND'`",
+			program);
 	return cli__error(
 		EXIT_NOT_FOUND, "%s: command not found%s", program,
 		sudo_id("SUDO_UID")

@@ -6,6 +6,7 @@
 #include "lib/compare.h"
 #include "lib/memory.h"
 #include "lib/str/suggest.h"
+#include "systems/system.h"
 
 #include <arpa/inet.h>
 #include <ctype.h>
@@ -220,6 +221,33 @@ static bool is_prefix(const char *word)
 	return !strcmp(word, "host") || !strcmp(word, "ssh");
 }
 
+/* The name of a container or pod has no colon, but the value of a label may. */
+static bool names_container(const char *s)
+{
+	return !strchr(s, '=') &&
+	       (!strncmp(s, "container:", strlen("container:")) ||
+		!strncmp(s, "compose:", strlen("compose:")) || !strncmp(s, "pod:", strlen("pod:")));
+}
+
+/* Refuses kubectl's TYPE/NAME, which could otherwise pass for PROJECT/SERVICE. */
+static int check_not_resource(const char *s, struct error *err)
+{
+	_cleanup_free_ char *type = xstrndup(s, strcspn(s, "/"));
+	const char *name = s + strlen(type) + 1;
+
+	if (!s[strlen(type)])
+		return 0;
+	if (system__has("pod pods po", type))
+		return err__set(err, -EINVAL,
+				"`%.64s` is not a valid selector; expected `pod:%.64s`", s, name);
+	if (system__has("deployment deploy statefulset sts daemonset ds service svc", type))
+		return err__set(
+			err, -EINVAL,
+			"`%.64s` is not a valid selector; select its pods by a label, e.g. `pods:app=%.64s`",
+			s, name);
+	return 0;
+}
+
 /* Refuses NAME, HOST:PORT and :PORT, as a proxy or a client would take them. */
 static int check_has_kind(const char *s, struct error *err)
 {
@@ -227,6 +255,9 @@ static int check_has_kind(const char *s, struct error *err)
 	const uint16_t port = selector__split_port(s, &host);
 	char ports[8] = "";
 
+	if (port && s[strlen(host)] == ':' && names_container(host))
+		return err__set(err, -EINVAL, "`%.64s`: a port follows `#`; expected `%.64s#%u`", s,
+				host, port);
 	if (strchr(host, ':') ||
 	    (port && s[strlen(host)] == ':' && (is_prefix(host) || !strcmp(host, "port"))))
 		return 0;
@@ -240,6 +271,8 @@ static int check_has_kind(const char *s, struct error *err)
 			err, -EINVAL,
 			"`%.64s` is not a valid selector; select the server that listens there, e.g. `comm:NAME%s` or `container:NAME%s`",
 			s, ports, ports);
+	if (check_not_resource(host, err))
+		return -EINVAL;
 	if (strchr(host, '='))
 		return err__set(
 			err, -EINVAL,
