@@ -69,6 +69,7 @@ invariant nan-row "$(sql "values (0::float), (''NaN'')"), expect: 0"
 invariant boolean "$(sql 'select 1 = 1'), ok: true"
 invariant quoted-boolean "$(sql 'select 1 = 1'), ok: 'True'"
 invariant no-rows "$(sql 'select 1 where false'), ok: '^\$'"
+invariant null-value "$(sql 'values (0), (null)'), value: '([0-9]+)', expect: 0"
 invariant only-null "$(sql 'select null'), ok: '^\$'"
 invariant committed "$(sql 'begin; select 1; commit'), ok: '^\$'"
 invariant no-output "command: 'true', ok: '^\$'"
@@ -105,7 +106,7 @@ invariant redirected "http: {url: 'http://web:8080/dir', follow_redirects: true}
 invariant not-followed "http: 'http://web:8080/dir'"
 invariant refused "http: 'http://web:9/'"
 invariant status-1 "command: 'false'"
-invariant status-127 "command: absent-program, sh: true"
+invariant status-127 "command: ./absent-program, sh: true"
 invariant no-number "command: echo none, expect: 0"
 invariant other-line "command: 'echo 12; echo -1,200', sh: true, expect: '>= 0'"
 invariant blank-line "command: 'echo 12; echo; echo 3', sh: true, expect: '>= 0'"
@@ -138,6 +139,7 @@ nan-row unknown
 boolean pass
 quoted-boolean pass
 no-rows pass
+null-value unknown
 only-null fail
 committed unknown
 no-output pass

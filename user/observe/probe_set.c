@@ -107,6 +107,8 @@ static void configure_request(const struct probe_set *ps, struct instance_probe 
 		cfg->ip = server->ip;
 		cfg->host = instance__host(server);
 	}
+	if (health->exchange.via == VIA_SQL && (server || !sql_host))
+		cfg->port = instance__port(server ?: pr->instance);
 	cfg->exchange = &health->exchange;
 	cfg->n_local_ports = instance__exempt_ports(pr->instance, &cfg->local_port);
 	cfg->lookup = instance__lookup;

@@ -31,6 +31,7 @@ static int health_open(void *state, struct error *err)
 	const struct probe_config *c = probe->role.config;
 	const struct store_spec spec = {.ip = c->ip,
 					.host = c->host,
+					.port = c->port,
 					.name = c->resource,
 					.lookup = c->lookup,
 					.lookup_arg = c->lookup_arg};
@@ -83,6 +84,17 @@ static struct text without_crs(const struct text *response)
 	return t;
 }
 
+/* Returns the first of the @rows in which @value finds nothing, for the caller to free, or NULL. */
+static char *row_without_value(const struct pattern *value, const struct text *rows)
+{
+	for (size_t at = 0, n; at < rows->n; at += n + 1) {
+		n = strcspn(rows->v + at, "\n");
+		if (!pattern__find(value, rows->v + at, n, 0, NULL))
+			return xstrndup(rows->v + at, n);
+	}
+	return NULL;
+}
+
 /*
  * Each number of the response must satisfy the comparison, and there must be one. A line, a row or
  * a captured value that is no number may hide a violation, as "-1,200" does, so the result is
@@ -99,6 +111,8 @@ static void compare(const struct health_probe *probe, const struct match_result 
 	long double number;
 	size_t at = 0;
 
+	if (probe->value && x->via == VIA_SQL)
+		non_number = row_without_value(probe->value, &response);
 	for (;;) {
 		_cleanup_free_ char *text = NULL;
 		const int r = next_value(probe, &response, &at, &text);

@@ -97,7 +97,7 @@ static void invariant_violated(struct finding *f)
 	if (x->probe->purpose == PURPOSE_END)
 		finding__add(f, "at the end");
 	else if (x->probe->purpose == PURPOSE_ALWAYS)
-		finding__add(f, "from %s on, in %s of its evaluations", as_time(first->send_ns).v,
+		finding__add(f, "first at %s, in %s of its evaluations", as_time(first->send_ns).v,
 			     as_count(finding__count(f, ".violations")).v);
 	else
 		finding__add(f, "at %s, more than %s after a heal", as_time(first->send_ns).v,

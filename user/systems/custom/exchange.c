@@ -548,7 +548,7 @@ static void exchange_sql(struct custom_store *s, const struct custom_exchange *x
 	sql = (struct sql_store *)store__open(
 		ops, &(struct store_spec){.ip = ip,
 					  .host = certificate_name(s, host, ip),
-					  .port = x->sql.port ?: ops->port,
+					  .port = x->sql.port ?: s->store.spec.port ?: ops->port,
 					  .name = "",
 					  .login = &x->sql.login,
 					  .tls = &x->http.tls});
