@@ -64,6 +64,8 @@ ALL_CFLAGS   = -std=gnu11 -D_GNU_SOURCE -DCHAOS_VERSION='"$(VERSION)"' $(WARN) $
 PKG_CFLAGS  := $(shell $(PKG_CONFIG) --cflags $(PKGS) 2>/dev/null)
 # libcurl is loaded when it is needed (user/lib/curl.c).
 LIBS	    := $(filter-out -lcurl%,$(shell $(PKG_CONFIG) --libs $(PKGS) 2>/dev/null)) -lelf -lz -lm
+# It must find the two functions of nghttp2 that are defined there.
+LIBS	    += $(addprefix -Xlinker --export-dynamic-symbol=nghttp2_session_,want_read mem_recv)
 ALL_LDFLAGS  = $(LDFLAGS) $(SAN) -pthread
 
 # BTF has the names of the source files, which must not depend on the directory of the build.

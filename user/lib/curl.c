@@ -15,8 +15,11 @@
 CURLUcode curl_url_get(const CURLU *u, CURLUPart part, char **ret, unsigned int flags);
 
 #include <dlfcn.h>
+#include <endian.h>
 #include <pthread.h>
 #include <stdarg.h>
+#include <stdbool.h>
+#include <stdint.h>
 #include <string.h>
 
 /* The header has macros with these names, which check types. The functions are defined here. */
@@ -26,10 +29,12 @@ CURLUcode curl_url_get(const CURLU *u, CURLUPart part, char **ret, unsigned int 
 #undef curl_share_setopt
 
 static void *library;
+static bool is_7_88;
 
 static void load(void)
 {
 	CURLcode (*init)(long) = NULL;
+	curl_version_info_data *(*version)(CURLversion) = NULL;
 	void *f;
 
 	library = dlopen("libcurl.so.4", RTLD_NOW | RTLD_LOCAL);
@@ -41,7 +46,11 @@ static void load(void)
 		log_error("HTTP does not work: %s; install the package libcurl4",
 			  library ? "libcurl does not start" : dlerror());
 		library = NULL;
+		return;
 	}
+	f = dlsym(library, "curl_version_info");
+	memcpy(&version, &f, sizeof(f));
+	is_7_88 = version && version(CURLVERSION_NOW)->version_num >> 8 == 0x0758;
 }
 
 static void *find(const char *name)
@@ -139,3 +148,66 @@ FREE(curl_free, void)
 FUNCTION(time_t, curl_getdate, (const char *text, const time_t *unused), (text, unused), -1)
 FUNCTION(curl_version_info_data *, curl_version_info, (CURLversion age), (age), NULL)
 /* clang-format on */
+
+/*
+ * If a stream ends after a GOAWAY, libcurl 7.88 (Debian 12) sees that nghttp2 wants to read no more,
+ * and reports success without delivering the data and the trailers of its last read. No option
+ * prevents that, so the program exports two functions of nghttp2, which libcurl then calls. They make
+ * such a session seem to go on. Its last byte stays unconsumed, because libcurl would otherwise read
+ * the socket again, and would also discard the trailers if the server has closed it.
+ */
+struct nghttp2_session;
+uint32_t nghttp2_session_get_next_stream_id(struct nghttp2_session *s);
+void *nghttp2_session_find_stream(struct nghttp2_session *s, int32_t id);
+int nghttp2_session_want_read(struct nghttp2_session *s);
+ssize_t nghttp2_session_mem_recv(struct nghttp2_session *s, const uint8_t *in, size_t n);
+
+/* The session that had the latest input, if it has ended but must seem to go on. */
+static _Thread_local const struct nghttp2_session *prolonged;
+
+static bool has_ended(struct nghttp2_session *s)
+{
+	return !CALL(nghttp2_session_want_read, (s), 1);
+}
+
+/* Our connections have one stream at a time. */
+static int32_t latest_stream(struct nghttp2_session *s)
+{
+	return (int32_t)(CALL(nghttp2_session_get_next_stream_id, (s), 1) - 2);
+}
+
+static bool has_stream(struct nghttp2_session *s)
+{
+	return CALL(nghttp2_session_find_stream, (s, latest_stream(s)), NULL);
+}
+
+/* In a session that goes on, libcurl would take RST_STREAM with NO_ERROR for the end of the body. */
+static bool has_reset(struct nghttp2_session *s, const uint8_t *in, size_t n)
+{
+	const uint32_t id = htobe32((uint32_t)latest_stream(s));
+	uint8_t frame[13] = {0, 0, 4, 3};
+
+	memcpy(frame + 5, &id, sizeof(id));
+	return memmem(in, n, frame, sizeof(frame));
+}
+
+int nghttp2_session_want_read(struct nghttp2_session *s)
+{
+	return s == prolonged || !has_ended(s);
+}
+
+ssize_t nghttp2_session_mem_recv(struct nghttp2_session *s, const uint8_t *in, size_t n)
+{
+	const bool had_stream = has_stream(s);
+	ssize_t r;
+
+	prolonged = is_7_88 && !had_stream && has_ended(s) ? s : NULL;
+	if (prolonged)
+		return 0;
+	r = CALL(nghttp2_session_mem_recv, (s, in, n), -1);
+	if (r <= 0 || !is_7_88 || !had_stream || !has_ended(s) || has_stream(s) ||
+	    has_reset(s, in, n))
+		return r;
+	prolonged = s;
+	return r - 1;
+}

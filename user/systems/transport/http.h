@@ -65,7 +65,7 @@ struct curl_slist *http__headers(const struct http_options *o, const char *metho
  * libcurl 7.88, which Debian 12 has, then sends a second connection preface.
  */
 bool http__repeats_preface(void);
-/* Return whether a response loses its trailers if a GOAWAY precedes them, as in that version. */
+/* Return whether a response loses its trailers if the connection ends right after them, as in 7.88. */
 bool http__drops_trailers(void);
 /* Return whether the last response of @easy came by another version than @o asks for. */
 bool http__fell_back(CURL *easy, const struct http_options *o);
