@@ -211,16 +211,24 @@ static void a_periodic_job_is_no_herd(void **state)
 /* The burst of flood_syn() is first attempts that had to wait for a client. */
 static void the_backlog_of_a_workload_is_no_flood(void **state)
 {
-	struct ev_record e;
-	_cleanup_json_ json_t *s = NULL;
+	static const char by_url[] =
+		"{\"name\":\"web\",\"system\":\"http\",\"check\":\"none\",\"nodes\":[\"n1\"],\"routes\":true}";
 
 	(void)state;
-	start_with_partition(&e, NULL);
-	bins(&e, (struct herd_series){"n1", "n2", 80, 100, 300, flood_syn});
-	for (int i = 0; i < 60; i++)
-		request(&e, i, 0, 19400 + 10 * i, 20200 + i, 20205 + i, "ok", ",\"conn\":true");
-	s = ev__until(&e, 30000, "end");
-	assert_false(any_contains(at(s, "herd.evidence"), "kind", "reconnect flood"));
+	/* The packets of clients on this machine have no endpoint. */
+	for (int local = 0; local < 2; local++) {
+		_cleanup_json_ json_t *s = NULL;
+		struct ev_record e;
+
+		start_with_partition(&e, local ? by_url : NULL);
+		bins(&e,
+		     (struct herd_series){local ? "other" : "n1", "n2", 80, 100, 300, flood_syn});
+		for (int i = 0; i < 60; i++)
+			request(&e, i, 0, 19400 + 10 * i, 20200 + i, 20205 + i, "ok",
+				",\"conn\":true");
+		s = ev__until(&e, 30000, "end");
+		assert_false(any_contains(at(s, "herd.evidence"), "kind", "reconnect flood"));
+	}
 }
 
 /*

@@ -311,6 +311,69 @@ static void a_stampede_behind_persistent_connections(void **state)
 	}
 }
 
+static int ten_outside_the_fault(int i)
+{
+	return i >= 100 && i < 200 ? 0 : 10;
+}
+
+static int only_the_peak(int i)
+{
+	return i == 150 ? 12 : 0;
+}
+
+static int its_end(int i)
+{
+	return only_the_peak(i - 2);
+}
+
+/* While its usual server is silent, n2 calls one that it has never used. */
+static void a_failover_is_not_a_stampede(void **state)
+{
+	(void)state;
+	for (int cache = 0; cache < 2; cache++) {
+		_cleanup_json_ json_t *s = NULL;
+		struct ev_record e;
+
+		start_with_partition(&e, NULL);
+		bins(&e, (struct herd_series){"n1", "n2", 80, 100, 300, downstream, downstream,
+					      downstream, .packets = ten});
+		bins(&e,
+		     (struct herd_series){"n2", "n3", cache ? 11211 : 5432, 100, 300, one, one, one,
+					  .packets = ten, .responses = ten_outside_the_fault});
+		bins(&e, (struct herd_series){"n2", "n3", 5433, 100, 300, only_the_peak,
+					      only_the_peak, its_end, .packets = only_the_peak});
+		s = ev__until(&e, 30000, "end");
+		assert_true(any_contains(at(s, "herd.evidence"), "words", "5433 open at once") ==
+			    cache);
+	}
+}
+
+static int repeatedly(int i)
+{
+	return i < 100 ? i % 50 == 0 : i < 200 && i % 20 == 0 ? 12 : 0;
+}
+
+static int each_end(int i)
+{
+	return i < 2 ? 0 : repeatedly(i - 2);
+}
+
+/* Each of them would make the others look usual. */
+static void repeated_stampedes(void **state)
+{
+	_cleanup_json_ json_t *s = NULL;
+	struct ev_record e;
+
+	(void)state;
+	start_with_partition(&e, NULL);
+	bins(&e,
+	     (struct herd_series){"n1", "n2", 80, 100, 200, downstream, downstream, downstream});
+	bins(&e,
+	     (struct herd_series){"n2", "n3", 8080, 100, 200, repeatedly, repeatedly, each_end});
+	s = ev__until(&e, 30000, "end");
+	assert_true(any_contains(at(s, "herd.evidence"), "words", "8080 open at once"));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -324,6 +387,8 @@ int main(void)
 		cmocka_unit_test(a_stampede_on_pooled_connections),
 		cmocka_unit_test(a_refilling_pool_is_not_a_stampede),
 		cmocka_unit_test(a_plain_proxy_is_not_a_cache),
+		cmocka_unit_test(a_failover_is_not_a_stampede),
+		cmocka_unit_test(repeated_stampedes),
 		cmocka_unit_test(a_stampede_behind_persistent_connections),
 	};
 

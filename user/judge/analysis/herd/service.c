@@ -136,22 +136,35 @@ static int endpoint(const struct history *h, int node)
 	return node < 0 ? node : h->endpoint_of[node];
 }
 
+/* Returns whether the record has traffic from the endpoint of @node. */
+static bool sends_traffic(const struct history *h, int node)
+{
+	for (size_t i = 0; i < h->n_bins; i++)
+		if (endpoint(h, h->bins[i].client) == endpoint(h, node))
+			return true;
+	return false;
+}
+
 enum service_reach *service__reach(const struct history *h, int workload)
 {
 	const struct history_workload *w = &h->workloads[workload];
 	enum service_reach *reach = xcalloc(h->nodes.n + 1, sizeof(*reach));
 	_cleanup_free_ bool *runs = xcalloc(h->nodes.n + 1, sizeof(*runs));
+	const int target = w->target < 0 && w->routes ? w->via : w->target;
 	bool more = true;
 
-	for (size_t i = 0; i < w->nodes.n; i++)
+	for (size_t i = 0; i < w->nodes.n; i++) {
 		runs[endpoint(h, w->nodes.v[i]) + 1] = true;
+		/* Clients on this machine, or beside the processes of an endpoint, count as others. */
+		runs[HISTORY_OTHER + 1] |= target < 0 && !sends_traffic(h, w->nodes.v[i]);
+	}
 	/* The target is only the name that the user gave it, so the traffic decides. */
 	for (size_t i = 0; i < h->n_bins; i++)
 		if (runs[endpoint(h, h->bins[i].client) + 1])
 			reach[h->bins[i].server + 1] = REACH_DIRECT;
 	for (size_t i = 0; i < h->nodes.n; i++)
-		if (!reach[i + 1] && (w->target >= 0 ? endpoint(h, w->target) == endpoint(h, (int)i)
-						     : runs[endpoint(h, (int)i) + 1]))
+		if (!reach[i + 1] && (target >= 0 ? endpoint(h, target) == endpoint(h, (int)i)
+						  : runs[endpoint(h, (int)i) + 1]))
 			reach[i + 1] = REACH_DIRECT;
 	while (more) {
 		more = false;

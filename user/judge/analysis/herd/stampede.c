@@ -9,7 +9,7 @@
  * the whole time in which the fetches began, since one may outlast its request. The fetches must
  * also have been more frequent than usual. Without keys, the evidence is a spike. At its peak, 5
  * times as many fetches are in flight as in the baseline, and in the surrounding second 5 times as
- * many are opened, relative to the downstream traffic, as in the rest of the run. So the cache
+ * many are opened, relative to the downstream traffic, as in the baseline. So the cache
  * forwarded more although its clients did not request more. Downstream traffic is measured in
  * bytes, because one connection may carry many requests, or in connections if no bytes were
  * recorded.
@@ -32,6 +32,7 @@
 #include "judge/analysis/herd/stampede.h"
 #include "judge/analysis/format.h"
 #include "judge/analysis/herd/evidence.h"
+#include "judge/analysis/herd/service.h"
 #include "judge/analysis/intervals.h"
 #include "judge/analysis/traffic.h"
 #include "lib/cleanup.h"
@@ -47,6 +48,8 @@
 #define FETCHES_PER_S_MIN 4
 #define SPIKE 5
 #define BINS_MAX 1000000
+#define REDIS_PORT 6379
+#define MEMCACHED_PORT 11211
 /* Fewer packets in the baseline, about ten requests, do not show what a node forwards. */
 #define BASELINE_PACKETS_MIN 30
 
@@ -138,6 +141,45 @@ static bool forwards_most(const struct history *h, const struct timing *t, const
 	if (f.received < BASELINE_PACKETS_MIN)
 		f = forwarding_in(h, up, down, (struct window){0, t->end_ns});
 	return f.received > 0 && 2 * f.sent > f.received;
+}
+
+static double responses_in(const struct history *h, const struct herd_metric *m, int64_t from_ns,
+			   int64_t to_ns)
+{
+	return service__rates(h, m->bins, (struct window){from_ns, to_ns})
+		.of[BINS_REPLY_DATA_PACKETS];
+}
+
+/*
+ * Returns whether the service of @up was never used before the faults, and is used at @peak_ns while
+ * another, which had most requests, does not respond. That one may be a replica, unless it has the
+ * port of Redis or memcached.
+ */
+static bool is_fallback(const struct history *h, const struct herd *x,
+			const struct history_bins *up, const struct history_bins *down,
+			int64_t peak_ns)
+{
+	const struct window baseline = x->run.baseline;
+
+	if (forwarding_in(h, up, down, (struct window){0, baseline.end_ns}).sent > 0)
+		return false;
+	for (const struct herd_metric *m = x->v; m < x->v + x->n; m++) {
+		struct history_bins other;
+		struct forwarding f;
+
+		if (!m->service || !m->connects)
+			continue;
+		other = h->bins[m->bins.first];
+		other.client = up->client;
+		f = forwarding_in(h, &other, down, baseline);
+		if (other.port != REDIS_PORT && other.port != MEMCACHED_PORT &&
+		    2 * f.sent > f.received &&
+		    2 * fmin(responses_in(h, m, peak_ns - NS_PER_S, peak_ns),
+			     responses_in(h, m, peak_ns, peak_ns + NS_PER_S)) <
+			    responses_in(h, m, baseline.start_ns, baseline.end_ns))
+			return true;
+	}
+	return false;
 }
 
 static bool are_peers(const struct history *h, int cache, int origin,
@@ -293,35 +335,50 @@ static int64_t sum(const int64_t *v, size_t from, size_t to, size_t n)
 	return x;
 }
 
-/* Splits the sum of @v into the part in [@from, @to) and the rest. */
-static void split_sum(const int64_t *v, size_t n, size_t from, size_t to, double *ret_in,
-		      double *ret_out)
+/* Splits the sum of the first @end of the @n bins of @v into the part in [@from, @to) and the rest. */
+static void split_sum(const int64_t *v, size_t n, size_t end, size_t from, size_t to,
+		      double *ret_in, double *ret_out)
 {
 	*ret_in = (double)sum(v, from, to, n);
-	*ret_out = (double)sum(v, 0, n, n) - *ret_in;
+	*ret_out = (double)(sum(v, 0, end, n) - sum(v, from, to < end ? to : end, n));
 }
 
 /*
  * Returns the fetches per downstream traffic in the second around the peak, divided by the same in
- * the rest of the run, or -1 if there is nothing to compare with.
+ * the rest of the first @end bins, or -1 if there is nothing to compare with.
  */
 static double forwarding_ratio(const struct conn_series *up, const struct conn_series *down,
-			       size_t bin)
+			       size_t bin, size_t end)
 {
 	size_t second = (size_t)(NS_PER_S / up->width_ns) + 1;
 	size_t from = bin > second / 2 ? bin - second / 2 : 0;
 	double up_in, up_out, down_in, down_out;
 
 	/* A client whose persistent connections time out opens more without requesting more. */
-	split_sum(up->data, up->n, from, from + second, &up_in, &up_out);
+	split_sum(up->data, up->n, end, from, from + second, &up_in, &up_out);
 	if (up_in + up_out <= 0)
-		split_sum(up->opened, up->n, from, from + second, &up_in, &up_out);
-	split_sum(down->bytes, down->n, from, from + second, &down_in, &down_out);
+		split_sum(up->opened, up->n, end, from, from + second, &up_in, &up_out);
+	split_sum(down->bytes, down->n, end, from, from + second, &down_in, &down_out);
 	if (down_in + down_out <= 0)
-		split_sum(down->opened, down->n, from, from + second, &down_in, &down_out);
+		split_sum(down->opened, down->n, end, from, from + second, &down_in, &down_out);
 	if (down_in <= 0 || down_out <= 0 || up_out <= 0)
 		return -1;
 	return up_in / down_in / (up_out / down_out);
+}
+
+/*
+ * The highest forwarding_ratio() at the peak or at the start of its rise, because a delay separates
+ * the requests from the connections. The rest of the run may have more stampedes, so the baseline is
+ * preferred.
+ */
+static double spike_ratio(const struct conn_series *up, const struct conn_series *down,
+			  const struct open_peak *c, struct window baseline)
+{
+	const size_t end = baseline.end_ns > 0 ? (size_t)(baseline.end_ns / up->width_ns) : 0;
+	const double times = fmax(forwarding_ratio(up, down, c->bin, end),
+				  forwarding_ratio(up, down, c->rise_bin, end));
+
+	return times >= 0 ? times : forwarding_ratio(up, down, c->bin, up->n);
 }
 
 /*
@@ -347,6 +404,7 @@ struct stampede {
 	int64_t fetches;
 	struct open_peak peak;
 	struct text text;
+	bool has_fallback; /* see is_fallback() */
 };
 
 static void stampede__free(struct stampede *s)
@@ -368,10 +426,8 @@ static void describe(const struct history *h, int cache, const char *origin,
 	else
 		text__add(text, ", usually none");
 	if (times >= SPIKE)
-		text__add(
-			text,
-			"; in that second, it fetched %.0f times as often per client request as in the rest of the run",
-			times);
+		text__add(text, "; then it fetched %.0f times as often per client request as usual",
+			  times);
 }
 
 /* Returns whether @cache sent less than one request upstream for each two of the workloads in @w. */
@@ -383,12 +439,13 @@ static bool has_hits(const struct history *h, int cache, const struct conn_serie
 					  count_in_flight(h, cache, w);
 }
 
-static void evaluate(const struct history *h, const struct timing *t, struct window baseline,
+static void evaluate(const struct history *h, const struct timing *t, const struct herd *x,
 		     const struct herd_metric *down, const struct history_bins *edge,
 		     const char *up_name, struct stampede *best)
 {
 	_cleanup_(conn_series__free) struct conn_series up = {0}, in = {0};
 	const struct history_bins *service = &h->bins[down->bins.first];
+	const struct window baseline = x->run.baseline;
 	struct open_peak c;
 	struct window peak;
 	double times;
@@ -414,10 +471,14 @@ static void evaluate(const struct history *h, const struct timing *t, struct win
 	     2 * count_in_flight(h, edge->client, peak) < fetches ||
 	     !has_hits(h, edge->client, &up, baseline)))
 		return;
-	times = forwarding_ratio(&up, &in, c.bin);
+	times = spike_ratio(&up, &in, &c, baseline);
 	if (keys > 0 ? fetches < 2 * keys || !fetched_more(&up, &c, baseline)
 		     : c.open < SPIKE * (c.median ? c.median : 1) || (times >= 0 && times < SPIKE))
 		return;
+	if (is_fallback(h, x, edge, service, peak.start_ns)) {
+		best->has_fallback = true;
+		return;
+	}
 	stampede__free(best);
 	*best = (struct stampede){.fetches = fetches, .peak = c};
 	describe(h, edge->client, up_name, &c, peak.start_ns, keys, times, &best->text);
@@ -436,7 +497,7 @@ static void check_cache(const struct history *h, const struct timing *t, const s
 		    are_peers(h, edge->client, edge->server, &h->bins[down->bins.first]) ||
 		    forwards_most(h, t, x, edge, &h->bins[down->bins.first]))
 			continue;
-		evaluate(h, t, x->run.baseline, down, edge, up->service, best);
+		evaluate(h, t, x, down, edge, up->service, best);
 	}
 }
 
@@ -458,6 +519,9 @@ void stampede__find(const struct history *h, const struct timing *t, struct herd
 			check_cache(h, t, x, up, edge, &best);
 		}
 	}
+	if (!best.fetches && best.has_fallback)
+		x->kind_unknown =
+			"a service was used only while another was failing, and the traffic does not show whether that was a failover or the loss of a cache";
 	if (!best.fetches)
 		return;
 	/* Only the baseline shows whether the node is a cache or forwards every request. */
