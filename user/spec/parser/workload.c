@@ -655,6 +655,8 @@ static void check_options(struct reader *r, const struct yaml_node *n, struct wo
 	only_with(r, n, "message", w->http.grpc, "only applies to system grpc");
 	if (!http && is_check(w, "none"))
 		reader__reject_key(r, n, "reads", "does not apply to check none");
+	if (w->reads > 0 && (is_check(w, "queue") || is_check(w, "lock")))
+		reader__reject_key(r, n, "reads", "does not apply to the checks queue and lock");
 	if (w->http.grpc)
 		check_grpc(r, n, &w->http);
 	if (http)
@@ -863,7 +865,7 @@ static const struct cel_rule workload_policy[] = {
 	{"has(self.consumes) || '" DRIVER_KEYS " " CONNECTION_KEYS " resource'.split(' ').all(k, !(k in self) || k in (" IS_HTTP " ? '" TLS_KEYS " token'"
 	 " : variables.store_keys[?self.system].orValue('')).split(' '))",
 	 "a key for the login, the connection or the topic does not apply to this `system`; see `chaos help system`"},
-	{CEL_IF("'consistency'", "self.consistency in variables.store_modes[self.system].split(' ') && " CHECK " != 'lock'"),
+	{CEL_IF("'consistency'", "self.consistency in variables.store_modes[self.system].split(' ') && !(" CHECK " in ['lock', 'log'])"),
 	 "this `system` or `check` does not have this `consistency`"},
 	{IS_HTTP " ? !" CEL_HAS("'port', 'reads'") " : !" CEL_HAS("'url', 'method', 'body', 'expect_status', 'ok', 'headers', 'http2', 'connections'"),
 	 "url, method, body, expect_status, ok, headers, http2 and connections only apply to the systems http and grpc, and port and reads to the others"},
@@ -875,6 +877,7 @@ static const struct cel_rule workload_policy[] = {
 	 ".all(m, m.all(k, !(k in self) || " CHECK " in m[k].split(' ')))",
 	 "a key does not apply to this `check`: bank has accounts, balance and read_from; session has read_from; lock has lease, hold and resource; log has deduplicate; none has keys"},
 	{CEL_IF("'reads', 'ordered'", CHECK " != 'log'"), "`reads` and `ordered` do not apply to the producers of a log"},
+	{CEL_IF("'reads'", "!(" CHECK " in ['queue', 'lock']) || !string(self.reads).matches('^[0.]*[1-9]')"), "`reads` does not apply to the checks queue and lock"},
 	{CEL_IF("'fenced'", "has(self.resource)"), "`fenced` needs a `resource` to fence"},
 	{CEL_GET("mode", "'open'") " == 'open' ? !has(self.think) : !" CEL_HAS("'rate', 'arrival', 'max_clients'"),
 	 "mode open has `rate`, `arrival` and `max_clients`, and mode closed has `think`"},
@@ -1021,9 +1024,11 @@ static void check_workload_system(struct reader *r, const struct yaml_node *n,
 		reader__reject_key(
 			r, n, "resource",
 			"only applies to check lock of system redis: it is the server that the lock protects");
-	if (is_check(w, "lock") && s && system__has(s->options, "consistency"))
-		reader__reject_key(r, n, "consistency",
-				   "does not apply to check lock, which does not read");
+	if ((is_check(w, "lock") || is_check(w, "log")) && s &&
+	    system__has(s->options, "consistency"))
+		reader__reject_key(
+			r, n, "consistency",
+			"does not apply to the checks lock and log, whose clients do not read");
 	if (s && system__has(s->options, "deduplicate") && !is_check(w, "log"))
 		reader__reject_key(r, n, "deduplicate", "only applies to check log");
 	if (s && system__has(s->options, "topic") && !is_check(w, "set") && !is_check(w, "log"))

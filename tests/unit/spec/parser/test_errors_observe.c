@@ -161,6 +161,8 @@ static const struct error_case cases[] = {
 	 "f.yaml:7:76: `partition` needs `topic`, e.g. `topic: orders`"},
 	{LAB "  observe: {workloads: [{name: w, system: kafka, check: queue, endpoints: n1}]}\n",
 	 "f.yaml:7:57: kafka has no queue to check; expected one of set log"},
+	{LAB "  observe: {workloads: [{name: w, system: redis, check: queue, endpoints: n1, reads: 5%}]}\n", 
+	 "f.yaml:7:86: `reads` does not apply to the checks queue and lock"},
 	{LAB "  observe: {workloads: [{name: w, system: kafka, check: set, endpoints: n1, reads: 0.1}]}\n",
 	 "f.yaml:7:84: kafka cannot read single values; its set is read at the end"},
 	{LAB "  observe: {workloads: [{name: w, system: zookeeper, check: set, endpoints: n1, tls: true}]}\n",
