@@ -2,6 +2,7 @@
 #include "observe/instance.h"
 #include "inject/selection/members_file.h"
 #include "inject/selection/plan.h"
+#include "inject/selection/servers.h"
 #include "lib/addr.h"
 #include "lib/array.h"
 #include "lib/cleanup.h"
@@ -53,69 +54,6 @@ static bool first_address(int netns_fd, char *buf, size_t size)
 		inet_ntop(found->family, found->addr, buf, (socklen_t)size);
 	netns_scan__reset(&scan);
 	return found;
-}
-
-/*
- * If the processes of @t do not listen on the address of @p, replaces it by one on which they do.
- * Many servers of a machine are bound to loopback, or each to an address of its own.
- */
-static void use_listening_address(struct instance *p, const struct selector_query *t,
-				  const struct snapshot *s)
-{
-	_cleanup_(discover_match__reset) struct discover_match m = {0};
-	char found[sizeof(p->ip)] = "", ip[sizeof(p->ip)];
-	struct error ignored = {0};
-
-	if (discover__match(s, t, &m, &ignored))
-		return;
-	for (size_t i = 0; i < s->n_owners; i++) {
-		const struct discover_owner *o = &s->owners[i];
-		const struct discover_socket *k = &s->netns[o->netns].sockets[o->socket];
-		const struct chaos_addr addr = addr__from(k->family, k->local);
-		bool own = false;
-
-		if (!k->listening || k->proto != DISCOVER_TCP ||
-		    !netns_id__equal(&s->netns[o->netns].id, &p->netns))
-			continue;
-		for (size_t n = 0; n < m.n_processes && !own; n++)
-			own = m.processes[n] == o->process;
-		if (!own)
-			continue;
-		addr__format(&addr, ip, sizeof(ip));
-		if (!strcmp(ip, "0.0.0.0") || !strcmp(ip, "::") || !strcmp(ip, p->ip))
-			return;
-		if (!*found || (strchr(found, ':') && addr__is_v4(&addr)))
-			memcpy(found, ip, sizeof(ip));
-	}
-	if (!*found)
-		return;
-	memcpy(p->ip, found, sizeof(found));
-	p->addressless = false;
-}
-
-/* The snapshot of the selection has no sockets, so this takes another, if any endpoint needs it. */
-static void use_listening_addresses(struct instances *set)
-{
-	_cleanup_(snapshot__reset) struct snapshot s = {0};
-	const struct experiment *e = set->e;
-	struct error ignored = {0};
-
-	if (e->has_ssh || !(e->n_roles || e->n_workloads || e->n_probes))
-		return;
-	for (size_t i = 0; i < set->n; i++) {
-		const struct endpoint *ep = &e->endpoints[set->v[i]->endpoint];
-		const struct selector *x = ep->n_selectors == 1 ? ep->selectors : NULL;
-
-		if (!x || (x->kind != SELECTOR_PROCESS && x->kind != SELECTOR_CGROUP &&
-			   x->kind != SELECTOR_UNIT))
-			continue;
-		if (!s.n_processes) {
-			if (snapshot__take("", &s, &ignored))
-				return;
-			snapshot__load(&s, SNAPSHOT_SOCKETS);
-		}
-		use_listening_address(set->v[i], x->query, &s);
-	}
 }
 
 /* ---- what the selectors of an endpoint match now ---- */
@@ -320,13 +258,26 @@ static struct instance *find_instance(const struct instances *set, size_t endpoi
 	return NULL;
 }
 
+static const char *outside_address(const struct instance *p)
+{
+	return *p->outside_ip ? p->outside_ip : p->ip;
+}
+
+/* The address by which other servers know @p. Only on one machine may that be a loopback address. */
+static const char *recorded_address(const struct instance *p)
+{
+	const bool local = !p->set->e->has_ssh && netns_id__equal(&p->netns, &p->set->own_netns);
+
+	return !*p->ip ? NULL : local ? p->ip : outside_address(p);
+}
+
 static void record_change(struct instances *set, const struct instance *p, const char *event,
 			  bool here)
 {
 	journal__event(set->journal, EVENT_PLACE, journal__now(set->journal),
 		       json_pack("{s:s,s:s,s:s,s:b,s:s*}", "place", p->name, "endpoint",
 				 set->e->endpoints[p->endpoint].name, "event", event, "here", here,
-				 "ip", *p->ip ? p->ip : NULL));
+				 "ip", recorded_address(p)));
 }
 
 static void detach(struct instance *p)
@@ -335,7 +286,8 @@ static void detach(struct instance *p)
 		resolver__forget(p->netns_fd);
 	p->netns_fd = safe_close(p->netns_fd);
 	p->netns = (struct netns_id){0};
-	p->ip[0] = '\0';
+	p->ip[0] = p->outside_ip[0] = '\0';
+	p->on_localhost = true;
 	p->addressless = false;
 	p->remote = false;
 }
@@ -363,7 +315,7 @@ static bool move_to_remote(struct instance *p, const struct member_pod *pod)
 
 	/* A pod on this node that has not started yet has no address to connect to. */
 	if (!pod->here && pod->n_ips)
-		addr__format(&pod->ips[0], ip, sizeof(ip));
+		addr__format(&pod->ips[pod->server_ip], ip, sizeof(ip));
 	if (p->netns_fd < 0 && p->remote == !pod->here && !strcmp(p->ip, ip))
 		return false;
 	detach(p);
@@ -557,15 +509,112 @@ static bool is_on_this_machine(const struct instance *p)
 	return p->netns_fd >= 0 && netns_id__equal(&p->netns, &p->set->own_netns);
 }
 
-/*
- * Many services of a machine listen only on loopback, and some there on an address of their own. A
- * machine that is reached by SSH has the same address for all clients.
- */
-static const char *local_address(const struct instance *p)
+static bool shares_netns(const struct instance *p, const struct netns_id *netns)
 {
-	return !strncmp(p->ip, "127.", strlen("127.")) || !experiment__is_local(p->set->e)
-		       ? p->ip
-		       : "127.0.0.1";
+	return p->netns_fd >= 0 && netns_id__equal(&p->netns, netns);
+}
+
+/* The namespace of the probes and clients of @p; see instance__worker_netns(). */
+static const struct netns_id *worker_netns_id(const struct instance *p)
+{
+	return p->netns_fd < 0 && instance__worker_netns(p) >= 0 ? &p->set->own_netns : &p->netns;
+}
+
+/*
+ * The address of @p for clients in the namespace @from. A server of this machine that has not
+ * started yet may well listen only on loopback. A machine that is reached by SSH has no such default.
+ */
+static const char *address_from(const struct instance *p, const struct netns_id *from)
+{
+	if (!shares_netns(p, from))
+		return outside_address(p);
+	return p->on_localhost && is_on_this_machine(p) && experiment__is_local(p->set->e)
+		       ? "127.0.0.1"
+		       : p->ip;
+}
+
+/* Returns true if a workload in another namespace has @p as its server, and so gets its @ip. */
+static bool is_target_from_outside(const struct instances *set, const struct instance *p)
+{
+	const struct experiment *e = set->e;
+	const char *name = e->endpoints[p->endpoint].name;
+
+	for (size_t i = 0; i < e->n_workloads; i++) {
+		const struct workload *w = &e->workloads[i];
+
+		if (strcmp(w->target ?: "", name) != 0 &&
+		    strcmp(w->resource ?: w->read_from ?: "", name) != 0)
+			continue;
+		for (size_t k = 0; k < w->n_endpoints; k++)
+			for (const struct instance *c = NULL;
+			     (c = instances__next(set, w->endpoints[k], c));)
+				if (!shares_netns(p, worker_netns_id(c)))
+					return true;
+	}
+	return false;
+}
+
+/* With `ssh`: the address at which the other machines reach @p, if it is not the default. */
+static bool find_published_address(const struct instances *set, const struct instance *p,
+				   char ret[INET6_ADDRSTRLEN])
+{
+	const struct members_file *m = set->selection->members;
+
+	for (size_t i = 0; m && i < m->n_pods; i++)
+		if (m->pods[i].server_ip && !strcmp(m->pods[i].instance, p->name))
+			return addr__format(&m->pods[i].ips[m->pods[i].server_ip], ret,
+					    INET6_ADDRSTRLEN);
+	return false;
+}
+
+/* Replaces the default address of @p if its server listens on others. */
+static void use_listening_address(struct instances *set, struct instance *p,
+				  struct snapshot *sockets)
+{
+	_cleanup_(listen_addresses__reset) struct listen_addresses
+		inside = selection__server_addresses(set->selection, p->endpoint, p->netns_fd, true,
+						     sockets),
+		outside = selection__server_addresses(set->selection, p->endpoint, p->netns_fd,
+						      false, sockets);
+	const bool remote_clients = is_target_from_outside(set, p);
+	char usual[sizeof(p->ip)], published[sizeof(p->ip)];
+	const char *outside_ip, *ip;
+
+	memcpy(usual, p->ip, sizeof(usual));
+	outside_ip = listen_addresses__choose(
+		&outside, find_published_address(set, p, published) ? published : usual);
+	/* In another namespace, a loopback address would lead to another server. */
+	ip = remote_clients ? outside_ip : listen_addresses__choose(&inside, outside_ip);
+	if (remote_clients && inside.n && !outside.n)
+		journal__note(
+			set->journal, NOTE_WARNING,
+			"the server of `%s` listens only on %s, which the clients in other network namespaces cannot reach",
+			p->name, inside.v[0].ip);
+	snprintf(p->ip, sizeof(p->ip), "%s", ip);
+	snprintf(p->outside_ip, sizeof(p->outside_ip), "%s",
+		 strcmp(ip, outside_ip) ? outside_ip : "");
+	p->on_localhost = !strcmp(listen_addresses__choose(&inside, "127.0.0.1"), "127.0.0.1");
+	if (!strcmp(ip, usual))
+		return;
+	p->addressless = false;
+	/* On one machine, nobody is surprised by 127.0.0.1. */
+	if (set->e->has_ssh || !is_on_this_machine(p) || strcmp(ip, "127.0.0.1") != 0)
+		journal__log(set->journal, 0,
+			     "%s: using %s, on which its server listens, instead of %s", p->name,
+			     ip, usual);
+}
+
+/* A lab and a cluster assign the addresses of their servers, which may not have started yet. */
+static void use_listening_addresses(struct instances *set)
+{
+	_cleanup_(snapshot__reset) struct snapshot sockets = {0};
+
+	for (size_t i = 0; i < set->n && !selection__lists_pods(set->selection); i++) {
+		struct instance *p = set->v[i];
+
+		if (p->netns_fd >= 0 && !p->lab && set->e->endpoints[p->endpoint].n_selectors)
+			use_listening_address(set, p, &sockets);
+	}
 }
 
 const char *instance__address_of(const struct instance *from, const char *name, struct error *err)
@@ -574,7 +623,7 @@ const char *instance__address_of(const struct instance *from, const char *name, 
 	const struct instance *p = only_address(from->set, name, &n);
 
 	if (p)
-		return is_on_this_machine(p) && is_on_this_machine(from) ? local_address(p) : p->ip;
+		return address_from(p, worker_netns_id(from));
 	if (err && experiment__endpoint(from->set->e, name))
 		err__set(
 			err, -EINVAL,
@@ -583,7 +632,7 @@ const char *instance__address_of(const struct instance *from, const char *name, 
 	return NULL;
 }
 
-static char *hosts_of(const struct instances *set, bool all)
+static char *hosts_of(const struct instances *set, bool all, const struct netns_id *from)
 {
 	const struct experiment *e = set->e;
 	struct text t = {0};
@@ -597,8 +646,7 @@ static char *hosts_of(const struct instances *set, bool all)
 		/* As in Compose, the name of a service with replicas has all their addresses. */
 		for (const struct instance *p = NULL; (p = instances__next(set, name, p));)
 			if (*p->ip && !p->lab)
-				text__add(&t, "%s %s\n",
-					  is_on_this_machine(p) ? local_address(p) : p->ip, name);
+				text__add(&t, "%s %s\n", address_from(p, from), name);
 	}
 	return text__take(&t);
 }
@@ -645,22 +693,33 @@ unsigned int instances__names_generation(const struct instances *set)
 	return set->names_generation;
 }
 
+static bool has_inside_address(const struct instances *set, const struct netns_id *netns)
+{
+	for (size_t i = 0; i < set->n; i++)
+		if (*set->v[i]->outside_ip && shares_netns(set->v[i], netns))
+			return true;
+	return false;
+}
+
 /*
  * In a container, names resolve as they do for its own processes. Elsewhere, the names of endpoints
  * resolve too. A lab defines its names itself, and in a cluster the parser has qualified them.
  */
 static void update_names(struct instances *set)
 {
+	const bool all = experiment__runs_commands(set->e);
+	_cleanup_free_ char *elsewhere = NULL;
 	bool moved;
 
 	if (selection__lists_pods(set->selection))
 		return;
 	/* Clients are restarted only for the names that they are known to use. */
-	moved = replace_hosts(&set->named_hosts, hosts_of(set, false));
-	set->names_generation += replace_hosts(&set->resolver_hosts,
-					       hosts_of(set, experiment__runs_commands(set->e)));
+	moved = replace_hosts(&set->named_hosts, hosts_of(set, false, &set->own_netns));
+	set->names_generation +=
+		replace_hosts(&set->resolver_hosts, hosts_of(set, all, &set->own_netns));
 	if (*set->resolver_hosts)
 		resolver__add_hosts(set->own_fd, set->resolver_hosts);
+	elsewhere = hosts_of(set, all, &(struct netns_id){0});
 	for (size_t i = 0; i < set->n; i++) {
 		struct instance *p = set->v[i];
 		pid_t pid;
@@ -669,10 +728,15 @@ static void update_names(struct instances *set)
 		if (p->netns_fd < 0 || p->lab || is_on_this_machine(p))
 			continue;
 		pid = container_process(&set->selection->snapshot, p);
-		if (pid)
+		if (pid) {
 			resolver__copy(p->netns_fd, pid);
-		else if (*set->resolver_hosts)
-			resolver__add_hosts(p->netns_fd, set->resolver_hosts);
+		} else if (*elsewhere) {
+			_cleanup_free_ char *own = has_inside_address(set, &p->netns)
+							   ? hosts_of(set, all, &p->netns)
+							   : NULL;
+
+			resolver__add_hosts(p->netns_fd, own ?: elsewhere);
+		}
 	}
 }
 
@@ -818,7 +882,7 @@ json_t *instances__json(const struct instances *set)
 		json_array_append_new(a, json_pack("{s:s,s:s,s:b,s:s*}", "place", p->name,
 						   "endpoint", set->e->endpoints[p->endpoint].name,
 						   "here", instance__worker_netns(p) >= 0, "ip",
-						   *p->ip ? p->ip : NULL));
+						   recorded_address(p)));
 	}
 	return a;
 }

@@ -2,6 +2,7 @@
 #include "cli/init/services.h"
 
 #include "lib/abi.h"
+#include "inject/discover/listeners.h"
 #include "inject/selection/selection.h"
 #include "lib/addr.h"
 #include "lib/cleanup.h"
@@ -141,17 +142,6 @@ void app_services__rename(struct app_services *all, const bool *keep)
 			set_unique_name(all, &all->v[i]);
 }
 
-static void find_address(const struct discover_netns *netns, struct app_service *x)
-{
-	snprintf(x->ip, sizeof(x->ip), "127.0.0.1");
-	for (size_t i = netns->scan.n_addrs; !netns->self && i-- > 0;) {
-		const struct addr_info *a = &netns->scan.addrs[i];
-
-		if (a->family == AF_INET && a->addr[0] != 127)
-			inet_ntop(AF_INET, a->addr, x->ip, sizeof(x->ip));
-	}
-}
-
 /* Adds process @i to its service. @selector, unless NULL, replaces the one that it would get. */
 static void add_process(struct app_services *all, size_t i, const char *selector)
 {
@@ -174,7 +164,6 @@ static void add_process(struct app_services *all, size_t i, const char *selector
 		x->own_netns = !netns->self && !netns->host &&
 			       (c || !strncmp(selector, "netns:", strlen("netns:")));
 		name_service(all, name, x);
-		find_address(netns, x);
 		all->n++;
 	}
 	x->replicated |= x->netns != p->netns;
@@ -315,6 +304,28 @@ static void add_ports(struct app_services *all)
 	}
 }
 
+/* Chooses the address as a run will, so that the experiment reaches what has responded here. */
+static void find_address(const struct app_services *all, struct app_service *x)
+{
+	const struct discover_netns *netns = &all->s->netns[x->netns];
+	_cleanup_free_ bool *processes = xcalloc(all->s->n_processes + 1, sizeof(*processes));
+	_cleanup_(listen_addresses__reset) struct listen_addresses l = {0};
+	char usual[sizeof(x->ip)] = "127.0.0.1";
+
+	for (size_t i = netns->scan.n_addrs; !netns->self && i-- > 0;) {
+		const struct addr_info *a = &netns->scan.addrs[i];
+
+		if (a->family == AF_INET && a->addr[0] != 127)
+			inet_ntop(AF_INET, a->addr, usual, sizeof(usual));
+	}
+	for (size_t i = 0; i < all->s->n_processes; i++)
+		processes[i] = all->of_process[i] == x;
+	l = listen_addresses__find(
+		all->s, &(struct listener_filter){.netns = x->netns, .processes = processes},
+		netns->self);
+	snprintf(x->ip, sizeof(x->ip), "%s", listen_addresses__choose(&l, usual));
+}
+
 int app_services__find(const struct snapshot *s, const char *const *selectors, size_t n,
 		       struct app_services *ret, struct error *err)
 {
@@ -340,6 +351,8 @@ int app_services__find(const struct snapshot *s, const char *const *selectors, s
 			add_process(&all, s->owners[i].process, NULL);
 	}
 	add_ports(&all);
+	for (size_t i = 0; i < all.n; i++)
+		find_address(&all, &all.v[i]);
 	*ret = all;
 	all = (struct app_services){0};
 	return 0;
@@ -424,18 +437,6 @@ static bool is_remote(const struct app_service *x)
 	return !strncmp(x->selector, "cidr:", strlen("cidr:"));
 }
 
-/* Several servers may share a port, each with an address of its own. */
-static bool is_bound_to(const struct discover_socket *k, const struct chaos_addr *addr)
-{
-	static const uint8_t any[16];
-	const struct chaos_addr bound = addr__from(k->family, k->local);
-
-	if (k->family == AF_INET && !memcmp(k->local, any, sizeof(struct in_addr)))
-		return addr__is_v4(addr);
-	return addr__equal(&bound, addr) ||
-	       (k->family == AF_INET6 && !memcmp(k->local, any, sizeof(any)));
-}
-
 /* Returns whether @o owns a socket that a client in @netns reaches at @addr and @port. */
 static bool listens_at(const struct snapshot *s, const struct discover_owner *o, uint32_t netns,
 		       const struct chaos_addr *addr, uint16_t port)
@@ -443,7 +444,7 @@ static bool listens_at(const struct snapshot *s, const struct discover_owner *o,
 	const struct discover_socket *k = &s->netns[o->netns].sockets[o->socket];
 
 	return k->listening && k->proto == DISCOVER_TCP && k->local_port == port &&
-	       is_bound_to(k, addr) &&
+	       discover_socket__accepts(k, addr) &&
 	       (addr__is_loopback(addr) ? o->netns == netns
 					: has_address(&s->netns[o->netns], addr));
 }

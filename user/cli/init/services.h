@@ -30,7 +30,7 @@ struct app_service {
 	bool proxy; /* its program is a reverse proxy, which may serve several applications */
 	bool own; /* set by the survey: it is the application itself, not a server that this calls */
 	bool outside; /* it is known only as the other end of a call; see app_services__add_server() */
-	char ip[46];			   /* of that namespace, as seen from this machine */
+	char ip[46];			   /* of its server, as seen from this machine */
 	uint16_t ports[SERVICE_PORTS_MAX]; /* TCP ports that it listens on */
 	size_t n_ports;
 };

@@ -12,6 +12,7 @@
 #include "systems/system.h"
 #include "systems/transport/grpc.h"
 #include "systems/transport/http.h"
+#include "systems/transport/sock.h"
 
 #include <ctype.h>
 #include <fcntl.h>
@@ -227,10 +228,11 @@ static void define_names(const struct app_services *all, const char *url)
 static char *find_scheme(const struct survey *v, const struct app_service *inside, const char *ip,
 			 uint16_t port, struct survey_response *ret)
 {
-	char *found = NULL;
+	char *found = NULL, address[SOCK_ADDRESS_SIZE];
 
+	sock__address(ip, port, address);
 	for (const struct scheme *s = schemes; s < schemes + ARRAY_SIZE(schemes); s++) {
-		_cleanup_free_ char *url = xasprintf("%s%s:%u", s->name, ip, port);
+		_cleanup_free_ char *url = xasprintf("%s%s", s->name, address);
 		/*
 		 * After the first, the port is known to react, and TLS takes time on a busy host.
 		 */

@@ -92,6 +92,7 @@ struct discover_socket {
 	uint8_t proto;	/* enum discover_proto */
 	bool listening; /* a listener, or a UDP socket without a peer */
 	bool accepted;	/* has a peer, and its port is one that its namespace listens on */
+	bool v6only;	/* a listener with IPV6_V6ONLY */
 	uint8_t local[16], remote[16];
 	uint16_t local_port, remote_port;
 	uint32_t inode; /* 0: no process has it open */

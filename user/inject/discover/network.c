@@ -116,6 +116,18 @@ static void read_traffic(const struct nlmsghdr *h, struct discover_traffic *ret)
 	}
 }
 
+static bool is_v6only(const struct nlmsghdr *h)
+{
+	const struct nlattr *a;
+
+	mnl_attr_for_each(a, h, sizeof(struct inet_diag_msg))
+	{
+		if (mnl_attr_get_type(a) == INET_DIAG_SKV6ONLY && mnl_attr_get_payload_len(a))
+			return mnl_attr_get_u8(a);
+	}
+	return false;
+}
+
 int socket_dump__add(const struct nlmsghdr *h, void *data)
 {
 	const struct inet_diag_msg *m = mnl_nlmsg_get_payload(h);
@@ -144,6 +156,7 @@ int socket_dump__add(const struct nlmsghdr *h, void *data)
 		.family = m->idiag_family,
 		.proto = (uint8_t)l->proto,
 		.listening = m->idiag_state == BPF_TCP_LISTEN || m->idiag_state == BPF_TCP_CLOSE,
+		.v6only = is_v6only(h),
 		.local_port = ntohs(m->id.idiag_sport),
 		.remote_port = ntohs(m->id.idiag_dport),
 		.inode = m->idiag_inode,

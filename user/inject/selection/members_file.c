@@ -110,6 +110,9 @@ static int parse_pod(struct members_parser *parser, const json_t *o, size_t endp
 	r = parse_addresses(parser, json_object_get(o, "ips"), "ips", &p.ips, &p.n_ips);
 	if (r)
 		return r;
+	p.server_ip = (size_t)json__integer(o, "server_ip", 0);
+	if (p.server_ip >= p.n_ips)
+		p.server_ip = 0;
 	*ARRAY_ADD(parser->pods, parser->n_pods) = p;
 	return 0;
 }

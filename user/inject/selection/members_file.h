@@ -23,7 +23,7 @@
  * With `ssh`, the coordinator writes the file (run/remote/members.h). It lists the network
  * namespaces of selectors of all kinds, with the inode as the "uid". "start_monotonic_ns" is the
  * start by the clock of this machine, and "ssh" has the {address, port} of both ends of each
- * control connection.
+ * control connection. "server_ip" is the index in "ips" of the address for clients, by default 0.
  */
 #ifndef CHAOS_MEMBERS_FILE_H
 #define CHAOS_MEMBERS_FILE_H
@@ -53,6 +53,7 @@ struct member_pod {
 	const char *contested;
 	struct chaos_addr *ips;
 	size_t n_ips;
+	size_t server_ip; /* the index in @ips of the address to which clients connect */
 };
 
 struct members_file {

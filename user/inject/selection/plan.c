@@ -12,14 +12,6 @@
 
 #define at(p, s) (p)->e->file, (s)->pos.line, (s)->pos.col
 
-bool names__contain(char *const *v, size_t n, const char *name)
-{
-	for (size_t i = 0; i < n; i++)
-		if (!strcmp(v[i], name))
-			return true;
-	return false;
-}
-
 static const char *edge_name(const struct experiment *e, size_t i)
 {
 	return i == EDGE_ANY ? "other" : e->endpoints[i].name;

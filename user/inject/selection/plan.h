@@ -39,9 +39,6 @@ static inline void cleanup_plan(struct plan **p)
 	plan__free(*p);
 }
 
-/* Returns true if @name is among the @n names @v. */
-bool names__contain(char *const *v, size_t n, const char *name);
-
 /*
  * Returns [[FROM, TO]], the endpoint names of each edge of the fault. "other" stands for everyone
  * else.

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "run/remote/members.h"
 #include "inject/datapath/compile/compile.h"
+#include "inject/selection/servers.h"
 #include "lib/addr.h"
 #include "lib/cleanup.h"
 #include "lib/json.h"
@@ -48,7 +49,7 @@ static json_t *addresses_of(int netns_fd, json_t *lengths, json_t *bridges)
 }
 
 /*
- * The first address of a machine is where clients and probes connect. That is the one at which it
+ * The first address of a machine is the default for clients and probes. That is the one at which it
  * was reached, which the user can choose.
  */
 json_t *inventory__addresses(const char *ssh_connection)
@@ -67,8 +68,22 @@ json_t *inventory__addresses(const char *ssh_connection)
 	return list;
 }
 
-static json_t *namespaces_of(const struct dp_member *m, int own_fd)
+static json_t *listening_addresses(const struct selection *sel, size_t endpoint, int netns_fd,
+				   struct snapshot *sockets)
 {
+	_cleanup_(listen_addresses__reset) struct listen_addresses l =
+		selection__server_addresses(sel, endpoint, netns_fd, false, sockets);
+	json_t *list = json_array();
+
+	for (size_t i = 0; i < l.n; i++)
+		json_array_append_new(list, json_string(l.v[i].ip));
+	return list;
+}
+
+static json_t *namespaces_of(const struct selection *sel, const struct selection_member *x,
+			     int own_fd, struct snapshot *sockets)
+{
+	const struct dp_member *m = &sel->dp->members[x->member];
 	json_t *list = json_array();
 	struct netns_id id;
 
@@ -78,10 +93,12 @@ static json_t *namespaces_of(const struct dp_member *m, int own_fd)
 
 		if (!netns__id(fd, &id))
 			json_array_append_new(
-				list, json_pack("{s:I,s:b,s:o,s:O,s:O}", "netns",
-						(json_int_t)id.ino, "own", netns__same(fd, own_fd),
-						"addresses", addresses_of(fd, lengths, bridges),
-						"lengths", lengths, "bridges", bridges));
+				list,
+				json_pack("{s:I,s:b,s:o,s:O,s:O,s:o}", "netns", (json_int_t)id.ino,
+					  "own", netns__same(fd, own_fd), "addresses",
+					  addresses_of(fd, lengths, bridges), "lengths", lengths,
+					  "bridges", bridges, "listening",
+					  listening_addresses(sel, x->endpoint, fd, sockets)));
 	}
 	return list;
 }
@@ -89,6 +106,7 @@ static json_t *namespaces_of(const struct dp_member *m, int own_fd)
 json_t *inventory__take(const struct selection *sel, const char *ssh_connection)
 {
 	_cleanup_close_ int own_fd = netns__open_self();
+	_cleanup_(snapshot__reset) struct snapshot sockets = {0};
 	json_t *endpoints = json_object();
 
 	for (const struct selection_member *x = sel->v; x < sel->v + sel->n; x++) {
@@ -97,7 +115,7 @@ json_t *inventory__take(const struct selection *sel, const char *ssh_connection)
 		if (!x->index)
 			json_object_set_new(endpoints, name, json_array());
 		json_array_append_new(json_object_get(endpoints, name),
-				      namespaces_of(&sel->dp->members[x->member], own_fd));
+				      namespaces_of(sel, x, own_fd, &sockets));
 	}
 	return json_pack("{s:o,s:s*,s:o}", "addresses", inventory__addresses(ssh_connection), "ssh",
 			 ssh_connection, "endpoints", endpoints);
@@ -298,6 +316,16 @@ static json_t *container_subnets(const struct member_combiner *c, const char *ma
 	return subnets;
 }
 
+/* The index of the first of @ips on which the server in @ns listens, or 0. */
+static json_int_t server_index(const json_t *ips, const json_t *ns)
+{
+	for (size_t i = 0; i < json_array_size(ips); i++)
+		if (has_address(json_object_get(ns, "listening"),
+				json_string_value(json_array_get(ips, i))))
+			return (json_int_t)i;
+	return 0;
+}
+
 /*
  * Other machines reach a container at a published port of its machine, and see its packets come
  * from there, unless its own address is routed. An instance therefore lists the machine's
@@ -307,20 +335,22 @@ static json_t *container_subnets(const struct member_combiner *c, const char *ma
 static json_t *instance_json(const struct member_combiner *c, const char *machine, const json_t *ns)
 {
 	const bool own = json_is_true(json_object_get(ns, "own"));
+	const bool direct = own || shares_subnet(c, machine, ns);
 	json_t *ips = json_array();
 
-	if (!own && shares_subnet(c, machine, ns)) {
+	if (!own && direct) {
 		add_unique(c, ns, ips);
 	} else {
 		add_unique(c, json_object_get(c->inventories, machine), ips);
 		if (!own)
 			add_container_addresses(c, machine, ns, ips);
 	}
-	return json_pack("{s:s,s:s,s:o,s:s,s:o,s:b,s:o*,s:o*}", "namespace", "", "name", machine,
-			 "uid", json_sprintf("%lld", (long long)json__integer(ns, "netns", 0)),
-			 "node", machine, "ips", ips, "own", own, "subnets",
-			 own ? container_subnets(c, machine, ns) : NULL, "contested",
-			 contested_address(c, machine));
+	return json_pack("{s:s,s:s,s:o,s:s,s:o,s:I,s:b,s:o*,s:o*}", "namespace", "", "name",
+			 machine, "uid",
+			 json_sprintf("%lld", (long long)json__integer(ns, "netns", 0)), "node",
+			 machine, "ips", ips, "server_ip", direct ? server_index(ips, ns) : 0,
+			 "own", own, "subnets", own ? container_subnets(c, machine, ns) : NULL,
+			 "contested", contested_address(c, machine));
 }
 
 /* A single instance takes the name of its endpoint. Several are ENDPOINT/MACHINE[/NETNS]. */

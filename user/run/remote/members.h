@@ -13,7 +13,7 @@
 
 /*
  * On a machine: returns {addresses, ssh, endpoints {NAME: [for each selector [{netns, own,
- * addresses, lengths, bridges}]]}}. @ssh_connection is $SSH_CONNECTION, or NULL.
+ * addresses, lengths, bridges, listening}]]}}. @ssh_connection is $SSH_CONNECTION, or NULL.
  */
 json_t *inventory__take(const struct selection *sel, const char *ssh_connection);
 /* Returns the current `addresses` of that inventory. A floating address changes them. */

@@ -62,6 +62,14 @@ bool endpoint__is_named_in(const char *name, const char *text)
 	return false;
 }
 
+bool names__contain(char *const *v, size_t n, const char *name)
+{
+	for (size_t i = 0; i < n; i++)
+		if (!strcmp(v[i], name))
+			return true;
+	return false;
+}
+
 bool endpoint__is_address(const struct endpoint *ep)
 {
 	return ep->n_selectors == 1 && selector__is_address(ep->selectors);

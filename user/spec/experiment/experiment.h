@@ -366,6 +366,9 @@ const struct endpoint *experiment__endpoint(const struct experiment *e, const ch
 /* Returns the entry of `systems` with this @name, which may be NULL, or NULL. */
 const struct custom_system *experiment__system(const struct experiment *e, const char *name);
 
+/* Returns true if @name is among the @n names @v. */
+bool names__contain(char *const *v, size_t n, const char *name);
+
 /* True if @text refers to the endpoint @name, as ${NAME.ip}, as the host of a URL, or as `host`. */
 bool endpoint__is_named_in(const char *name, const char *text);
 
