@@ -27,6 +27,7 @@
  */
 #include "judge/analysis/invariants.h"
 #include "judge/analysis/format.h"
+#include "judge/analysis/probes.h"
 #include "judge/analysis/intervals.h"
 #include "lib/array.h"
 #include "lib/algo/binary_search.h"
@@ -266,8 +267,9 @@ static void judge_node(const struct history *h, const struct timing *t, struct i
 			xasprintf("invariant `%s` was not evaluated after the system had settled",
 				  inv->probe->name));
 	else if (last->error && !is_wrong(last))
-		set_unknown(inv, xasprintf("invariant `%s` has no result: %.200s", inv->probe->name,
-					   last->error));
+		set_unknown(inv,
+			    xasprintf("invariant `%s` has no result%s: %.200s", inv->probe->name,
+				      probes__location(h, inv->probe, last->node).v, last->error));
 	if (inv->probe->purpose == PURPOSE_ALWAYS)
 		judge_always(&t->faults, inv, e);
 	else if (inv->probe->purpose == PURPOSE_WITHIN)

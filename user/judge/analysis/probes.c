@@ -15,6 +15,9 @@
 #include "judge/analysis/intervals.h"
 #include "lib/clock.h"
 
+#include <stdio.h>
+#include <string.h>
+
 /* A probe that was sent during a fault ends after it, and TCP may still be backing off. */
 #define AFTER_FAULT_NS (5 * NS_PER_S)
 
@@ -60,12 +63,14 @@ static size_t count_node(const struct history *h, const struct history_probe *p,
 		/* An abandoned attempt is not a failure, but it keeps the probe from passing. */
 		if (a->abandoned) {
 			t->error = a->error;
+			t->error_node = a->node;
 			t->ends_failing = true;
 			continue;
 		}
 		t->samples++;
 		t->failures += a->error != NULL;
 		t->error = a->error ? a->error : t->error;
+		t->error_node = a->error ? a->node : t->error_node;
 		successes = a->error ? 0 : successes + 1;
 		failures = a->error ? failures + 1 : 0;
 		t->consecutive = failures > t->consecutive ? failures : t->consecutive;
@@ -87,6 +92,18 @@ static size_t count_node(const struct history *h, const struct history_probe *p,
 	t->ends_failing |= failures && !p->successes;
 	t->pending |= (!passed && !failed) || t->ends_failing;
 	return i;
+}
+
+struct probe_location probes__location(const struct history *h, const struct history_probe *p,
+				       int node)
+{
+	const char *name = history__node(h, node);
+	struct probe_location l = {""};
+
+	/* The instances of an endpoint that has several are named ENDPOINT/NAME. */
+	if (p->nodes.n > 1 || strchr(name, '/'))
+		snprintf(l.v, sizeof(l.v), " on %s", name);
+	return l;
 }
 
 struct probe_totals probes__totals(const struct history *h, size_t probe)

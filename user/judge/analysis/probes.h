@@ -19,9 +19,17 @@ struct probe_totals {
 	bool ends_failing;	 /* the last result at some node is a failure */
 	bool unavailable;	 /* it got the status 502 to 504, or no result, during a fault */
 	const char *error;	 /* of the last failure */
+	int error_node;		 /* where that was */
 	const char *no_response; /* the error of the last failure that was no response */
 };
 
+struct probe_location {
+	char v[128];
+};
+
+/* Returns " on NODE" for a message about @p, or "" if it runs in only one instance. */
+struct probe_location probes__location(const struct history *h, const struct history_probe *p,
+				       int node);
 struct probe_totals probes__totals(const struct history *h, size_t probe);
 /* Returns the member "probes" of summary.json (new reference). */
 json_t *probes__json(const struct history *h);

@@ -2,6 +2,7 @@
 /* servers.c: the findings about the servers of the lab, probes, invariants and commands. */
 #include "judge/analysis/analysis.h"
 #include "judge/findings/finding.h"
+#include "judge/analysis/probes.h"
 #include "judge/analysis/servers.h"
 #include "lib/clock.h"
 #include "lib/json.h"
@@ -51,10 +52,13 @@ static void clean_exits(struct finding *f)
 
 static void describe_failures(struct finding *f)
 {
-	finding__add(f, "Probe %s failed %s of %s, at most %s in a row; the last error was: %s",
+	const int node = probes__totals(f->h, f->index).error_node;
+
+	finding__add(f, "Probe %s failed %s of %s, at most %s in a row; the last error%s was: %s",
 		     json__text(f->element, "name", ""), as_count(finding__count(f, ".failed")).v,
 		     as_plural(finding__count(f, ".samples"), "time", "times").v,
 		     as_count(finding__count(f, ".consecutive_failures")).v,
+		     probes__location(f->h, &f->h->probes[f->index], node).v,
 		     json__text(f->element, "error", ""));
 }
 
@@ -93,7 +97,8 @@ static void invariant_violated(struct finding *f)
 
 	if (!finding__count(f, ".violations"))
 		return;
-	finding__add(f, "Invariant %s was violated ", x->probe->name);
+	finding__add(f, "Invariant %s was violated%s ", x->probe->name,
+		     probes__location(f->h, x->probe, first->node).v);
 	if (x->probe->purpose == PURPOSE_END)
 		finding__add(f, "at the end");
 	else if (x->probe->purpose == PURPOSE_ALWAYS)
