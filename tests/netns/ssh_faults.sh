@@ -37,6 +37,30 @@ expect()
 	is "$1" "$4" "$(jq -c "$3" "$d/$2/summary.json")" || diag "$out"
 }
 
+# The controller only probes an address. m2 sees its namespace, which has a server but is no container.
+"${controller[@]}" redis-server --dir "$d" --save '' >/dev/null &
+pid=$!
+wait_until 60 "${controller[@]}" redis-cli ping
+on m2 touch /var/tmp/flag
+run observer <<-'END'
+	duration: 2s
+	endpoints: {db: {cidr: 10.77.0.1}, app: {ssh: m2}}
+	faults: [{name: slow, at: 0s, for: 2s, to: db, delay: 1ms}, {name: lag, at: 0s, for: 2s, from: app, delay: 1ms}]
+	observe: {roles: [{resource: r, system: redis, endpoints: [db]}]}
+END
+kill $pid
+expect "a probe on the controller does not make a fault on an address invalid" observer .status '"complete"'
+is "the controller is not taken for a container of the only machine" 0 "$(grep -c 'misses the container' <<<"$out")"
+
+run located <<-'END'
+	duration: 2s
+	endpoints: {a: {ssh: m1}, b: {ssh: m2}}
+	invariants: [{name: i, command: test -e /var/tmp/flag, endpoints: [a, b]}]
+	observe: {probes: [{name: p, command: test -e /var/tmp/flag, endpoints: [a, b]}]}
+END
+like "a violated invariant names its instance" 'Invariant i was violated on a ' "$(jq -r '.finding_details[].text' "$d/located/summary.json")"
+like "and so does a probe" 'the last error on a was' "$(jq -r '.finding_details[].text' "$d/located/summary.json")"
+
 # ---- inject, status, clear ----
 
 "${controller[@]}" "$CHAOS" inject partition --from ssh:m1 --to ssh:m2 >"$d/inject" 2>&1 &

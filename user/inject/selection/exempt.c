@@ -40,8 +40,11 @@ static bool is_same(const struct dp_exempt *a, const struct dp_exempt *b)
 static void append(struct dp_plan *plan, const struct dp_exempt *x)
 {
 	for (size_t i = 0; i < plan->n_exempts; i++)
-		if (is_same(&plan->exempts[i], x))
+		if (is_same(&plan->exempts[i], x)) {
+			/* The SSH session of this process is also a control connection. */
+			plan->exempts[i].control |= x->control;
 			return;
+		}
 	*ARRAY_ADD(plan->exempts, plan->n_exempts) = *x;
 }
 

@@ -323,11 +323,25 @@ static bool is_to_itself(const struct plan *p, const struct dp_edge *e, size_t f
 	       e->from.n_members + e->to.n_members > 2;
 }
 
+/* True on a machine without endpoints. It only runs probes or clients, and has no device to hook. */
+static bool only_observes(const struct plan *p)
+{
+	for (size_t i = 0; i < p->selection->n; i++)
+		if (selector__machine(selector_of(p, i)) &&
+		    experiment__is_here(p->e, selector_of(p, i)))
+			return false;
+	return p->e->machine;
+}
+
 /* Adds the parts of @e that this machine applies, and takes ownership of it. */
 static void add_own_parts(const struct plan *p, struct dp_fault *f, struct dp_edge *e)
 {
 	struct dp_side *named = e->from.any ? &e->to : e->to.any ? &e->from : NULL;
 
+	if (only_observes(p)) {
+		free_edge(e);
+		return;
+	}
 	if (named)
 		keep_local_members(p, f, named);
 	if (named && named->n_members) {
