@@ -322,6 +322,29 @@ static void staleness_and_convergence(void **state)
 	}
 }
 
+#define HOST(name)                                                                    \
+	"{\"node\":\"" name "\",\"clock_offset_ns\":0,\"clock_epsilon_ns\":5" MS_JSON \
+	",\"segments\":"                                                              \
+	"[{\"from_ns\":0,\"to_ns\":31000" MS_JSON ",\"status\":\"complete\"}]}"
+#define TWO_HOSTS ",\"cluster\":{\"nodes\":[" HOST("a") "," HOST("b") "],\"missing\":[]}"
+
+static void stuck_until_the_end(void **state)
+{
+	(void)state;
+	for (int hosts = 1; hosts <= 2; hosts++) {
+		_cleanup_json_ json_t *s = NULL;
+		struct ev_record e;
+
+		ev__run(&e, (struct ev_run){.more = hosts == 2 ? TWO_HOSTS : NULL});
+		ev__add(&e, "n1", 1, 100, 110, "ok");
+		samples(&e, "n1", 0, 30000, 0);
+		samples(&e, "n2", 200, 30000, 110);
+		s = ev__until(&e, 30000, "final");
+		assert_number(s, "reads.max_staleness_s", 29.79);
+		assert_string_equal(bound_of(s, "reads.max_staleness_s"), "at least");
+	}
+}
+
 static void one_node_did_not_respond(void **state)
 {
 	struct ev_record e;
@@ -426,6 +449,7 @@ int main(void)
 		cmocka_unit_test(an_unsettled_system_proves_nothing),
 		cmocka_unit_test(without_a_response_only_the_leader_proves_a_loss),
 		cmocka_unit_test(staleness_and_convergence),
+		cmocka_unit_test(stuck_until_the_end),
 		cmocka_unit_test(one_node_did_not_respond),
 		cmocka_unit_test(stale_reads),
 		cmocka_unit_test(as_brute_force),

@@ -32,7 +32,7 @@
 /* What one read or sample shows of a replica. */
 struct observation {
 	int node;
-	bool final;
+	enum { SEEN_BY_SAMPLE, SEEN_BY_CLIENT, SEEN_BY_FINAL_READ } source;
 	/* At t_ns, the replica had every write before has_until_ns, its high-water mark, or HISTORY_NONE. */
 	int64_t t_ns, has_until_ns;
 	/*
@@ -134,7 +134,7 @@ static void add_final_reads(const struct history *h, int workload, const struct 
 			continue;
 		oldest = oldest_missing(f, missing, n, NULL);
 		*ARRAY_ADD(ret->v, ret->n) = (struct observation){f->node,
-								  true,
+								  SEEN_BY_FINAL_READ,
 								  f->t_ns,
 								  oldest,
 								  f->t_ns,
@@ -155,6 +155,7 @@ static void collect(const struct history *h, const struct writes *w, int workloa
 		if (s->workload == workload)
 			*ARRAY_ADD(ret->v, ret->n) = (struct observation){
 				.node = s->node,
+				.source = SEEN_BY_SAMPLE,
 				.t_ns = s->t_ns,
 				.has_until_ns = h->n_hosts > 1 ? HISTORY_NONE : s->has_until_ns,
 				.lacked_ns = lacks ? s->lacked_ns : s->t_ns,
@@ -172,6 +173,7 @@ static void collect(const struct history *h, const struct writes *w, int workloa
 		if (o.workload == workload)
 			*ARRAY_ADD(ret->v, ret->n) = (struct observation){
 				.node = o.node,
+				.source = SEEN_BY_CLIENT,
 				.t_ns = o.invoke_ns,
 				.has_until_ns = HISTORY_NONE,
 				.lacked_ns = o.invoke_ns,
@@ -294,9 +296,9 @@ static void replica_convergence(const struct observation *v, size_t n, const str
 			has++;
 		add_convergence(e, heal, after ? v[after - 1].lacked_ns : HISTORY_NONE,
 				has < n ? v[has].t_ns : HISTORY_NEVER);
-		if (has < n && v[has].final)
+		if (has < n && v[has].source == SEEN_BY_FINAL_READ)
 			raise_to(&e->by_final_ns, v[has].t_ns - heal);
-		if (n && after == n && v[n - 1].final && settled)
+		if (n && after == n && v[n - 1].source == SEEN_BY_FINAL_READ && settled)
 			e->lower = HISTORY_NEVER;
 	}
 }
@@ -344,7 +346,7 @@ static bool ends_stuck(const struct observation *v, size_t n, int64_t staleness_
 	const struct observation *last = NULL;
 
 	for (const struct observation *o = v + n; o-- > v;) {
-		if (o->final || o->has_until_ns == HISTORY_NONE)
+		if (o->source != SEEN_BY_SAMPLE)
 			continue;
 		last = last ?: o;
 		if (o->stale_from_ns == HISTORY_NEVER || o->stale_from_ns != last->stale_from_ns)
