@@ -504,6 +504,8 @@ run lag <<-'END'
 	observe: {workloads: [{name: set, system: redis, check: set, endpoints: [a, b], reads: 0, rate: 20/s}]}
 END
 expect "a replica is sampled for the writes of other machines" lag '.reads.max_staleness_s > 1' true
+check "and until when it knows them" jq -se 'map(select(.type == "replica")) |
+	any(.node == "b" and .has_until_ns > 0 and .known_until_ns > 0 and .known_until_ns < .t_ns)' "$d/lag/events.jsonl"
 on m2 redis-cli replicaof no one >/dev/null
 
 # ---- servers at an address ----

@@ -37,7 +37,7 @@ bool coordination__needs_decider(const struct experiment *e);
  * present only if @e depends on it, so that a report changes as rarely as possible:
  *
  *   roles {INSTANCE: [...]}   checks {STEP: "pending" | "passed" | "failed"}
- *   writes N                  last_acked {WORKLOAD: {value, t_ns, instance}}
+ *   writes N                  last_acked {WORKLOAD: load__last_acked()}
  *   decisions {FAULT: {...}}
  */
 json_t *coordination__report(const struct experiment *e, const json_t *status);

@@ -183,7 +183,8 @@ static void stale_replica(struct finding *f)
 {
 	const int node = f->a->replication.stalest;
 
-	if (node >= 0 && finding__ns(f, "reads.max_staleness_s") >= NOTABLE_LAG_NS)
+	if (node >= 0 && !f->a->replication.staleness.at_most &&
+	    finding__ns(f, "reads.max_staleness_s") >= NOTABLE_LAG_NS)
 		finding__add(f, "The data read through %s was stale by %s%s",
 			     history__node(f->h, node),
 			     f->a->replication.staleness.at_least ? "" : "up to ",

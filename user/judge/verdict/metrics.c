@@ -1001,6 +1001,7 @@ const struct metric metric_table[] = {
 	 .unit = UNIT_SECONDS,
 	 .field = OF(replication.staleness.ns),
 	 .at_least = OF(replication.staleness.at_least),
+	 .at_most = OF(replication.staleness.at_most),
 	 .help = "Highest age of the oldest acknowledged write that a replica still lacked, sampled every 100 ms until the clients stop; lost writes do not count. The replicas are the servers that the clients use, so with a `target` there is one. " SAMPLED_IN_ORDER,
 	 .finite = true,
 	 .needs = {&need_workloads, &need_sets},

@@ -17,6 +17,9 @@
 
 struct batch_ring {
 	_Atomic uint64_t n;
+	/* A copy of the last write, which the controller can read without the lock. */
+	_Atomic int64_t last_ns, last_in_order, last_value;
+	_Atomic int64_t known_until_ns;
 	struct write_batch v[BATCHES];
 };
 
@@ -56,6 +59,8 @@ struct ledger *ledger__new(enum object object, size_t n_instances, int64_t base)
 	pthread_mutexattr_destroy(&a);
 	for (size_t k = 0; k < KEYS; k++)
 		g->m->current[k] = NO_VALUE;
+	for (size_t i = 0; i < n_instances; i++)
+		g->m->rings[i].last_value = NO_VALUE;
 	return g;
 }
 
@@ -120,20 +125,43 @@ static void add_to_batch(struct ledger *g, struct batch_ring *r, int64_t value, 
 	b->last_ns = now;
 	b->value = value;
 	b->in_order = in_order;
+	r->last_ns = now;
+	r->last_in_order = in_order;
+	r->last_value = value;
 	pthread_mutex_unlock(&g->m->lock);
 }
 
-void ledger__record_remote(struct ledger *g, size_t instance, int64_t value)
+struct write_batch ledger__last(const struct ledger *g, size_t instance)
+{
+	const struct batch_ring *r = &g->m->rings[instance];
+	struct write_batch b;
+
+	/* This is the reverse of the order of the stores, so that no value is dated too early. */
+	b.value = r->last_value;
+	b.in_order = r->last_in_order;
+	b.first_ns = b.last_ns = r->last_ns;
+	return b;
+}
+
+void ledger__record_remote(struct ledger *g, size_t instance, struct write_batch last,
+			   int64_t as_of_ns)
 {
 	struct batch_ring *r = &g->m->rings[instance];
 	const uint64_t n = r->n;
-	const int64_t now = clock__now();
 
-	if (n && r->v[(n - 1) % BATCHES].value == value)
-		return;
 	/* This needs no lock, because nobody else writes here and a batch is complete when counted. */
-	r->v[n % BATCHES] = (struct write_batch){now, now, value, value};
-	r->n = n + 1;
+	if (last.value != NO_VALUE && (!n || r->v[(n - 1) % BATCHES].value != last.value)) {
+		if (r->known_until_ns < last.first_ns)
+			last.first_ns = r->known_until_ns;
+		r->v[n % BATCHES] = last;
+		r->n = n + 1;
+	}
+	r->known_until_ns = as_of_ns;
+}
+
+int64_t ledger__known_until(const struct ledger *g, size_t instance)
+{
+	return g->m->rings[instance].known_until_ns;
 }
 
 int64_t ledger__current(const struct ledger *g, const struct request *rq)

@@ -2,7 +2,8 @@
 /*
  * ledger.h: what the clients of a workload have written, in memory that all its workers share. It
  * decides what is read during the run and for how long the run waits at its end. No verdict depends
- * on it, because the judge uses the record. In a cluster it has only the writes of this node.
+ * on it, because the judge uses the record. In a cluster it has only the writes of this node. By SSH,
+ * the last write of each instance is relayed to the other machines.
  */
 #ifndef CHAOS_WORKLOAD_LEDGER_H
 #define CHAOS_WORKLOAD_LEDGER_H
@@ -38,10 +39,18 @@ int64_t ledger__current(const struct ledger *g, const struct request *rq);
 void ledger__record(struct ledger *g, size_t instance, const struct request *rq,
 		    const struct response *resp, int64_t overwritten, bool retried);
 /*
- * In the controller: another machine reports that @instance has acknowledged @value, or repeats
- * that. The write is dated now, so the lag that it shows is a lower bound.
+ * In the controller: return the last write of @instance as a batch of its own, whose value is
+ * NO_VALUE if there is none. It is not older than any that was recorded before the call.
  */
-void ledger__record_remote(struct ledger *g, size_t instance, int64_t value);
+struct write_batch ledger__last(const struct ledger *g, size_t instance);
+/*
+ * In the controller: another machine reports that ledger__last() has returned @last for @instance
+ * at @as_of_ns. A new value becomes a batch with all writes since the previous report.
+ */
+void ledger__record_remote(struct ledger *g, size_t instance, struct write_batch last,
+			   int64_t as_of_ns);
+/* Return the time until which the batches of a remote @instance are complete, or 0. */
+int64_t ledger__known_until(const struct ledger *g, size_t instance);
 /* @value was read, so it must stay, even if its write was never acknowledged. */
 void ledger__expect(struct ledger *g, int64_t value);
 /* Return whether @g includes all values of @other (see ledger__new_like()), or just the highest. */

@@ -15,6 +15,7 @@
 #include "observe/workload/consumer.h"
 #include "observe/workload/final.h"
 #include "observe/workload/pool.h"
+#include "observe/workload/replica.h"
 
 #include <inttypes.h>
 #include <math.h>
@@ -354,36 +355,68 @@ unsigned int load__max_clients(const struct load *l)
 
 json_t *load__last_acked(const struct load *l)
 {
-	const int64_t ns = l->common->own_acked_ns;
+	const int64_t now = clock__now();
+	json_t *writes;
+	int64_t t0;
 
-	if (!ns || !l->journal)
+	if (!l->cfg.peers.exchange || !replica__can_sample(l))
 		return NULL;
-	return json_pack("{s:I,s:I,s:I}", "value", (json_int_t)l->common->own_acked, "t_ns",
-			 (json_int_t)(ns - journal__shared_t0(l->journal)), "instance",
-			 (json_int_t)l->common->own_acked_instance);
+	t0 = journal__shared_t0(l->journal);
+	writes = json_array();
+	for (size_t i = 0; i < l->n_instances; i++) {
+		const struct write_batch b = ledger__last(l->ledger, i);
+
+		if (!load__is_relayed(l, &l->instances[i]))
+			json_array_append_new(writes,
+					      json_pack("{s:I,s:I,s:I,s:I}", "instance",
+							(json_int_t)i, "value", (json_int_t)b.value,
+							"in_order", (json_int_t)b.in_order, "t_ns",
+							(json_int_t)(b.last_ns - t0)));
+	}
+	return json_pack("{s:I,s:o}", "as_of_ns", (json_int_t)(now - t0), "writes", writes);
 }
 
-void load__set_remote_acked(struct load *l, const json_t *writes)
+/* Convert a run time of another machine, whose clock may be ahead, to CLOCK_MONOTONIC. */
+static int64_t relayed_time(const struct load *l, const json_t *o, const char *key)
+{
+	const int64_t t0 = journal__shared_t0(l->journal), now = clock__now() - t0;
+	const int64_t ns = json__integer(o, key, 0);
+
+	return t0 + (ns < 0 ? 0 : ns < now ? ns : now);
+}
+
+static int64_t relayed_value(const json_t *o, const char *key)
+{
+	const int64_t value = json__integer(o, key, NO_VALUE);
+
+	return value < 0 || value > VALUE_MAX ? NO_VALUE : value;
+}
+
+void load__set_remote_acked(struct load *l, const json_t *reports)
 {
 	int64_t latest = 0, latest_ns = INT64_MIN;
-	const json_t *x;
-	size_t i;
+	const json_t *report, *x;
+	size_t i, k;
 
-	json_array_foreach(writes, i, x) {
-		const int64_t value = json__integer(x, "value", -1),
-			      t_ns = json__integer(x, "t_ns", 0);
-		const size_t instance = (size_t)json__integer(x, "instance", -1);
+	if (!replica__can_sample(l))
+		return;
+	json_array_foreach(reports, i, report)
+		json_array_foreach(json_object_get(report, "writes"), k, x) {
+			const size_t instance = (size_t)json__integer(x, "instance", -1);
+			const int64_t ns = relayed_time(l, x, "t_ns");
+			const struct write_batch b = {ns, ns, relayed_value(x, "value"),
+						      relayed_value(x, "in_order")};
 
-		if (value <= 0 || value > VALUE_MAX)
-			continue;
-		if (l->ledger && instance < l->n_instances &&
-		    l->instances[instance].instance.netns_fd < 0)
-			ledger__record_remote(l->ledger, instance, value);
-		if (t_ns > latest_ns) {
-			latest_ns = t_ns;
-			latest = value;
+			if (instance >= l->n_instances ||
+			    !load__is_relayed(l, &l->instances[instance]))
+				continue;
+			ledger__record_remote(l->ledger, instance, b,
+					      relayed_time(l, report, "as_of_ns"));
+			if (b.value != NO_VALUE && ns > latest_ns) {
+				latest_ns = ns;
+				latest = b.value;
+			}
 		}
-	}
 	if (latest && latest != l->remote_acked)
 		l->common->last_acked = l->remote_acked = latest;
 }

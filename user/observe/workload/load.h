@@ -141,10 +141,13 @@ int load__start(struct load *l, struct journal *journal, struct error *err);
 /* Return the totals of the clients of @instance, for the live display. */
 void load__counts(const struct load *l, size_t instance, struct load_counts *ret);
 unsigned int load__max_clients(const struct load *l);
-/* Return {value, t_ns, instance} of the last write to a set that was acknowledged here, or NULL. */
+/*
+ * Return {as_of_ns, writes: [{instance, value, in_order, t_ns}]}: the last acknowledged write of each
+ * instance of this machine, as of that run time. Returns NULL if no other machine reads them.
+ */
 json_t *load__last_acked(const struct load *l);
 /* Pass a list of those of the other machines to the clients, and to the samples of the replicas. */
-void load__set_remote_acked(struct load *l, const json_t *writes);
+void load__set_remote_acked(struct load *l, const json_t *reports);
 void load__latency(const struct load *l, struct load_latency *ret);
 /* Return an instance whose worker has died, with the cause in @buf (as "SIGSEGV"), or NULL. */
 const char *load__has_failed(const struct load *l, char *buf, size_t size);

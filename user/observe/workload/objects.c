@@ -118,12 +118,8 @@ static void update_view(struct load_client *c, const struct request *rq, const s
 
 	switch (rq->action) {
 	case ACTION_ADD:
-		if (ok) {
-			c->load->common->last_acked = c->load->common->own_acked = rq->value;
-			c->load->common->own_acked_instance =
-				(size_t)(c->owner - c->load->instances);
-			c->load->common->own_acked_ns = op->return_ns;
-		}
+		if (ok)
+			c->load->common->last_acked = rq->value;
 		break;
 	case ACTION_READ:
 		if (ok && rq->object == OBJECT_CAS)

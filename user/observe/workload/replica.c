@@ -119,12 +119,20 @@ static void note_skipped(struct position *p, uint64_t to)
 	p->audited = 0;
 }
 
+/* Return the time until which the ledger has all writes of @instance. */
+static int64_t known_until(const struct load *l, size_t instance, int64_t now)
+{
+	return load__is_relayed(l, &l->instances[instance])
+		       ? ledger__known_until(l->ledger, instance)
+		       : now;
+}
+
 /* Update the position in the writes of @instance. */
 static void locate(struct replica_reader *r, size_t instance)
 {
 	struct ledger *g = r->load->ledger;
 	struct position p = r->positions[instance];
-	const int64_t now = clock__now();
+	const int64_t known_ns = known_until(r->load, instance, clock__now());
 	const uint64_t n = ledger__batches(g, instance);
 	/* The oldest missing batch is one of lo to hi; n stands for none. */
 	uint64_t lo = p.next, hi = n, step = 1;
@@ -161,7 +169,7 @@ static void locate(struct replica_reader *r, size_t instance)
 		note_skipped(&p, hi);
 	/* The newest batch may still grow, so it is read again. */
 	p.next = hi < n || !n ? hi : n - 1;
-	p.until_ns = hi < n ? p.missing.first_ns : now;
+	p.until_ns = hi < n ? p.missing.first_ns : known_ns;
 	r->positions[instance] = p;
 }
 
@@ -258,15 +266,21 @@ static void record(const struct replica_reader *r, int64_t start_ns, int64_t fou
 {
 	const struct load *l = r->load;
 	const struct position *behind = furthest_behind(r);
-	const int64_t t0 = journal__shared_t0(l->journal);
+	const int64_t t0 = journal__shared_t0(l->journal), now = clock__now();
 	json_t *o = json_object();
-	int64_t until = INT64_MAX;
+	int64_t until = INT64_MAX, known = now;
 
-	for (size_t i = 0; i < l->n_instances; i++)
+	for (size_t i = 0; i < l->n_instances; i++) {
+		const int64_t ns = known_until(l, i, now);
+
 		until = r->positions[i].until_ns < until ? r->positions[i].until_ns : until;
+		known = ns < known ? ns : known;
+	}
 	fields__string(o, "workload", l->cfg.w.name);
 	fields__string(o, "node", r->owner->instance.node);
-	fields__int(o, "has_until_ns", until - t0);
+	fields__int(o, "has_until_ns", until > t0 ? until - t0 : 0);
+	if (l->cfg.peers.exchange)
+		fields__int(o, "known_until_ns", known > t0 ? known - t0 : 0);
 	if (behind && behind->missing_ns >= start_ns) {
 		fields__int(o, "lacks_from_ns", behind->missing.last_ns - t0);
 		fields__int(o, "lacks", behind->missing.value);
@@ -274,7 +288,7 @@ static void record(const struct replica_reader *r, int64_t start_ns, int64_t fou
 	}
 	if (found != NO_VALUE)
 		fields__int(o, "found", found);
-	journal__append(l->journal, EVENT_REPLICA, clock__now(), o);
+	journal__append(l->journal, EVENT_REPLICA, now, o);
 }
 
 /* @all: read the writes of all instances. Returns false if the server did not respond. */

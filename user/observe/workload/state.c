@@ -4,6 +4,12 @@
 #include <inttypes.h>
 #include <string.h>
 
+bool load__is_relayed(const struct load *l, const struct load_worker *p)
+{
+	return l->cfg.peers.exchange && p->instance.netns_fd < 0 &&
+	       (p->instance.remote || !p->suspended_ns);
+}
+
 unsigned int load__first_client(const struct load *l, const struct load_worker *p)
 {
 	return (unsigned int)(p - l->instances);

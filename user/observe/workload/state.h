@@ -83,9 +83,6 @@ struct load_shared {
 	_Atomic bool has_transfer; /* of a bank: one has succeeded */
 	_Atomic int64_t next_value;
 	_Atomic int64_t last_acked; /* value that was acknowledged last; -1 = none yet */
-	_Atomic int64_t own_acked,
-		own_acked_ns; /* the last value acknowledged on this machine, and when */
-	_Atomic size_t own_acked_instance;
 	/* the longest delay until an acknowledged write was visible on the same server */
 	_Atomic int64_t visibility_ns;
 };
@@ -125,6 +122,9 @@ struct load {
 	const struct load_worker *unresponsive;
 	char unresponsive_why[128];
 };
+
+/* Return whether the clients of @p are on another machine, which relays their writes. */
+bool load__is_relayed(const struct load *l, const struct load_worker *p);
 
 /* The number of the first client at @p. */
 unsigned int load__first_client(const struct load *l, const struct load_worker *p);

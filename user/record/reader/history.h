@@ -351,6 +351,8 @@ struct history_replica_sample {
 	int64_t t_ns;
 	int workload, node;
 	int64_t has_until_ns; /* it had all writes that were acknowledged before this */
+	/* it knew the writes of all hosts until then; HISTORY_NONE: only those of its own */
+	int64_t known_until_ns;
 	/* at lacked_ns it lacked one that was acknowledged at lacks_from_ns; or HISTORY_NONE */
 	int64_t lacks_from_ns, lacked_ns;
 	int64_t lacks; /* the value of that write, or HISTORY_NONE */

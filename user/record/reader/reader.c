@@ -945,6 +945,7 @@ static void parse_replica(struct event_parser *ep, struct history *h, const json
 	s->workload = event__name(ep, &ep->workloads, o, "workload");
 	s->node = event__name(ep, &ep->nodes, o, "node");
 	s->has_until_ns = event__int(ep, o, "has_until_ns");
+	s->known_until_ns = event__int(ep, o, "known_until_ns");
 	s->lacks_from_ns = event__int(ep, o, "lacks_from_ns");
 	s->lacked_ns = event__int(ep, o, "lacked_ns");
 	s->lacks = event__int(ep, o, "lacks");

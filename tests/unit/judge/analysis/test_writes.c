@@ -345,6 +345,61 @@ static void stuck_until_the_end(void **state)
 	}
 }
 
+/* By SSH, n2 lags by @lag_ms until the heal, and learns of the writes of n1 after @relay_ms. */
+static json_t *relayed(long long relay_ms, long long lag_ms)
+{
+	struct ev_record e;
+
+	ev__run(&e, (struct ev_run){.more = TWO_HOSTS});
+	ev__add(&e, "n1", 1, 100, 110, "ok");
+	ev__armed(&e, "cut", 10000);
+	ev__cleared(&e, "cut", 20000, 5);
+	for (long long t = 0; t <= 30000; t += 100)
+		for (int node = 1; node <= 2; node++) {
+			const bool seen = node == 2 && t > 10000 && t < 20000 && lag_ms > relay_ms;
+			const long long has = t - (seen ? lag_ms : relay_ms);
+			char lacks[96] = "";
+
+			if (seen)
+				snprintf(lacks, sizeof(lacks),
+					 ",\"lacks_from_ns\":%lld,\"lacked_ns\":%lld",
+					 has * NS_PER_MS, t * NS_PER_MS);
+			ev__line(
+				&e,
+				"{\"t_ns\":%lld,\"type\":\"replica\",\"workload\":\"set\",\"node\":\"n%d\",\"has_until_ns\":%lld,\"known_until_ns\":%lld%s}",
+				t * NS_PER_MS, node, has * NS_PER_MS, (t - relay_ms) * NS_PER_MS,
+				lacks);
+		}
+	ev__phase(&e, 30000, "final");
+	ev__final(&e, "n1", 1, 30000, true, "[1,1]");
+	ev__final(&e, "n2", 1, 30000, true, "[1,1]");
+	return ev__complete(&e, 31000);
+}
+
+static void relayed_writes(void **state)
+{
+	/* The samples are 100 ms apart, and the clocks differ by up to 10 ms. */
+	static const struct {
+		int relay_ms, lag_ms;
+		double staleness_s, equal_s;
+		const char *bound;
+	} cases[] = {
+		{50, 0, 0.16, 0.1, "at most"},	   {50, 40, 0.16, 0.1, "at most"},
+		{50, 600, 0.59, 0.1, ""},	   {800, 600, 0.91, 0.9, "at most"},
+		{3000, 600, 3.11, 3.1, "at most"}, {400, 600, 0.59, 0.5, "at least"},
+	};
+
+	(void)state;
+	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+		_cleanup_json_ json_t *s = relayed(cases[i].relay_ms, cases[i].lag_ms);
+
+		assert_number(s, "reads.max_staleness_s", cases[i].staleness_s);
+		assert_string_equal(bound_of(s, "reads.max_staleness_s"), cases[i].bound);
+		assert_number(s, "availability.replicas_equal_s", cases[i].equal_s);
+		assert_string_equal(bound_of(s, "availability.replicas_equal_s"), "at most");
+	}
+}
+
 static void one_node_did_not_respond(void **state)
 {
 	struct ev_record e;
@@ -450,6 +505,7 @@ int main(void)
 		cmocka_unit_test(without_a_response_only_the_leader_proves_a_loss),
 		cmocka_unit_test(staleness_and_convergence),
 		cmocka_unit_test(stuck_until_the_end),
+		cmocka_unit_test(relayed_writes),
 		cmocka_unit_test(one_node_did_not_respond),
 		cmocka_unit_test(stale_reads),
 		cmocka_unit_test(as_brute_force),

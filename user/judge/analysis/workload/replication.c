@@ -14,6 +14,8 @@
  * RESOLUTION_NS, the value is exact; otherwise, as while a replica does not respond, it is a bound.
  * The samples of a cluster node cover only the writes of its own clients, so they give no upper
  * bound. Nor do those of a replica that lacks a lost write, since they show only the oldest.
+ * By SSH, a sample learns of the writes of other machines with a delay, and cannot see a shorter lag.
+ * So a value is exact only if it exceeds this delay, and the delay is at most SILENCE_NS.
  * Without a set, only the final reads show when the replicas converged.
  */
 #include "judge/analysis/workload/replication.h"
@@ -41,6 +43,7 @@ struct observation {
 	 */
 	int64_t lacked_ns, lacks_from_ns;
 	int64_t stale_from_ns; /* like lacks_from_ns, but for the writes that are not lost */
+	int64_t relay_ns; /* the writes of other machines in this long before t_ns were unknown */
 };
 
 struct observations {
@@ -60,6 +63,7 @@ struct estimate {
 	bool measured;
 	bool growing; /* of staleness: the replica at @lower was stuck when the samples ended */
 	int64_t lower, best, upper;
+	int64_t relay_ns;    /* the longest of the samples; a shorter lag may have gone unnoticed */
 	int64_t by_final_ns; /* the highest convergence time that only a final read has shown */
 };
 
@@ -143,6 +147,38 @@ static void add_final_reads(const struct history *h, int workload, const struct 
 	}
 }
 
+/* Returns the most by which the clocks of two hosts differ. */
+static int64_t clock_skew(const struct history *h)
+{
+	int64_t error = 0;
+
+	for (size_t i = 0; i < h->n_hosts; i++)
+		raise_to(&error, history__clock_error(h, (int)i));
+	return 2 * error;
+}
+
+static struct observation observe_sample(const struct history *h, const struct finals *x,
+					 const struct history_replica_sample *s)
+{
+	const bool lacks = s->lacks_from_ns != HISTORY_NONE && s->lacked_ns != HISTORY_NONE;
+	const bool covers_all = h->n_hosts <= 1 || s->known_until_ns != HISTORY_NONE;
+	const bool relayed = s->known_until_ns != HISTORY_NONE && s->known_until_ns < s->t_ns;
+	/* The times of relayed writes are those of another clock. */
+	const int64_t skew = relayed ? clock_skew(h) : 0;
+	const int64_t from_ns = lacks ? s->lacks_from_ns + skew : HISTORY_NEVER;
+
+	return (struct observation){
+		.node = s->node,
+		.source = SEEN_BY_SAMPLE,
+		.t_ns = s->t_ns,
+		.has_until_ns = covers_all ? s->has_until_ns - skew : HISTORY_NONE,
+		.lacked_ns = lacks ? s->lacked_ns : s->t_ns,
+		.lacks_from_ns = from_ns,
+		.stale_from_ns = lacks && !is_lost(x, s->lacks) ? from_ns : HISTORY_NEVER,
+		.relay_ns = relayed ? s->t_ns - s->known_until_ns + skew : 0,
+	};
+}
+
 static void collect(const struct history *h, const struct writes *w, int workload,
 		    struct observations *ret)
 {
@@ -150,19 +186,9 @@ static void collect(const struct history *h, const struct writes *w, int workloa
 
 	for (size_t i = 0; i < h->n_replica_samples; i++) {
 		const struct history_replica_sample *s = &h->replica_samples[i];
-		const bool lacks = s->lacks_from_ns != HISTORY_NONE && s->lacked_ns != HISTORY_NONE;
 
 		if (s->workload == workload)
-			*ARRAY_ADD(ret->v, ret->n) = (struct observation){
-				.node = s->node,
-				.source = SEEN_BY_SAMPLE,
-				.t_ns = s->t_ns,
-				.has_until_ns = h->n_hosts > 1 ? HISTORY_NONE : s->has_until_ns,
-				.lacked_ns = lacks ? s->lacked_ns : s->t_ns,
-				.lacks_from_ns = lacks ? s->lacks_from_ns : HISTORY_NEVER,
-				.stale_from_ns = lacks && !is_lost(x, s->lacks) ? s->lacks_from_ns
-										: HISTORY_NEVER,
-			};
+			*ARRAY_ADD(ret->v, ret->n) = observe_sample(h, x, s);
 	}
 	for (size_t i = 0; w->reads_stale && i < h->n_ops; i++) {
 		struct history_op o;
@@ -223,6 +249,8 @@ static void replica_staleness(const struct observation *v, size_t n, int64_t fir
 			continue;
 		raise_within(&e->upper, w, since, o->t_ns,
 			     has < o->has_until_ns ? has : o->has_until_ns);
+		if (last_within(w, since, o->t_ns) != HISTORY_NONE)
+			raise_to(&e->relay_ns, o->relay_ns);
 		since = o->t_ns;
 		has = o->has_until_ns > first_ns ? o->has_until_ns : first_ns;
 	}
@@ -286,6 +314,8 @@ static void replica_convergence(const struct observation *v, size_t n, const str
 	oldest[n] = HISTORY_NEVER;
 	for (size_t i = n; i-- > 0;)
 		oldest[i] = v[i].lacks_from_ns < oldest[i + 1] ? v[i].lacks_from_ns : oldest[i + 1];
+	for (size_t i = 0; i < n; i++)
+		raise_to(&e->relay_ns, v[i].relay_ns);
 	for (size_t k = 0; k < heals->n; k++) {
 		const int64_t heal = heals->v[k];
 
@@ -395,10 +425,23 @@ static void analyze_set(const struct history *h, const struct writes *w, int wor
 	}
 }
 
+/* Returns whether the writes were relayed too late to see the lag, or to tell when it began. */
+static bool is_relay_too_slow(const struct estimate *e)
+{
+	return e->relay_ns > e->lower || e->relay_ns > SILENCE_NS;
+}
+
 static struct bounded_time staleness_of(const struct estimate *e)
 {
 	if (!e->measured)
 		return (struct bounded_time){.ns = HISTORY_NONE};
+	if (is_relay_too_slow(e)) {
+		/* Of the two bounds, the lower one says more if a lag or a silent replica was seen. */
+		if (e->growing || e->lower >= SILENCE_NS || e->lower > e->upper ||
+		    e->upper - e->relay_ns > RESOLUTION_NS)
+			return (struct bounded_time){e->lower, .at_least = true};
+		return (struct bounded_time){e->upper, .at_most = true};
+	}
 	/* A lower bound above the upper one shows that the writes did not arrive in order. */
 	return (struct bounded_time){
 		e->lower, .at_least = e->growing || llabs(e->upper - e->lower) > RESOLUTION_NS};
@@ -415,8 +458,8 @@ static struct bounded_time convergence_of(const struct estimate *e)
 	/* The final reads are far apart, and the replica may have converged at any time between two. */
 	if (e->upper - e->lower > RESOLUTION_NS || (e->best && e->best == e->by_final_ns))
 		return (struct bounded_time){e->upper, .at_most = true};
-	/* A replica that was not seen to lag may have been silent after the heal. */
-	if (e->upper - e->best > SILENCE_NS)
+	/* A replica that was not seen to lag may have been silent after the heal, or lagged unseen. */
+	if (e->upper - e->best > SILENCE_NS || is_relay_too_slow(e))
 		return (struct bounded_time){e->upper, .at_most = true};
 	return (struct bounded_time){.ns = e->best};
 }
