@@ -168,7 +168,9 @@ _Static_assert(sizeof(struct chaos_control) == 48, "ABI");
 /*
  * Owners: when faults select processes, a packet's identity depends on the owner of its socket. An
  * owner is a set of processes that the experiment treats alike. Owners are numbered from 1; 0 means
- * none.
+ * none. In a run that records traffic, the processes of an endpoint that is in no fault have a
+ * passive owner. It has no entry in owner_idents[], so the rules treat its sockets like those
+ * without an owner, and it yields to any other owner.
  *
  * The sending socket is known only at egress, but a receiver's hook on the same host needs the
  * sender too. The packet therefore carries the sender's tgid in the low bits of skb->hash, with
@@ -179,6 +181,7 @@ _Static_assert(sizeof(struct chaos_control) == 48, "ABI");
  */
 enum {
 	CHAOS_OWNER_NONE = 0,
+	CHAOS_OWNER_PASSIVE = 0x8000, /* a flag; the lower bits are the endpoint */
 	CHAOS_OWNERS_MAX = 0xffff,
 	CHAOS_SENDER = 0x5e4d, /* in tc_index; distinct from every value used on the delay line */
 	CHAOS_SENDER_TGID = (1 << 22) - 1, /* PID_MAX_LIMIT */

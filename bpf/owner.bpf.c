@@ -19,19 +19,30 @@
 
 /* --- processes -------------------------------------------------------------------------------- */
 
+/* Returns whether @owner takes precedence over @other. */
+static __always_inline bool owner__outranks(__u32 owner, __u32 other)
+{
+	return owner && (!other || (other & ~owner & CHAOS_OWNER_PASSIVE));
+}
+
 /* Adds the entry of a process that user space has not yet seen in its cgroup. */
 static __always_inline void process__from_cgroup(__u32 tgid)
 {
-	__u64 cgroup = bpf_get_current_cgroup_id();
-	__u32 *owner = bpf_map_lookup_elem(&cgroups, &cgroup);
+	const struct chaos_process *old = bpf_map_lookup_elem(&processes, &tgid);
 	struct chaos_process entry = {};
+	__u64 cgroup;
+	__u32 *owner;
 
-	if (!owner)
+	if (old && !(old->owner & CHAOS_OWNER_PASSIVE))
+		return;
+	cgroup = bpf_get_current_cgroup_id();
+	owner = bpf_map_lookup_elem(&cgroups, &cgroup);
+	if (!owner || (old && !owner__outranks(*owner, old->owner)))
 		return;
 	entry.owner = *owner;
 	entry.inherited_owner = *owner;
 	entry.fork_ns = bpf_ktime_get_ns();
-	bpf_map_update_elem(&processes, &tgid, &entry, BPF_NOEXIST);
+	bpf_map_update_elem(&processes, &tgid, &entry, old ? BPF_ANY : BPF_NOEXIST);
 }
 
 /* This tracepoint fires before the child runs. */
@@ -98,8 +109,7 @@ int owner_created(void *ctx)
 	struct chaos_socket new = {};
 
 	new.tgid = bpf_get_current_pid_tgid() >> 32;
-	if (!bpf_map_lookup_elem(&processes, &new.tgid))
-		process__from_cgroup(new.tgid);
+	process__from_cgroup(new.tgid);
 	bpf_sk_storage_get(&sockets, ctx, &new, BPF_SK_STORAGE_GET_F_CREATE);
 	return 1;
 }
@@ -131,7 +141,7 @@ static __always_inline void socket__set_owner(struct chaos_socket *s, __u32 tgid
  * a socket from its context, but since Linux 6.18 not that of a socket reached through a file.
  *
  * The first step finds the process of each socket. It visits all files of all processes in PID
- * order. A socket is assigned to the first process that has an owner, or else to the first process.
+ * order. A socket is assigned to the first process whose owner no later one outranks.
  */
 SEC("iter/task_file")
 int owner_scan(struct bpf_iter__task_file *ctx)
@@ -162,7 +172,7 @@ int owner_scan(struct bpf_iter__task_file *ctx)
 	old = bpf_map_lookup_elem(&open_sockets, &sk_addr);
 	if (!old)
 		bpf_map_update_elem(&open_sockets, &sk_addr, &new, BPF_NOEXIST);
-	else if ((!old->owner && new.owner) || old->inode != new.inode)
+	else if (owner__outranks(new.owner, old->owner) || old->inode != new.inode)
 		*old = new;
 	return 0;
 }

@@ -95,7 +95,7 @@ struct chaos_services {
 	__u8 tcp[CHAOS_PORTS_ALL];
 };
 
-/* Key of conns, an LRU hash: a connection attempt. */
+/* Key of conns, an LRU hash: a connection attempt or, with owners, any connection. */
 struct chaos_conn_key {
 	struct chaos_addr client;
 	struct chaos_addr server;

@@ -86,7 +86,7 @@ static __always_inline __u32 ends__series(const struct conn_ends *e)
 	struct chaos_conn *conn = bpf_map_lookup_elem(&conns, &key);
 	struct chaos_series s = {.port = key.server_port, .proto = IPPROTO_TCP};
 
-	/* Prefer the series of the hook that saw the SYN, which also knew the sockets' owners. */
+	/* Prefer the series that a hook has saved, which also knew the sockets' owners. */
 	if (conn)
 		return conn->series;
 	s.client = e->server ? e->remote_ident.endpoint : e->local_ident.endpoint;

@@ -12,6 +12,7 @@
 #include "count.h"
 #include "maps.h"
 #include "packet.h"
+#include "record_series.h"
 #include "stamp.h"
 #include "uapi.h"
 
@@ -331,7 +332,8 @@ __global_func int owner__find_local_receiver(struct __sk_buff *skb, __u32 epoch)
 	s = socket__get(sk);
 	owner = s ? socket__owner(s, epoch) : CHAOS_OWNER_NONE;
 	if (owner)
-		p->meta.receiver = socket__ident(s, owner, epoch, p->meta.dst).endpoint;
+		p->meta.receiver =
+			owner__endpoint(owner, socket__ident(s, owner, epoch, p->meta.dst));
 	bpf_sk_release(sk);
 	return 0;
 }

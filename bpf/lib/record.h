@@ -4,7 +4,7 @@
  *
  * Each counted packet costs one hash lookup and two array lookups. SYNs, SYN-ACKs and, for a minute
  * after any SYN, payload from a server need one more, to measure connect time and time to first
- * byte. There is no cost if recording is off.
+ * byte. If endpoints are processes, so does every TCP packet. There is no cost if recording is off.
  */
 #ifndef RECORD_H
 #define RECORD_H
@@ -20,62 +20,6 @@ enum {
 	SRTT_SHIFT = 3, /* tcp_sock.srtt_us is scaled by 8 */
 };
 
-static __always_inline struct chaos_recording *recording__get(void)
-{
-	__u32 key = 0;
-
-	return bpf_map_lookup_elem(&recording, &key);
-}
-
-/* Allocates a series number. Returns 0 if none is left. */
-static __always_inline __u32 series__alloc(struct chaos_recording *rec, bool is_aggregate)
-{
-	__u32 key = 0, id = 0, limit = is_aggregate ? rec->max : rec->max - rec->reserve;
-	struct series_lock *l = bpf_map_lookup_elem(&series_lock, &key);
-
-	if (!l)
-		return 0;
-	bpf_spin_lock(&l->lock);
-	if (rec->n_series < limit)
-		id = rec->n_series++;
-	bpf_spin_unlock(&l->lock);
-	return id;
-}
-
-static __always_inline __u32 series__create(struct chaos_recording *rec,
-					    const struct chaos_series *s)
-{
-	__u32 id = series__alloc(rec, !s->port && !s->proto), *found;
-
-	if (!id)
-		return 0;
-	bpf_map_update_elem(&series_keys, &id, s, BPF_ANY);
-	/* This fails if another CPU won the race. Its series is used then, and ours stays empty. */
-	bpf_map_update_elem(&series_ids, s, &id, BPF_NOEXIST);
-	found = bpf_map_lookup_elem(&series_ids, s);
-	return found ? *found : 0;
-}
-
-static __always_inline __u32 series__get(struct chaos_series *s)
-{
-	__u32 *found = bpf_map_lookup_elem(&series_ids, s), id;
-	struct chaos_recording *rec;
-
-	if (found)
-		return *found;
-	rec = recording__get();
-	if (!rec)
-		return CHAOS_SERIES_OVERFLOW;
-	id = series__create(rec, s);
-	if (id)
-		return id;
-	record__add(rec->overflows, 1);
-	s->port = 0;
-	s->proto = 0;
-	found = bpf_map_lookup_elem(&series_ids, s);
-	return found ? *found : series__create(rec, s);
-}
-
 static __always_inline void conn__key(const struct packet *pkt, bool to_server,
 				      struct chaos_conn_key *key)
 {
@@ -83,6 +27,36 @@ static __always_inline void conn__key(const struct packet *pkt, bool to_server,
 	key->server = to_server ? pkt->dst : pkt->src;
 	key->client_port = to_server ? pkt->sport : pkt->dport;
 	key->server_port = to_server ? pkt->dport : pkt->sport;
+}
+
+/*
+ * Returns the series of a TCP packet after the SYN, in a run with owners, and keeps it in conns[].
+ * The tracepoints know only addresses, so they need that entry also for a connection that is older
+ * than the run. An end whose socket this hook cannot see, because it is closed or in another
+ * namespace, is taken from the earlier packets.
+ */
+static __always_inline __u32 conn__series(const struct packet *pkt, bool to_server,
+					  struct chaos_series *s)
+{
+	struct chaos_conn *conn, new = {.flags = CHAOS_CONN_SYNACK | CHAOS_CONN_FIRST_BYTE};
+	const struct chaos_series *earlier;
+	struct chaos_conn_key key;
+	__u32 id;
+
+	conn__key(pkt, to_server, &key);
+	conn = bpf_map_lookup_elem(&conns, &key);
+	id = conn ? conn->series : CHAOS_SERIES_OVERFLOW;
+	earlier = bpf_map_lookup_elem(&series_keys, &id);
+	if (earlier) {
+		s->client = s->client ?: earlier->client;
+		s->server = s->server ?: earlier->server;
+	}
+	new.series = series__get(s);
+	if (conn && conn->series != new.series)
+		conn->series = new.series;
+	else if (!conn && (s->client || s->server))
+		bpf_map_update_elem(&conns, &key, &new, BPF_NOEXIST);
+	return new.series;
 }
 
 static __always_inline void record__syn(const struct packet *pkt, struct chaos_bin *bin,
@@ -225,7 +199,9 @@ static __always_inline void record__counts(struct __sk_buff *skb, const struct p
 					   struct chaos_series *series, bool to_server,
 					   __u64 now_ns, __u64 run_ns)
 {
-	__u32 id = series__get(series);
+	bool in_conn = (pkt->flags & PACKET_TCP_FLAGS) && !packet__is_syn(pkt);
+	__u32 id = constants.have_owners && in_conn ? conn__series(pkt, to_server, series)
+						    : series__get(series);
 	struct chaos_bin *bin = bin__get(id, run_ns);
 
 	if (!bin)
@@ -277,15 +253,6 @@ __global_func int record__packet(struct __sk_buff *skb, __u64 t0_ns)
 	if (packet__is_syn(&p->pkt))
 		service__add(p->pkt.dport);
 	to_server = series__of(&p->pkt, &p->meta, &series);
-	if (p->meta.receiver) {
-		/* A fault at this hook counts its drops in the series without the receiver. */
-		series__get(&series);
-		series__of(&p->pkt, &p->meta, &series);
-		if (to_server)
-			series.server = p->meta.receiver;
-		else
-			series.client = p->meta.receiver;
-	}
 	if (counts_here)
 		record__counts(skb, &p->pkt, &p->meta, &series, to_server, now_ns, now_ns - t0_ns);
 	if (!to_server && packet__may_be_response(&p->pkt) &&

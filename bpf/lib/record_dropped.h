@@ -17,7 +17,8 @@ __global_func int record__dropped(__u32 is_duplicate, __u64 t0_ns)
 	if (!p || !constants.traffic_bin_ns || !p->pkt.version || !run__has_started(now_ns, t0_ns))
 		return 0;
 	series__of(&p->pkt, &p->meta, &series);
-	bin = bin__get(series__find(&series), now_ns - t0_ns);
+	/* The hook that counted the packet may have known other owners than this one. */
+	bin = bin__get(series__get(&series), now_ns - t0_ns);
 	if (bin)
 		record__add(bin->dropped, p->meta.segs);
 	return 0;

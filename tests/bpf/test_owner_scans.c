@@ -106,6 +106,32 @@ static void test_passed(void **state)
 	passed_on(0);
 }
 
+static void shared_with_passive(int how)
+{
+	_rig_ struct rig rig = rig__open(how);
+	struct rig_child a = child__start(), b = child__start();
+	_cleanup_close_ int fd = socket__bound(AF_INET, SOCK_STREAM);
+	const struct owner_process owners[] = {
+		{.pid = a.pid < b.pid ? a.pid : b.pid, .owner = CHAOS_OWNER_PASSIVE | 1},
+		{.pid = a.pid < b.pid ? b.pid : a.pid, .owner = 3},
+	};
+
+	child__send_fd(&a, fd);
+	child__send_fd(&b, fd);
+	rig__set(&rig, owners, 2);
+	assert_int_equal(rig__owner(&rig, fd), 3);
+	child__terminate(&b);
+	child__terminate(&a);
+}
+
+/* A process that is only recorded does not take a shared socket away from a fault. */
+static void test_passive(void **state)
+{
+	(void)state;
+	shared_with_passive(BY_PIDFD);
+	shared_with_passive(0);
+}
+
 struct owner_watch {
 	const struct rig *rig;
 	int fd;
@@ -172,10 +198,8 @@ static void test_due(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		bpf_test(test_before),
-		bpf_test(test_passed),
-		bpf_test(test_steady),
-		bpf_test(test_due),
+		bpf_test(test_before), bpf_test(test_passed), bpf_test(test_passive),
+		bpf_test(test_steady), bpf_test(test_due),
 	};
 
 	return rig__main("owner_scans", tests, sizeof(tests) / sizeof(tests[0]));

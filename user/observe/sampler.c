@@ -220,21 +220,24 @@ struct listen_round {
 	int64_t now;
 };
 
-static bool record_listen(const struct listen_sample *s, void *arg)
+static void name_listener(struct tcp_listener *l, void *arg)
+{
+	const struct listen_round *round = arg;
+
+	dataplane__add_service(round->sampler->dp, l->port);
+	port_owners__name(round->sampler->owners, l, round->now);
+}
+
+static void record_listen(const struct listen_sample *s, void *arg)
 {
 	const struct listen_round *round = arg;
 	struct sampler *t = round->sampler;
-	const char *node = port_owners__name(t->owners, s, round->now);
 
-	dataplane__add_service(t->dp, s->port);
-	if (!node)
-		return false;
 	journal__event(t->cfg->journal, EVENT_LISTEN, journal__now(t->cfg->journal),
-		       json_pack("{s:s,s:i,s:I,s:I,s:I,s:I}", "node", node, "port", (int)s->port,
+		       json_pack("{s:s,s:i,s:I,s:I,s:I,s:I}", "node", s->node, "port", (int)s->port,
 				 "queue", (json_int_t)s->queue, "backlog", (json_int_t)s->backlog,
 				 "overflows", (json_int_t)s->overflows, "drops",
 				 (json_int_t)s->drops));
-	return true;
 }
 
 /* ---- reasons for drops and resets ---- */
@@ -274,7 +277,8 @@ void sampler__tick(struct sampler *t, int64_t now)
 	if (!t)
 		return;
 	bin_ns = t->cfg->e->traffic_bin_ns;
-	listen_monitor__sample(t->listens, record_listen, &(struct listen_round){t, now});
+	listen_monitor__sample(t->listens, name_listener, record_listen,
+			       &(struct listen_round){t, now});
 	if (now >= t->next_reasons_ns) {
 		record_reasons(t, now);
 		t->next_reasons_ns = now + REASONS_EVERY_NS;
@@ -291,7 +295,8 @@ void sampler__finish(struct sampler *t, int64_t now)
 
 	if (!t)
 		return;
-	listen_monitor__sample(t->listens, record_listen, &(struct listen_round){t, now});
+	listen_monitor__sample(t->listens, name_listener, record_listen,
+			       &(struct listen_round){t, now});
 	record_reasons(t, now);
 	consume_bins(t, now, (uint64_t)(now / t->cfg->e->traffic_bin_ns) + 1,
 		     bins_per_event(t->cfg->e->traffic_bin_ns));

@@ -581,8 +581,8 @@ static const struct field_spec listen_queue[] = {
 	{"port", INT(0, 65535), REQUIRED, .help = "The port."},
 	{"queue", COUNT, REQUIRED, .help = "The connections that wait to be accepted."},
 	{"backlog", COUNT, .help = "The limit of the queue."},
-	{"overflows", COUNT, .help = "TcpExtListenOverflows of the namespace since the start of the run."},
-	{"drops", COUNT, .help = "TcpExtListenDrops of the namespace since the start of the run."},
+	{"overflows", COUNT, .help = "Its drops, but at most the TcpExtListenOverflows of the namespace."},
+	{"drops", COUNT, .help = "The packets that its listeners have dropped since the start of the run."},
 	{0},
 };
 

@@ -1182,7 +1182,7 @@ static void add_queues(const struct history *h, const struct chart_axis *a, json
 	json_t *group = chart_group__new(
 		"queues", "Accept queues",
 		"Connections that the kernel has established and the server has not accepted yet. "
-		"The dashed line is the backlog. The ticks below are overflows: the queue was full and connections were dropped (counted for the whole network namespace).");
+		"The dashed line is the backlog. The ticks below are overflows: the queue was full and connections were dropped.");
 	size_t rows = 0;
 
 	for (size_t i = 0, next; i < h->n_listens; i = next) {

@@ -23,6 +23,12 @@ static const char *server_of(struct port_owners *o, const char *client, uint16_t
 	return port_owners__resolve(o, &b) ? b.server : "not recorded";
 }
 
+static const char *name_of(struct port_owners *o, struct tcp_listener *l, int64_t now)
+{
+	port_owners__name(o, l, now);
+	return l->name;
+}
+
 static void a_process_in_a_shared_namespace(void **state)
 {
 	_cleanup_close_ int netns = open("/proc/self/ns/net", O_RDONLY | O_CLOEXEC);
@@ -34,7 +40,7 @@ static void a_process_in_a_shared_namespace(void **state)
 		{.name = (char *)"db", .instances = &here, .n_instances = 1, .processes = &self},
 	};
 	struct dp_plan plan = {.members = members, .n_members = 2, .by_socket = true};
-	struct listen_sample own = {.node = "web", .port = 5432}, foreign;
+	struct tcp_listener own = {.node = "web", .port = 5432}, foreign;
 	struct port_owners *o = port_owners__new(&plan);
 	struct stat st;
 
@@ -42,17 +48,17 @@ static void a_process_in_a_shared_namespace(void **state)
 	assert_int_equal(netns__id(netns, &own.netns), 0);
 	assert_int_equal(fstat(fd, &st), 0);
 	own.inode = (uint32_t)st.st_ino;
-	foreign = (struct listen_sample){.node = "web", .netns = own.netns, .port = 22, .inode = 1};
+	foreign = (struct tcp_listener){.node = "web", .netns = own.netns, .port = 22, .inode = 1};
 
 	/* The selection finds the process after it has begun to listen. */
-	assert_null(port_owners__name(o, &own, 0));
+	assert_null(name_of(o, &own, 0));
 	members[1].n_processes = 1;
 	plan.as_of_ns++;
-	assert_string_equal(port_owners__name(o, &own, 1), "db");
-	assert_null(port_owners__name(o, &foreign, 1));
+	assert_string_equal(name_of(o, &own, 1), "db");
+	assert_null(name_of(o, &foreign, 1));
 
 	assert_string_equal(server_of(o, "web", 5432, 0), "db");
-	assert_string_equal(server_of(o, "other", 5432, 1), "db");
+	assert_string_equal(server_of(o, "other", 5432, 0), "db");
 	assert_string_equal(server_of(o, "web", 22, 0), "other");
 	assert_string_equal(server_of(o, "other", 22, 0), "not recorded");
 	/* A server on another host has the same port. */
@@ -61,8 +67,9 @@ static void a_process_in_a_shared_namespace(void **state)
 	port_owners__free(o);
 
 	here.by_socket = false;
+	foreign.searched = false;
 	o = port_owners__new(&plan);
-	assert_string_equal(port_owners__name(o, &foreign, 0), "web");
+	assert_string_equal(name_of(o, &foreign, 0), "web");
 	assert_string_equal(server_of(o, "other", 22, 0), "other");
 	port_owners__free(o);
 }

@@ -2,6 +2,7 @@
 #include "lib/array.h"
 #include "observe/traffic/listen.h"
 #include "lib/cleanup.h"
+#include "lib/compare.h"
 #include "lib/os/netlink.h"
 
 #include <arpa/inet.h>
@@ -18,9 +19,15 @@ enum {
 	NETSTAT_MAX = 16384, /* 5 KiB on Linux 6.18 */
 };
 
+struct listen_socket {
+	struct tcp_listener id;
+	uint32_t queue, backlog;
+	uint32_t drops, counted_drops; /* sk_drops, and how many of them its port has */
+	bool open;		       /* it was in the last dump */
+};
+
 struct listen_port {
-	uint16_t port;
-	uint32_t inode, queue, backlog;
+	struct listen_sample now;
 	struct listen_sample reported; /* the last sample; .node is NULL before the first */
 };
 
@@ -29,7 +36,9 @@ struct monitored_netns {
 	struct netns_id id;
 	struct mnl_socket *nl;
 	int netstat;
-	uint64_t overflows, drops; /* at the time of listen_monitor__add() */
+	uint64_t overflows; /* at the time of listen_monitor__add() */
+	struct listen_socket *sockets;
+	size_t n_sockets;
 	struct listen_port *ports;
 	size_t n;
 };
@@ -49,6 +58,7 @@ static void monitored_netns__reset(struct monitored_netns *s)
 	if (s->nl)
 		mnl_socket_close(s->nl);
 	safe_close(s->netstat);
+	free(s->sockets);
 	free(s->ports);
 }
 
@@ -93,50 +103,47 @@ int netstat__find(const char *text, const char *name, uint64_t *ret)
 	return 0;
 }
 
-static void read_overflows(const struct monitored_netns *s, uint64_t *ret_overflows,
-			   uint64_t *ret_drops)
+static uint64_t read_overflows(const struct monitored_netns *s)
 {
 	char text[NETSTAT_MAX];
 	ssize_t n = pread(s->netstat, text, sizeof(text) - 1, 0);
+	uint64_t overflows;
 
-	if (n < 0)
-		n = 0;
-	text[n] = 0;
-	if (netstat__find(text, "ListenOverflows", ret_overflows))
-		*ret_overflows = s->overflows;
-	if (netstat__find(text, "ListenDrops", ret_drops))
-		*ret_drops = s->drops;
+	text[n < 0 ? 0 : n] = 0;
+	return netstat__find(text, "ListenOverflows", &overflows) ? s->overflows : overflows;
 }
 
 /* ---- accept queues ---- */
 
-static struct listen_port *port_of(struct monitored_netns *s, uint16_t port)
+static struct listen_socket *socket_of(struct monitored_netns *s, uint32_t inode, uint16_t port)
 {
-	struct listen_port *p;
+	struct listen_socket *k;
 
-	for (size_t i = 0; i < s->n; i++)
-		if (s->ports[i].port == port)
-			return &s->ports[i];
-	if (s->n == PORTS_MAX)
-		return NULL;
-	p = ARRAY_ADD(s->ports, s->n);
-	p->port = port;
-	return p;
+	for (k = s->sockets; k < s->sockets + s->n_sockets; k++)
+		if (k->id.inode == inode && k->id.port == port)
+			return k;
+	k = ARRAY_ADD(s->sockets, s->n_sockets);
+	k->id = (struct tcp_listener){
+		.node = s->node, .netns = s->id, .port = port, .inode = inode};
+	return k;
 }
 
 static int on_listener(const struct nlmsghdr *h, void *arg)
 {
 	const struct inet_diag_msg *m = mnl_nlmsg_get_payload(h);
-	struct listen_port *p;
+	const struct nlattr *a;
+	struct listen_socket *k;
 
 	if (mnl_nlmsg_get_payload_len(h) < sizeof(*m) || m->idiag_state != TCP_LISTEN)
 		return MNL_CB_OK;
-	p = port_of(arg, ntohs(m->id.idiag_sport));
-	if (p) {
-		p->inode = p->inode ?: m->idiag_inode;
-		p->queue += m->idiag_rqueue;
-		p->backlog += m->idiag_wqueue;
-	}
+	k = socket_of(arg, m->idiag_inode, ntohs(m->id.idiag_sport));
+	k->open = true;
+	k->queue = m->idiag_rqueue;
+	k->backlog = m->idiag_wqueue;
+	mnl_attr_for_each(a, h, sizeof(*m)) if (mnl_attr_get_type(a) == INET_DIAG_SKMEMINFO &&
+						mnl_attr_get_payload_len(a) / sizeof(uint32_t) >
+							SK_MEMINFO_DROPS) k->drops =
+		((const uint32_t *)mnl_attr_get_payload(a))[SK_MEMINFO_DROPS];
 	return MNL_CB_OK;
 }
 
@@ -152,50 +159,91 @@ static int dump(struct monitored_netns *s, int family)
 	q = mnl_nlmsg_put_extra_header(h, sizeof(*q));
 	q->sdiag_family = (uint8_t)family;
 	q->sdiag_protocol = IPPROTO_TCP;
+	q->idiag_ext = 1u << (INET_DIAG_SKMEMINFO - 1);
 	q->idiag_states = 1u << TCP_LISTEN;
 	r = netlink__request(s->nl, h, on_listener, s);
 	/* -ENOENT means that the kernel does not support this address family. */
 	return r == -ENOENT || r == -EINTR ? 0 : r;
 }
 
-static void report_change(const struct monitored_netns *s, struct listen_port *p,
-			  uint64_t overflows, uint64_t drops, listen_sample_fn *fn, void *arg)
+/* Brings s->sockets up to date. */
+static int read_sockets(struct monitored_netns *s)
 {
-	const struct listen_sample *last = &p->reported;
-	struct listen_sample now;
+	size_t n = 0;
+	int r;
 
-	if (last->node && p->queue == last->queue && p->backlog == last->backlog &&
-	    overflows == last->overflows && drops == last->drops)
-		return;
-	now = (struct listen_sample){.node = s->node,
-				     .netns = s->id,
-				     .inode = p->inode,
-				     .port = p->port,
-				     .queue = p->queue,
-				     .backlog = p->backlog,
-				     .overflows = overflows,
-				     .drops = drops};
-	if (fn(&now, arg))
-		p->reported = now;
+	for (size_t i = 0; i < s->n_sockets; i++)
+		s->sockets[i].open = false;
+	r = dump(s, AF_INET) ?: dump(s, AF_INET6);
+	if (r)
+		return r;
+	for (size_t i = 0; i < s->n_sockets; i++)
+		if (s->sockets[i].open)
+			s->sockets[n++] = s->sockets[i];
+	s->n_sockets = n;
+	return 0;
 }
 
-static void sample(struct monitored_netns *s, listen_sample_fn *fn, void *arg)
+static void add_to_port(struct monitored_netns *s, struct listen_socket *k)
 {
-	uint64_t overflows = 0, drops = 0;
+	struct listen_port *p = s->ports;
 
-	for (size_t i = 0; i < s->n; i++)
-		s->ports[i].inode = s->ports[i].queue = s->ports[i].backlog = 0;
-	if (dump(s, AF_INET) || dump(s, AF_INET6))
-		return;
-	read_overflows(s, &overflows, &drops);
-	for (size_t i = 0; i < s->n; i++)
-		report_change(s, &s->ports[i], overflows - s->overflows, drops - s->drops, fn, arg);
+	while (p < s->ports + s->n &&
+	       (p->now.port != k->id.port || strcmp(p->now.node, k->id.name)))
+		p++;
+	if (p == s->ports + s->n) {
+		if (s->n == PORTS_MAX)
+			return;
+		p = ARRAY_ADD(s->ports, s->n);
+		p->now = (struct listen_sample){.node = k->id.name, .port = k->id.port};
+	}
+	p->now.queue += k->queue;
+	p->now.backlog += k->backlog;
+	p->now.drops += k->drops - k->counted_drops;
+	k->counted_drops = k->drops;
 }
 
-void listen_monitor__sample(struct listen_monitor *l, listen_sample_fn *fn, void *arg)
+static void report_change(struct listen_port *p, listen_sample_fn *fn, void *arg)
+{
+	const struct listen_sample *last = &p->reported, *now = &p->now;
+
+	if (last->node && now->queue == last->queue && now->backlog == last->backlog &&
+	    now->overflows == last->overflows && now->drops == last->drops)
+		return;
+	fn(now, arg);
+	p->reported = *now;
+}
+
+static void sample(struct monitored_netns *s, listener_name_fn *name, listen_sample_fn *fn,
+		   void *arg)
+{
+	uint64_t overflows;
+
+	if (read_sockets(s))
+		return;
+	overflows = read_overflows(s) - s->overflows;
+	for (struct listen_port *p = s->ports; p < s->ports + s->n; p++)
+		p->now.queue = p->now.backlog = 0;
+	for (struct listen_socket *k = s->sockets; k < s->sockets + s->n_sockets; k++) {
+		name(&k->id, arg);
+		if (k->id.name)
+			add_to_port(s, k);
+	}
+	/*
+	 * The kernel counts overflows only for the namespace. But each is also a drop of its listener
+	 * (tcp_listendrop()), which seldom has drops for other reasons.
+	 */
+	for (struct listen_port *p = s->ports; p < s->ports + s->n; p++) {
+		p->now.overflows = CLAMP(overflows, p->now.overflows, p->now.drops);
+		report_change(p, fn, arg);
+	}
+}
+
+void listen_monitor__sample(struct listen_monitor *l, listener_name_fn *name, listen_sample_fn *fn,
+			    void *arg)
 {
 	for (size_t i = 0; i < l->n && i < LISTENS_PER_SAMPLE; i++) {
-		sample(&l->v[l->next], fn, arg);
+		sample(&l->v[l->next], name, fn, arg);
 		l->next = (l->next + 1) % l->n;
 	}
 }
@@ -213,7 +261,7 @@ static int open_files(struct monitored_netns *s, int netns_fd)
 	s->netstat = open("/proc/thread-self/net/netstat", O_RDONLY | O_CLOEXEC);
 	if (s->netstat < 0)
 		return -errno;
-	read_overflows(s, &s->overflows, &s->drops);
+	s->overflows = read_overflows(s);
 	return netlink__open(NETLINK_SOCK_DIAG, &s->nl);
 }
 
@@ -239,6 +287,10 @@ int listen_monitor__add(struct listen_monitor *l, const char *node, int netns_fd
 		monitored_netns__reset(&s);
 		return monitor_error(err, r, node);
 	}
+	/* Earlier drops do not count. If the sockets cannot be read, no sample will be taken either. */
+	read_sockets(&s);
+	for (size_t i = 0; i < s.n_sockets; i++)
+		s.sockets[i].counted_drops = s.sockets[i].drops;
 	*ARRAY_ADD(l->v, l->n) = s;
 	return 0;
 }

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
  * listen.h: samples the accept queues (sock_diag) in the namespaces of a run, and the number of
- * connections that were dropped because a queue was full (/proc/net/netstat). Not thread-safe.
+ * connections that were dropped because a queue was full. Not thread-safe.
  */
 #ifndef CHAOS_OBSERVE_LISTEN_H
 #define CHAOS_OBSERVE_LISTEN_H
@@ -14,18 +14,30 @@
 
 struct listen_monitor;
 
-/* The sum of all listeners on one port of one namespace. */
-struct listen_sample {
-	const char *node;
+/* A listening socket. */
+struct tcp_listener {
+	const char *node; /* as in listen_monitor__add() */
 	struct netns_id netns;
 	uint16_t port;
-	uint32_t inode;		   /* of one of its listeners; 0 if it was closed */
-	uint32_t queue, backlog;   /* sums over its listeners */
-	uint64_t overflows, drops; /* of the namespace, since listen_monitor__add() */
+	uint32_t inode;
+	/* For listener_name_fn, which finds them as it left them, and zero at first. */
+	const char *name; /* its endpoint; NULL: none */
+	bool searched, of_process;
+	int64_t seen_ns;   /* when it was first seen */
+	uint64_t as_of_ns; /* of the list of processes that was last searched for it */
 };
 
-/* Returns false to get the sample again the next time, even if it has not changed. */
-typedef bool listen_sample_fn(const struct listen_sample *s, void *arg);
+/* The sum of the listeners of one endpoint on one port of one namespace. */
+struct listen_sample {
+	const char *node; /* tcp_listener.name */
+	uint16_t port;
+	uint32_t queue, backlog;
+	uint64_t overflows, drops; /* since listen_monitor__add() */
+};
+
+/* Sets @l->name. It is called for each listener in each sample. */
+typedef void listener_name_fn(struct tcp_listener *l, void *arg);
+typedef void listen_sample_fn(const struct listen_sample *s, void *arg);
 
 struct listen_monitor *listen_monitor__new(void);
 void listen_monitor__free(struct listen_monitor *l); /* accepts NULL */
@@ -43,7 +55,8 @@ int listen_monitor__add(struct listen_monitor *l, const char *node, int netns_fd
  * namespaces, round-robin.
  */
 enum { LISTENS_PER_SAMPLE = 64 };
-void listen_monitor__sample(struct listen_monitor *l, listen_sample_fn *fn, void *arg);
+void listen_monitor__sample(struct listen_monitor *l, listener_name_fn *name, listen_sample_fn *fn,
+			    void *arg);
 
 /* Find the TcpExt counter @name in the contents of /proc/net/netstat. Returns 0 or -ENOENT. */
 int netstat__find(const char *text, const char *name, uint64_t *ret);

@@ -16,15 +16,11 @@
 /* A process may listen before the selection has found it, but not for longer than this. */
 #define JOIN_NS (5 * NS_PER_S)
 
+/* A port on which the process of an endpoint has listened. */
 struct owned_port {
-	struct netns_id netns;
+	const char *name;
 	uint16_t port;
-	uint32_t inode;
-	const char *name;	/* of its process's endpoint, or NULL */
-	const char *netns_name; /* the endpoint of the whole namespace, or NULL */
-	int64_t seen_ns;	/* when this listener was first seen */
-	uint64_t as_of_ns;	/* of the list of processes that was last searched for it */
-	bool tagged; /* the kernel knows its process, as it does if that is on a side of a fault */
+	int64_t seen_ns;    /* when it last did */
 	bool used_by_other; /* a server that is no endpoint has responded from this port too */
 };
 
@@ -40,6 +36,7 @@ struct port_owners {
 	struct owned_socket *sockets;
 	size_t n_sockets;
 	int64_t scanned_ns;
+	bool shared; /* some listener is not simply that of its namespace's endpoint */
 };
 
 struct port_owners *port_owners__new(const struct dp_plan *plan)
@@ -123,45 +120,47 @@ static const char *first_in(const struct dp_plan *plan, const struct netns_id *n
 	return name;
 }
 
-static struct owned_port *port_of(struct port_owners *o, const struct listen_sample *s)
+static struct owned_port *port_of(struct port_owners *o, const struct tcp_listener *l)
 {
 	struct owned_port *p;
 
 	for (p = o->ports; p < o->ports + o->n_ports; p++)
-		if (p->port == s->port && netns_id__equal(&p->netns, &s->netns))
+		if (p->port == l->port && !strcmp(p->name, l->name))
 			return p;
 	p = ARRAY_ADD(o->ports, o->n_ports);
-	*p = (struct owned_port){.netns = s->netns, .port = s->port, .netns_name = s->node};
+	*p = (struct owned_port){.name = l->name, .port = l->port};
 	return p;
 }
 
-static void find_owner(struct port_owners *o, struct owned_port *p, int64_t now)
+static void find_owner(struct port_owners *o, struct tcp_listener *l, int64_t now)
 {
 	const struct dp_member *m;
 
-	p->as_of_ns = o->plan->as_of_ns;
-	if (!first_in(o->plan, &p->netns, true))
+	l->as_of_ns = o->plan->as_of_ns;
+	if (!first_in(o->plan, &l->netns, true))
 		return;
-	m = member_with(o, p->inode, now);
-	p->name = m ? name_in(m, &p->netns, true) : NULL;
-	p->netns_name = first_in(o->plan, &p->netns, false);
+	m = member_with(o, l->inode, now);
+	l->name = m ? name_in(m, &l->netns, true) : NULL;
+	l->of_process = l->name;
+	if (!l->name)
+		l->name = first_in(o->plan, &l->netns, false);
+	o->shared |= l->of_process || !l->name;
 }
 
-const char *port_owners__name(struct port_owners *o, const struct listen_sample *s, int64_t now)
+void port_owners__name(struct port_owners *o, struct tcp_listener *l, int64_t now)
 {
-	struct owned_port *p;
-
-	if (!o->plan->by_socket)
-		return s->node;
-	p = port_of(o, s);
-	if (s->inode && s->inode != p->inode) {
-		p->inode = s->inode;
-		p->seen_ns = now;
-		find_owner(o, p, now);
-	} else if (!p->name && now - p->seen_ns < JOIN_NS && p->as_of_ns != o->plan->as_of_ns) {
-		find_owner(o, p, now);
+	if (!l->searched) {
+		l->searched = true;
+		l->seen_ns = now;
+		l->name = l->node;
+		if (o->plan->by_socket)
+			find_owner(o, l, now);
+	} else if (o->plan->by_socket && !l->of_process && now - l->seen_ns < JOIN_NS &&
+		   l->as_of_ns != o->plan->as_of_ns) {
+		find_owner(o, l, now);
 	}
-	return p->name ?: p->netns_name;
+	if (l->of_process)
+		port_of(o, l)->seen_ns = now;
 }
 
 static bool has_responses(const struct dp_bins *b)
@@ -174,24 +173,22 @@ static bool has_responses(const struct dp_bins *b)
 
 bool port_owners__resolve(struct port_owners *o, struct dp_bins *b)
 {
-	const bool has_client = strcmp(b->client, "other"), has_server = strcmp(b->server, "other");
-	struct owned_port *found = NULL;
-	bool shared = false, unique = true;
+	const struct owned_port *last = NULL;
+	bool unique = true;
 
-	for (struct owned_port *p = o->ports; p < o->ports + o->n_ports; p++) {
-		shared |= p->name || !p->netns_name;
-		if (!p->name || p->port != b->port || b->proto != IPPROTO_TCP)
-			continue;
-		p->tagged |= !strcmp(b->server, p->name);
-		/* A local response has no known client, but has the name of a tagged server. */
-		p->used_by_other |= !has_server && (has_client || p->tagged) && has_responses(b);
-		unique &= !found || !strcmp(found->name, p->name);
-		found = p;
-	}
-	if (has_server)
+	if (strcmp(b->server, "other") != 0)
 		return true;
-	if (!found || !unique || found->used_by_other)
-		return !shared || has_client || found;
-	b->server = found->name;
-	return true;
+	for (struct owned_port *p = o->ports; p < o->ports + o->n_ports; p++) {
+		if (p->port != b->port || b->proto != IPPROTO_TCP)
+			continue;
+		/* The hooks know the sender of every response of an endpoint. */
+		p->used_by_other |= has_responses(b);
+		if (last && p->seen_ns < last->seen_ns)
+			continue;
+		unique = !last || p->seen_ns > last->seen_ns;
+		last = p;
+	}
+	if (last && unique && !last->used_by_other)
+		b->server = last->name;
+	return last || !o->shared || strcmp(b->client, "other") != 0;
 }

@@ -15,15 +15,15 @@ struct port_owners *port_owners__new(const struct dp_plan *plan); /* borrows @pl
 void port_owners__free(struct port_owners *o);			  /* accepts NULL */
 
 /*
- * Returns the name under which to record @s, or NULL if no endpoint has that port. All samples of
+ * Sets the name under which to record @l, which is NULL if it belongs to no endpoint. All calls of
  * one round have the same @now, so that the descriptors of the processes are read at most once.
  */
-const char *port_owners__name(struct port_owners *o, const struct listen_sample *s, int64_t now);
+void port_owners__name(struct port_owners *o, struct tcp_listener *l, int64_t now);
 
 /*
- * Within a namespace, packets are counted when they are sent, where only the sending process is
- * known. This sets the server of @b to the process that listens on its port. Returns false if @b is
- * the traffic of processes that are no endpoints.
+ * The hooks find no receiving socket for a SYN to a port that has been closed, or that is in
+ * another namespace. This sets the server of such bins to the process that last listened on the
+ * port. Returns false if @b is the traffic of processes that are no endpoints.
  */
 bool port_owners__resolve(struct port_owners *o, struct dp_bins *b);
 

@@ -432,7 +432,7 @@ struct history_bins {
 /* The accept queue of a listening socket. Sorted by (node, port, t_ns). */
 struct history_listen {
 	int64_t t_ns, queue, backlog; /* backlog: HISTORY_NONE if not recorded */
-	int64_t overflows, drops;     /* of the node's namespace since the start, or HISTORY_NONE */
+	int64_t overflows, drops;     /* of this queue since the start, or HISTORY_NONE */
 	int node, port;
 };
 

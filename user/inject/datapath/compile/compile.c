@@ -1111,16 +1111,19 @@ static int owner_of(struct compiler *c, const struct membership *v, size_t n, bo
 		if (endpoint == CHAOS_ENDPOINT_OTHER)
 			endpoint = c->member_endpoint[v[i].member];
 	}
-	/* It is on no side of any edge, so it needs no owner. */
-	if (!sig)
+	/* It is on no side of any edge, so only the record needs to know it. */
+	if (!sig) {
+		if (c->plan->traffic_bin_ns && endpoint && endpoint < CHAOS_OWNER_PASSIVE)
+			*ret = CHAOS_OWNER_PASSIVE | endpoint;
 		return 0;
+	}
 	/* An owner is identified by its name in reports and its sets. */
 	*ret = compiler__put_key(c, &c->num->owners, endpoint, sig) + 1;
-	if (*ret > CHAOS_OWNERS_MAX)
+	if (*ret >= CHAOS_OWNER_PASSIVE)
 		return err__set(
 			c->err, -EINVAL,
 			"the faults distinguish more than %d groups of processes; use larger groups",
-			CHAOS_OWNERS_MAX);
+			CHAOS_OWNER_PASSIVE - 1);
 	return 0;
 }
 
@@ -1132,7 +1135,7 @@ static int build_exempt(struct compiler *c)
 	if (!c->plan->n_exempt_pids)
 		return 0;
 	c->exempt_owner = numbers__put(&c->num->owners, key, ARRAY_SIZE(key)) + 1;
-	if (c->exempt_owner > CHAOS_OWNERS_MAX)
+	if (c->exempt_owner >= CHAOS_OWNER_PASSIVE)
 		return err__set(c->err, -EINVAL, "too many groups of processes");
 	for (size_t i = 0; i < c->plan->n_exempt_pids; i++)
 		*ARRAY_ADD(c->out->processes, c->out->n_processes) = (struct owner_process){

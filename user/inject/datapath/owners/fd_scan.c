@@ -17,16 +17,17 @@
 #include <sys/syscall.h>
 
 struct socket_owner {
-	uint32_t tgid, owner;
+	uint32_t tgid;
+	bool passive; /* its owner has CHAOS_OWNER_PASSIVE */
 };
 
-ORDER_BY(by_tgid, struct socket_owner, tgid);
+ORDER_BY(by_rank, struct socket_owner, passive, tgid);
 
 struct fd_scan {
 	const struct owner_maps *maps;
 	const struct intern *before; /* struct tagged_socket, from the previous scan */
 	struct intern now;
-	struct intern seen; /* uint64_t: sockets that a process with a lower PID has open */
+	struct intern seen; /* uint64_t: sockets that an earlier process has open */
 };
 
 /* A socket whose storage already contains this process. */
@@ -67,7 +68,7 @@ static int tag_socket(const struct fd_scan *scan, int fd, const struct socket_ow
 	return bpf_map_update_elem(scan->maps->sockets, &fd, &s, BPF_ANY);
 }
 
-/* Processes are visited in PID order, and a socket is assigned to the first that has it open. */
+/* Processes are visited by rank, and a socket is assigned to the first that has it open. */
 static int scan__socket(struct fd_scan *scan, const struct socket_owner *process, int pid_fd,
 			int target, uint64_t ino)
 {
@@ -132,8 +133,9 @@ static int read_owners(int map_fd, struct socket_owner **ret, size_t *ret_n)
 	entry = snapshot.values;
 	for (uint32_t i = 0; i < snapshot.n; i++)
 		if (entry[i].owner)
-			v[n++] = (struct socket_owner){.tgid = key[i], .owner = entry[i].owner};
-	qsort(v, n, sizeof(*v), by_tgid);
+			v[n++] = (struct socket_owner){
+				.tgid = key[i], .passive = entry[i].owner & CHAOS_OWNER_PASSIVE};
+	qsort(v, n, sizeof(*v), by_rank);
 	*ret = v;
 	*ret_n = n;
 	return 0;

@@ -7,8 +7,8 @@
  *
  * A socket initially belongs to the process that created it, and an accepted socket to the process
  * of its listener. Each scan (every OWNERS_SCAN_NS, and after owners__set()) assigns it to the
- * process with the lowest PID among those that have it open and have an owner. If there is none,
- * the socket has no owner.
+ * process with the lowest PID among those that have it open and have an owner, where passive
+ * owners come last. If there is none, the socket has no owner.
  */
 #ifndef CHAOS_OWNERS_H
 #define CHAOS_OWNERS_H
