@@ -107,7 +107,7 @@ static void many_keys_are_not_a_stampede(void **state)
 	assert_string_at(s, "herd.kind", "none");
 }
 
-/* The bodies of writes may differ, so their key proves nothing. */
+/* The bodies of writes may differ, so neither their key nor the spike proves a cache. */
 static void writes_have_no_key(void **state)
 {
 	struct ev_record e;
@@ -119,7 +119,7 @@ static void writes_have_no_key(void **state)
 	h = ev__history(&e);
 	h->workloads[0].writes = true;
 	s = judge__summary(h);
-	assert_true(any_contains(at(s, "herd.evidence"), "words", "usually "));
+	assert_true(json_is_null(at(s, "herd.kind")));
 }
 
 static int one_after_another(int i)

@@ -382,7 +382,7 @@ static void check_mass_close(const struct history *h, struct herd *x, const stru
 
 /* ---- connection storm ---- */
 
-/* Overflows are counted per netns, so with a short queue they may be another socket's. */
+/* Older records count overflows per netns, so with a short queue they may be another socket's. */
 static bool is_full(const struct history_listen *v, size_t i)
 {
 	int64_t before = i && v[i - 1].overflows > 0 ? v[i - 1].overflows : 0;

@@ -12,7 +12,8 @@
  * many are opened, relative to the downstream traffic, as in the baseline. So the cache
  * forwarded more although its clients did not request more. Downstream traffic is measured in
  * bytes, because one connection may carry many requests, or in connections if no bytes were
- * recorded.
+ * recorded. If there are workloads, about as many of their reads must have been waiting, because a
+ * queue that is drained in the background has such a spike too.
  *
  * A node that forwards most requests even before the fault is an ordinary client, not a cache, also
  * if it fails over to another replica or balances its load over several. If the baseline has almost
@@ -151,9 +152,8 @@ static double responses_in(const struct history *h, const struct herd_metric *m,
 }
 
 /*
- * Returns whether the service of @up was never used before the faults, and is used at @peak_ns while
- * another, which had most requests, does not respond. That one may be a replica, unless it has the
- * port of Redis or memcached.
+ * Returns whether the service of @up is used at @peak_ns while another, which had most requests, does
+ * not respond. That one may be a replica, unless it has the port of Redis or memcached.
  */
 static bool is_fallback(const struct history *h, const struct herd *x,
 			const struct history_bins *up, const struct history_bins *down,
@@ -161,8 +161,6 @@ static bool is_fallback(const struct history *h, const struct herd *x,
 {
 	const struct window baseline = x->run.baseline;
 
-	if (forwarding_in(h, up, down, (struct window){0, baseline.end_ns}).sent > 0)
-		return false;
 	for (const struct herd_metric *m = x->v; m < x->v + x->n; m++) {
 		struct history_bins other;
 		struct forwarding f;
@@ -253,6 +251,29 @@ static int64_t count_in_flight(const struct history *h, int server, struct windo
 	for (size_t i = 0; i < h->n_attempts; i++)
 		n += history__attempt(h, i, &a) && is_in_flight(h, &a, server, w);
 	return n;
+}
+
+/*
+ * Returns the most reads that were in flight at any of a few times of @w. A read may wait for a cache
+ * by way of a proxy, so its target does not matter.
+ */
+static int64_t most_reads_waiting(const struct history *h, struct window w)
+{
+	enum { STEPS = 8 };
+	const int64_t step_ns = window__length(w) / STEPS;
+	int64_t most = 0;
+
+	for (int k = 0; k < STEPS; k++) {
+		const int64_t at_ns = w.end_ns - k * step_ns;
+		struct history_op a;
+		int64_t n = 0;
+
+		for (size_t i = 0; i < h->n_attempts; i++)
+			n += history__attempt(h, i, &a) && !h->workloads[a.workload].writes &&
+			     a.invoke_ns < at_ns && a.return_ns >= at_ns;
+		most = n > most ? n : most;
+	}
+	return most;
 }
 
 /*
@@ -404,7 +425,7 @@ struct stampede {
 	int64_t fetches;
 	struct open_peak peak;
 	struct text text;
-	bool has_fallback; /* see is_fallback() */
+	const char *doubt; /* why a burst that resembles a stampede may be none */
 };
 
 static void stampede__free(struct stampede *s)
@@ -447,7 +468,7 @@ static void evaluate(const struct history *h, const struct timing *t, const stru
 	const struct history_bins *service = &h->bins[down->bins.first];
 	const struct window baseline = x->run.baseline;
 	struct open_peak c;
-	struct window peak;
+	struct window peak, rise;
 	double times;
 	int64_t keys, fetches;
 
@@ -464,8 +485,8 @@ static void evaluate(const struct history *h, const struct timing *t, const stru
 	peak = (struct window){(int64_t)c.bin * up.width_ns, (int64_t)(c.bin + 1) * up.width_ns};
 	if (fetches - own_backlog(h, edge->client, peak) < fmax(FETCHES_MIN, (double)fetches / 2))
 		return;
-	keys = distinct_keys(h, edge->client,
-			     (struct window){(int64_t)c.rise_bin * up.width_ns, peak.end_ns});
+	rise = (struct window){(int64_t)c.rise_bin * up.width_ns, peak.end_ns};
+	keys = distinct_keys(h, edge->client, rise);
 	if (2 * sum(up.closed, c.bin, up.n, up.n) < fetches &&
 	    (keys <= 0 || sum(up.data, c.rise_bin, up.n, up.n) < fetches ||
 	     2 * count_in_flight(h, edge->client, peak) < fetches ||
@@ -476,7 +497,13 @@ static void evaluate(const struct history *h, const struct timing *t, const stru
 		     : c.open < SPIKE * (c.median ? c.median : 1) || (times >= 0 && times < SPIKE))
 		return;
 	if (is_fallback(h, x, edge, service, peak.start_ns)) {
-		best->has_fallback = true;
+		best->doubt =
+			"a service was used while another was failing, and the traffic does not show whether that was a failover or the loss of a cache";
+		return;
+	}
+	if (keys <= 0 && h->n_attempts && 2 * most_reads_waiting(h, rise) < fetches) {
+		best->doubt =
+			"a service got many connections at once, but few reads were waiting for them, so the traffic does not show that they were fetches of a cache";
 		return;
 	}
 	stampede__free(best);
@@ -519,9 +546,8 @@ void stampede__find(const struct history *h, const struct timing *t, struct herd
 			check_cache(h, t, x, up, edge, &best);
 		}
 	}
-	if (!best.fetches && best.has_fallback)
-		x->kind_unknown =
-			"a service was used only while another was failing, and the traffic does not show whether that was a failover or the loss of a cache";
+	if (!best.fetches && best.doubt)
+		x->kind_unknown = best.doubt;
 	if (!best.fetches)
 		return;
 	/* Only the baseline shows whether the node is a cache or forwards every request. */
