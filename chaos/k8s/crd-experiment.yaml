@@ -3798,7 +3798,7 @@ spec:
                                 minimum: 1
                                 maximum: 65535
                                 type: integer
-                                description: "Server port. Defaults to the system's standard port."
+                                description: "Server port. Defaults to that of an endpoint such as `db:5433`, to the only one on which the processes of `host` listen, or else to the system's standard port."
                               user: {minLength: 1, type: string, description: User to log in as.}
                               password:
                                 pattern: "."
@@ -4379,7 +4379,7 @@ spec:
                             minimum: 1
                             maximum: 65535
                             type: integer
-                            description: "Server port. Defaults to the system's standard port."
+                            description: "Server port. Defaults to that of an endpoint such as `db:5433`, to the only one on which the processes of `host` listen, or else to the system's standard port."
                           user: {minLength: 1, type: string, description: User to log in as.}
                           password:
                             pattern: "."

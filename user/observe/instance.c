@@ -593,6 +593,7 @@ static void use_listening_address(struct instances *set, struct instance *p,
 	snprintf(p->ip, sizeof(p->ip), "%s", ip);
 	snprintf(p->outside_ip, sizeof(p->outside_ip), "%s",
 		 strcmp(ip, outside_ip) ? outside_ip : "");
+	p->only_port = inside.only_port;
 	p->on_localhost = !strcmp(listen_addresses__choose(&inside, "127.0.0.1"), "127.0.0.1");
 	if (!strcmp(ip, usual))
 		return;

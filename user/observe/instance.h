@@ -37,6 +37,7 @@ struct instance {
 	char ip[46];		 /* of its server; empty if unknown */
 	char outside_ip[46];	 /* for other namespaces, if that is not @ip; otherwise empty */
 	bool on_localhost;	 /* 127.0.0.1 is as good as @ip in its own namespace */
+	uint16_t only_port;	 /* see struct listen_addresses */
 	bool addressless; /* @ip is a loopback address until the namespace gets another one */
 	bool exited;	  /* a command of the lab node has exited */
 	bool seen;	  /* found by the current instances__update() */

@@ -94,6 +94,17 @@ static bool has_within(const struct experiment *e)
 	return false;
 }
 
+/*
+ * Another server of the machine may have the standard port. The processes of an endpoint that is not
+ * @named as the host and has no `ports` may be only clients of the database.
+ */
+static uint16_t sql_port(const struct probe_set *ps, const struct instance *p, bool named)
+{
+	if (p->only_port && (named || ps->cfg->e->endpoints[p->endpoint].selectors->ports.n))
+		return p->only_port;
+	return instance__port(p);
+}
+
 static void configure_request(const struct probe_set *ps, struct instance_probe *pr,
 			      struct probe_config *cfg)
 {
@@ -108,7 +119,7 @@ static void configure_request(const struct probe_set *ps, struct instance_probe 
 		cfg->host = instance__host(server);
 	}
 	if (health->exchange.via == VIA_SQL && (server || !sql_host))
-		cfg->port = instance__port(server ?: pr->instance);
+		cfg->port = sql_port(ps, server ?: pr->instance, server);
 	cfg->exchange = &health->exchange;
 	cfg->n_local_ports = instance__exempt_ports(pr->instance, &cfg->local_port);
 	cfg->lookup = instance__lookup;

@@ -133,6 +133,9 @@ struct listen_addresses listen_addresses__find(const struct snapshot *s,
 	try_devices(&x, scan, AF_INET6, false);
 	if (inside)
 		try_loopback(&x, scan);
+	if (f->processes && x.listeners.n &&
+	    x.listeners.v[0]->local_port == x.listeners.v[x.listeners.n - 1]->local_port)
+		x.best.only_port = x.listeners.v[0]->local_port;
 	free(x.listeners.v);
 	return x.best;
 }

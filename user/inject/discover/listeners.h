@@ -28,6 +28,7 @@ struct listen_addresses {
 		char ip[INET6_ADDRSTRLEN];
 	} * v;
 	size_t n;
+	uint16_t only_port; /* if the server is known by its processes, and has one port; or 0 */
 };
 
 /*

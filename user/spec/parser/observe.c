@@ -370,7 +370,7 @@ static const struct option_def sql_options[] = {
 	      .value_type = OPTION_STRING, .example = "db",
 	      .help = "Name or address of the server. Defaults to ${ip}."),
 	FIELD("port", PORT, custom_exchange, sql.port,
-	      .help = "Server port. Defaults to the system's standard port."),
+	      .help = "Server port. Defaults to that of an endpoint such as `db:5433`, to the only one on which the processes of `host` listen, or else to the system's standard port."),
 	FIELD("user", CUSTOM, custom_exchange, sql.login.user, .parse = parse_credential,
 	      .value_type = OPTION_STRING, .help = "User to log in as."),
 	FIELD("password", CUSTOM, custom_exchange, sql.login, .parse = sql_password, SECRET_VALUE,
