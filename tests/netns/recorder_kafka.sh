@@ -130,6 +130,8 @@ is "an unknown error" unknown "$(outcomes_of 'Unknown broker error')"
 is "no request sent during a leader change is a definite failure" 0 \
 	"$(rec "[.[] | select(.type == \"op\" and .outcome == \"fail\" and .invoke_ns != null and
 		(.error | test(\"^not sent|timeout\") | not) and .invoke_ns > $moved and .invoke_ns < $settled)] | length")"
+is "the record shows that librdkafka has sent writes again" true \
+	"$(rec "[.[] | select(.type == \"op\" and .resent > 0 and .outcome == \"unknown\" and .return_ns > $moved)] | length > 0")"
 is "no operation succeeded while the brokers were down" 0 \
 	"$(rec "[.[] | select(.type == \"op\" and .outcome == \"ok\" and .invoke_ns > $down and
 		.return_ns < $before_back)] | length")"

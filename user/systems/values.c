@@ -92,12 +92,27 @@ static void free_chunks(struct values *s)
 	free(s->chunks);
 }
 
+static void free_subset(struct values **s)
+{
+	if (*s)
+		free_chunks(*s);
+	free(*s);
+	*s = NULL;
+}
+
 void values__forget_duplicates(struct values *s)
 {
-	if (s->duplicates)
-		free_chunks(s->duplicates);
-	free(s->duplicates);
-	s->duplicates = NULL;
+	free_subset(&s->duplicates);
+}
+
+int values__hide_after(struct values *s, int64_t last, const char *why)
+{
+	if (!s->hidden)
+		s->hidden_after = xcalloc(1, sizeof(*s->hidden_after));
+	s->hidden = why;
+	if (last < 0)
+		free_subset(&s->hidden_after);
+	return s->hidden_after ? set_bit(s->hidden_after, last) : 0;
 }
 
 bool values__has(const struct values *s, int64_t value)
@@ -167,7 +182,7 @@ int64_t values__max(const struct values *s)
 
 int values__drop_below(struct values *s, int64_t value)
 {
-	struct values kept = {.idle_timeout_ns = s->idle_timeout_ns};
+	struct values kept = {.hidden = s->hidden, .idle_timeout_ns = s->idle_timeout_ns};
 	int r;
 
 	if (next(s, 0) < 0 || next(s, 0) >= value)
@@ -215,7 +230,8 @@ json_t *values__ranges(const struct values *s)
 
 void values__reset(struct values *s)
 {
-	values__forget_duplicates(s);
+	free_subset(&s->duplicates);
+	free_subset(&s->hidden_after);
 	free_chunks(s);
 	*s = (struct values){0};
 }

@@ -18,6 +18,9 @@ struct values {
 	size_t n_chunks, cap;
 	size_t n;		   /* number of distinct values */
 	struct values *duplicates; /* those that were added more than once, or NULL */
+	const char *hidden;	   /* why the server may have more values than these, or NULL */
+	/* Each hidden value was stored after one of these. NULL: any value may be hidden. */
+	struct values *hidden_after;
 	/*
 	 * The idle timeout of a long list: each page with new values extends the deadline by this
 	 * much. 0 means one deadline for the whole list.
@@ -36,6 +39,11 @@ int values__add(struct values *s, int64_t value); /* -EMSGSIZE above VALUES_CHUN
 /* Write all values to the file @fd, or add all values from it. Returns 0 or a negative errno. */
 int values__write(const struct values *s, int fd);
 int values__read(struct values *s, int fd);
+/*
+ * Note that for the static reason @why, the server may hide what one of its logs has stored after
+ * the value @last, or all of that log if @last is negative.
+ */
+int values__hide_after(struct values *s, int64_t last, const char *why);
 void values__forget_duplicates(struct values *s);
 bool values__has(const struct values *s, int64_t value);
 int64_t values__max(const struct values *s); /* -1 if the set is empty */

@@ -169,6 +169,7 @@ def classes(t):
     twice = {k for f in finals(t) for s in f.sets.values() for k in s if s[k] > 1}
     return {'final': somewhere, 'lost': acked(t).keys() - somewhere, 'unreplicated': acked(t).keys() & somewhere - everywhere,
             'duplicated': twice, 'duplicated_retries': {k for k in twice if len(adds(t).get(k, ())) > 1},
+            'duplicated_resends': set(),  # No simulated client sends an attempt twice.
             'vanished': (was_read(t) & sent.keys()) - acked(t).keys() - somewhere,
             'recovered': {k for k in somewhere if sent.get(k) == 'unknown'},
             'failed_present': {k for k in somewhere if sent.get(k) == 'fail'}, 'unexpected': somewhere - sent.keys()}
@@ -190,8 +191,8 @@ def lost_or_missing(t, n):
     return at_most(n) if n and (unread or any_final(t, 'changing')) else n
 
 
-@metrics('writes.%s', ['final', 'lost', 'unreplicated', 'duplicated', 'duplicated_retries', 'vanished', 'recovered',
-                       'failed_present', 'unexpected'])
+@metrics('writes.%s', ['final', 'lost', 'unreplicated', 'duplicated', 'duplicated_retries', 'duplicated_resends', 'vanished',
+                       'recovered', 'failed_present', 'unexpected'])
 def writes(t, name):
     if not classes(t):
         return UNKNOWN

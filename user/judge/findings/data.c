@@ -64,7 +64,7 @@ static void missing_writes(struct finding *f)
 			     as_plural(finding__count(f, "writes.set_acked"), "acknowledged write",
 				       "acknowledged writes")
 				     .v,
-			     finals__why_loss_unknown(f->a->writes.all.changing));
+			     f->a->writes.all.why_loss_unknown);
 }
 
 static void unreplicated_writes(struct finding *f)
@@ -91,6 +91,17 @@ static void duplicated_writes(struct finding *f)
 	if (retried)
 		finding__add(f, "; the clients had retried the writes of %s of them",
 			     as_count(retried).v);
+}
+
+static void resent_writes(struct finding *f)
+{
+	int64_t n = finding__count(f, "writes.duplicated_resends");
+
+	if (n)
+		finding__add(
+			f,
+			"%s stored more than once because the client library of chaos sent the write again, which is no fault of the server",
+			as_plural(n, "value was", "values were").v);
 }
 
 static void vanished_writes(struct finding *f)
@@ -292,6 +303,9 @@ const struct finding_type data_findings[] = {
 	 .metrics = {"reads.stale", "reads.set_ok"}},
 	{"reads.staleness", SEVERITY_WARNING, "A replica lagged by 250 ms or more.", stale_replica,
 	 .metrics = {"reads.max_staleness_s"}},
+	{"writes.resent", SEVERITY_WARNING,
+	 "Writes that the client library sent again were stored more than once.", resent_writes,
+	 .metrics = {"writes.duplicated_resends"}},
 	{"writes.missing", SEVERITY_WARNING,
 	 "The final reads lack acknowledged writes, which may not be lost.", missing_writes,
 	 .metrics = {"writes.lost", "writes.set_acked"}},

@@ -9,7 +9,7 @@
  *   - while all lack a write, until nothing has changed for 3 s, and for at most 30 s. If a server
  *     took longer than 2 s to show its own writes during the run, it gets 1.5 times that instead;
  *   - while a queue lacks a message that the server may still hold for a connection that a client
- *     has abandoned, for at most 30 s;
+ *     has abandoned, or a log lacks a write and hides its end, for at most 30 s;
  *   - while a server does not respond, for at most 10 s;
  *   - or else for the time that the experiment has as `settle`.
  * A node of a cluster cannot compare its replicas with those of other nodes. It waits 30 s for the
@@ -63,6 +63,7 @@ enum result {
 struct read_report {
 	_Atomic int result;
 	_Atomic bool misconfigured; /* the server cannot be prepared as the experiment says */
+	_Atomic bool hidden;	    /* see values.hidden */
 	_Atomic int64_t max, missing;
 	_Atomic size_t listed; /* the values, including those of earlier runs */
 	_Atomic uint64_t digest;
@@ -108,6 +109,11 @@ static void record(const struct final_reader *rd, const char *why, bool no_repli
 		fields__redacted(o, "error", why);
 	if ((!why || popped) && rd->values.duplicates)
 		json_object_set_new_nocheck(o, "duplicates", values__ranges(rd->values.duplicates));
+	if (!why && rd->values.hidden)
+		fields__string(o, "hidden", rd->values.hidden);
+	if (!why && rd->values.hidden_after)
+		json_object_set_new_nocheck(o, "hidden_after",
+					    values__ranges(rd->values.hidden_after));
 	if (!why && rd->negative_total)
 		fields__int(o, "negative_total", rd->negative_total);
 	if (no_replica)
@@ -229,6 +235,7 @@ static void read_instance(void *arg)
 	report->max = values__max(&rd->values);
 	report->digest = values__digest(&rd->values) ^ (uint64_t)rd->negative_total;
 	report->missing = ok && rd->attempt ? ledger__missing(rd->load->ledger, &rd->values) : 0;
+	report->hidden = rd->values.hidden != NULL;
 	report->result = ok ? COMPLETE : resp.retry_elsewhere ? REJECTED : NO_RESPONSE;
 }
 
@@ -405,8 +412,8 @@ bool load__has_state(const struct load *l)
 struct final_state {
 	size_t responded, rejecting, unresponsive, remote;
 	bool differ, changed;
-	bool may_requeue; /* see store_ops.requeues */
-	uint64_t digest;  /* of the first replica that has responded */
+	bool held_back; /* missing values may yet appear; see store_ops.requeues and values.hidden */
+	uint64_t digest; /* of the first replica that has responded */
 	/* Whether the reads of the remote instances are included above. */
 	enum { REMOTE_UNKNOWN, REMOTE_AWAITED, REMOTE_INCLUDED } peers;
 	int64_t missing; /* the most writes that a replica lacks */
@@ -430,8 +437,8 @@ struct settling {
 static struct final_state compare_reads(struct settling *s)
 {
 	const struct last_read *first = NULL;
-	struct final_state x = {.may_requeue = s->load->ops->requeues &&
-					       ledger__has_indeterminate_pop(s->load->ledger)};
+	struct final_state x = {.held_back = s->load->ops->requeues &&
+					     ledger__has_indeterminate_pop(s->load->ledger)};
 
 	for (size_t i = 0; i < s->load->n_instances; i++) {
 		const struct final_reader *rd = &s->readers[i];
@@ -446,6 +453,7 @@ static struct final_state compare_reads(struct settling *s)
 		if (rd->result != COMPLETE)
 			continue;
 		x.responded++;
+		x.held_back |= rd->report->hidden;
 		x.changed |= s->last[i].valid && s->last[i].digest != now.digest;
 		s->last[i] = now;
 		first = first ?: &s->last[i];
@@ -472,8 +480,8 @@ static void add_peers(const struct load *l, bool popped, struct final_state *x)
 					(json_int_t)(l->n_instances - x->remote), "responded",
 					x->responded > 0, "declined", x->rejecting > 0,
 					"unresponsive", x->unresponsive > 0, "differ", x->differ,
-					"may_requeue", x->may_requeue, "digest",
-					(json_int_t)x->digest, "missing", (json_int_t)x->missing));
+					"held_back", x->held_back, "digest", (json_int_t)x->digest,
+					"missing", (json_int_t)x->missing));
 	json_object_foreach((json_t *)all, name, o) {
 		const uint64_t digest = (uint64_t)json__integer(o, "digest", 0);
 		const int64_t missing = json__integer(o, "missing", 0);
@@ -481,7 +489,7 @@ static void add_peers(const struct load *l, bool popped, struct final_state *x)
 		known += (size_t)json__integer(o, "instances", 0);
 		x->rejecting += json_is_true(json_object_get(o, "declined"));
 		x->unresponsive += json_is_true(json_object_get(o, "unresponsive"));
-		x->may_requeue |= json_is_true(json_object_get(o, "may_requeue"));
+		x->held_back |= json_is_true(json_object_get(o, "held_back"));
 		if (!json_is_true(json_object_get(o, "responded")))
 			continue;
 		if (!x->responded++)
@@ -530,8 +538,8 @@ static const char *waits_for(const struct settling *s, int64_t ns, int64_t settl
 		return "another machine has not been read yet";
 	if (x->missing && (!quiet || lacks_remote_reads(x)))
 		return "acknowledged writes are missing";
-	if (x->missing && x->may_requeue)
-		return "the server may still hold messages for a connection that was abandoned";
+	if (x->missing && x->held_back)
+		return "the server may still hold messages back";
 	if ((x->unresponsive || !x->responded) && waited < SETTLE_UNRESPONSIVE_NS)
 		return "a server does not respond";
 	if (x->rejecting && waited < REJECTED_NS)

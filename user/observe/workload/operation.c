@@ -24,6 +24,8 @@ static void record(const struct load_client *c, const struct operation *op)
 	fields__int(o, "intent", (int64_t)op->id);
 	if (op->attempt)
 		fields__int(o, "attempt", op->attempt);
+	if (op->response.resent)
+		fields__int(o, "resent", op->response.resent);
 	if (op->value == NO_VALUE)
 		fields__null(o, "value");
 	else

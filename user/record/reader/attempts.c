@@ -36,6 +36,7 @@ static struct history_op merge_attempts(const struct history_op *v, size_t n)
 		    (op.invoke_ns == HISTORY_NONE || v[i].invoke_ns < op.invoke_ns))
 			op.invoke_ns = v[i].invoke_ns;
 		op.attempts += v[i].attempts;
+		op.resent |= v[i].resent;
 	}
 	op.return_ns = v[n - 1].return_ns;
 	return op;

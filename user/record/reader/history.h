@@ -280,6 +280,7 @@ struct history_op {
 	enum cause cause; /* CAUSE_NONE if and only if OP_OK */
 	bool found;	  /* of a successful read: the value was present */
 	bool new_conn;	  /* of an attempt: it opened a new connection */
+	bool resent;	  /* the client library has sent it again by itself */
 	bool merged;	  /* an operation merged from several attempts, which are stored too */
 };
 
@@ -309,6 +310,9 @@ struct history_final {
 	size_t n_ranges;
 	struct history_range *duplicates; /* the values that it has more than once */
 	size_t n_duplicates;
+	const char *hidden; /* why the server may have more values than it showed, or NULL */
+	struct history_range *hidden_after; /* each hidden value was stored after one of these */
+	size_t n_hidden_after;
 	bool no_replica; /* it failed because the node is gone, or rejects reads */
 	bool popped;	 /* @ranges is only the part of a queue that @host has popped */
 	int host;

@@ -564,34 +564,54 @@ static void parse_node(struct event_parser *ep, struct history *h, const json_t 
 	e->status = event__string(ep, o, "status");
 }
 
-/* Returns the action that was running on the node of @e, or NULL. The exit may be noticed late. */
-static const char *action_at(const struct history *h, const struct history_node_event *e)
+/* An exit may be noticed this late. */
+#define EXIT_NOTICED_NS (2 * NS_PER_S)
+/* A server may take this long to shut down. It is the default stop timeout of systemd. */
+#define SHUTDOWN_NS (90 * NS_PER_S)
+
+/* Returns the last action that ran on the node of @e at most @delay_ns before it, or NULL. */
+static const char *action_before(const struct history *h, const struct history_node_event *e,
+				 int64_t delay_ns)
 {
+	int64_t last_ns = e->t_ns - delay_ns;
+	const char *name = NULL;
+
 	for (size_t f = 0; f < h->n_faults; f++)
 		for (size_t i = 0; i < h->faults[f].n_actions; i++) {
 			const struct history_action *a = &h->faults[f].actions[i];
 
 			if (h->endpoint_of[a->node] == h->endpoint_of[e->node] &&
-			    e->t_ns >= a->ran.start_ns && e->t_ns <= a->ran.end_ns + 2 * NS_PER_S)
-				return h->faults[f].name;
+			    a->ran.start_ns <= e->t_ns && a->ran.end_ns >= last_ns) {
+				last_ns = a->ran.end_ns;
+				name = h->faults[f].name;
+			}
 		}
-	return NULL;
+	return name;
 }
 
-/* A server that was told to stop during an action on it, such as a restart, has not crashed. */
+/*
+ * A server that an action on it has told to stop has not crashed. `kill` does not wait for the
+ * shutdown. SIGKILL allows none, so a later one is from someone else, such as the OOM killer.
+ */
 static void attribute_exits(struct history *h)
 {
-	static const char *const stopped[] = {"SIGTERM",	 "SIGINT",
-					      "SIGKILL",	 "exit status 143",
-					      "exit status 130", "exit status 137"};
+	static const struct {
+		const char *signal, *status;
+		int64_t delay_ns;
+	} stops[] = {
+		{"SIGTERM", "exit status 143", SHUTDOWN_NS},
+		{"SIGINT", "exit status 130", SHUTDOWN_NS},
+		{"SIGKILL", "exit status 137", EXIT_NOTICED_NS},
+	};
 
 	for (size_t k = 0; k < h->n_node_events; k++) {
 		struct history_node_event *e = &h->node_events[k];
 
 		for (size_t i = 0;
-		     i < ARRAY_SIZE(stopped) && !e->fault && !strcmp(e->event, "server_exit"); i++)
-			if (!strcmp(e->status, stopped[i]))
-				e->fault = action_at(h, e);
+		     i < ARRAY_SIZE(stops) && !e->fault && !strcmp(e->event, "server_exit"); i++)
+			if (!strcmp(e->status, stops[i].signal) ||
+			    !strcmp(e->status, stops[i].status))
+				e->fault = action_before(h, e, stops[i].delay_ns);
 	}
 }
 
@@ -781,6 +801,7 @@ static void parse_attempt(struct event_parser *ep, struct history *h, const json
 	x->attempt = event__int_or_zero(ep, o, "attempt");
 	x->status = event__int_or_zero(ep, o, "status");
 	x->new_conn = event__bool(ep, o, "conn");
+	x->resent = event__int_or_zero(ep, o, "resent") > 0;
 	x->key = parse_key(ep, h, o);
 	x->attempts = x->invoke_ns != HISTORY_NONE;
 	x->service_ns = x->attempts ? x->return_ns - x->invoke_ns : HISTORY_NONE;
@@ -859,6 +880,8 @@ static void parse_final(struct event_parser *ep, struct history *h, const json_t
 	f->from_ns = event__int(ep, o, "from_ns");
 	f->ranges = parse_ranges(event__json(ep, o, "values"), &f->n_ranges);
 	f->duplicates = parse_ranges(event__json(ep, o, "duplicates"), &f->n_duplicates);
+	f->hidden = event__string(ep, o, "hidden");
+	f->hidden_after = parse_ranges(event__json(ep, o, "hidden_after"), &f->n_hidden_after);
 	total = event__int(ep, o, "negative_total");
 	if (total != HISTORY_NONE && !f->n_ranges) {
 		free(f->ranges);

@@ -131,6 +131,7 @@
 			['lost writes were acknowledged', w.lost_window_s && R.has(w.lost_window_s[0]) ? 'from ' + when(w.lost_window_s[0]) + ' to ' + when(w.lost_window_s[1]) : null],
 			['lost by side', w.lost ? Object.keys(w.lost_by_side || {}).map(k => R.count(w.lost_by_side[k]) + ' at ' + k.replace(/,/g, ', ')).join('; ') : null],
 			['unreplicated (on only some replicas)', count('writes.unreplicated')], ['duplicated', count('writes.duplicated')],
+			['duplicated by a resend of the client library', w.duplicated_resends ? count('writes.duplicated_resends') : null],
 			['vanished (read, and gone later)', count('writes.vanished')], ['failed, but present', count('writes.failed_present')],
 			['recovered (indeterminate, but present)', count('writes.recovered')], ['unexpected (never attempted, but present)', count('writes.unexpected')],
 			['diverged replicas', metric('writes.diverged', v => v ? 'yes' : 'no')],

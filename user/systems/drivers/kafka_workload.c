@@ -10,8 +10,12 @@
  * append. librdkafka itself reports "not persisted" in more cases. Example: a leader that waits for
  * its followers loses the leadership. It has appended the message, but responds that it is not the
  * leader, and librdkafka sends the message again to the next leader. In all such cases the outcome
- * here is unknown. Each partition is read from where it ended before the run to the high watermark
- * at the start of that read. With read_committed, that means waiting for open transactions.
+ * here is unknown, unless the last request succeeds. No setting prevents these resends, so they are
+ * recorded, and the duplicates that they cause are not held against the broker.
+ *
+ * Each partition is read from where it ended before the run to the high watermark at the start of
+ * that read. With read_committed, that means waiting for open transactions. The high watermark
+ * stands still while the ISR is below its minimum, so writes with acks=1 may then be beyond it.
  *
  * librdkafka starts threads, which are in the network namespace of the thread that creates the
  * handle. poll() calls its callbacks in our thread, except those for sent requests and for its log.
@@ -23,6 +27,7 @@
 
 #include <ctype.h>
 #include <inttypes.h>
+#include <limits.h>
 #include <stdatomic.h>
 #include <string.h>
 #include <sys/types.h>
@@ -49,6 +54,7 @@ struct kafka {
 	bool reported;
 	int error, status;
 	int32_t broker; /* to which it was sent last; -1 = none */
+	int64_t last;	/* the last value that was read from the current partition, or NO_VALUE */
 };
 
 /* Where the messages of this run begin in @partition; NULL if that is not tracked. */
@@ -301,11 +307,11 @@ static bool create_topic(struct kafka *k, int64_t deadline_ns, struct response *
 }
 
 /*
- * Set k->partitions and k->replicas from the metadata of the topic, which also refreshes
- * librdkafka's cache. Returns the error of the request or of the topic.
+ * Get the metadata of the topic, which also refreshes librdkafka's cache. Returns the error of the
+ * request or of the topic. Without one, the caller must destroy @ret.
  */
-static int fetch_metadata(struct kafka *k, rd_kafka_t *rk, rd_kafka_topic_t *topic,
-			  int64_t deadline_ns)
+static int request_metadata(struct kafka *k, rd_kafka_t *rk, rd_kafka_topic_t *topic,
+			    int64_t deadline_ns, const struct rd_kafka_metadata **ret)
 {
 	const struct rd_kafka_metadata *md;
 	int error = rd.rd_kafka_metadata(rk, 0, topic, &md, kafka__left_ms(deadline_ns));
@@ -316,12 +322,25 @@ static int fetch_metadata(struct kafka *k, rd_kafka_t *rk, rd_kafka_topic_t *top
 	error = md->topic_cnt == 1 ? md->topics[0].err : RD_KAFKA_RESP_ERR__UNKNOWN_TOPIC;
 	if (!error && md->topics[0].partition_cnt < 1)
 		error = RD_KAFKA_RESP_ERR__UNKNOWN_PARTITION;
-	if (!error) {
-		k->partitions = (unsigned int)md->topics[0].partition_cnt;
-		k->replicas = (unsigned int)md->topics[0].partitions[0].replica_cnt;
-	}
-	rd.rd_kafka_metadata_destroy(md);
+	if (error)
+		rd.rd_kafka_metadata_destroy(md);
+	else
+		*ret = md;
 	return error;
+}
+
+/* Set k->partitions and k->replicas. Returns as request_metadata(). */
+static int fetch_metadata(struct kafka *k, int64_t deadline_ns)
+{
+	const struct rd_kafka_metadata *md;
+	const int error = request_metadata(k, k->rk, k->topic, deadline_ns, &md);
+
+	if (error)
+		return error;
+	k->partitions = (unsigned int)md->topics[0].partition_cnt;
+	k->replicas = (unsigned int)md->topics[0].partitions[0].replica_cnt;
+	rd.rd_kafka_metadata_destroy(md);
+	return 0;
 }
 
 /*
@@ -333,7 +352,7 @@ static bool find_topic(struct kafka *k, int64_t deadline_ns, struct response *re
 
 	for (;;) {
 		const int64_t now = clock__now();
-		const int error = fetch_metadata(k, k->rk, k->topic, deadline_ns);
+		const int error = fetch_metadata(k, deadline_ns);
 
 		if (!error)
 			return true;
@@ -521,10 +540,10 @@ static bool kafka_settings(void *store, struct settings *ret)
 	settings__add_option(ret, "acks", t->acks, DEFAULT_ACKS);
 	for (size_t i = 0; i < ARRAY_SIZE(producer); i++)
 		settings__add(ret, producer[i].key, SETTING_DRIVER, "%s", producer[i].value);
+	settings__add(ret, "resends", SETTING_DRIVER, "when the leader has moved");
 	settings__add_option(ret, "isolation.level", k->store.spec.login->isolation,
 			     KAFKA_ISOLATION);
-	if (!open_producer(k, deadline_ns, &resp) ||
-	    fetch_metadata(k, k->rk, k->topic, deadline_ns))
+	if (!open_producer(k, deadline_ns, &resp) || fetch_metadata(k, deadline_ns))
 		return false;
 	describe_layout(k, &actual, &given);
 	error = describe_config(k, deadline_ns, &actual);
@@ -558,7 +577,9 @@ static void kafka_add(void *store, const struct request *rq, struct response *re
 	enum outcome outcome;
 	char body[24], key[KAFKA_KEY_SIZE];
 	int len = snprintf(body, sizeof(body), "%" PRId64, rq->value);
+	unsigned int sent;
 	void *number;
+	bool reported;
 
 	if (!ensure_producer(k, deadline_ns, resp))
 		return;
@@ -574,9 +595,12 @@ static void kafka_add(void *store, const struct request *rq, struct response *re
 		not_sent(k, rd.rd_kafka_last_error(), resp);
 		return;
 	}
-	if (!await_report(k, deadline_ns)) /* it may still be sent */
+	reported = await_report(k, deadline_ns);
+	sent = atomic_load(&k->sent);
+	resp->resent = sent ? sent - 1 : 0;
+	if (!reported) /* it may still be sent */
 		return response__errno(resp, -ETIMEDOUT, true);
-	outcome = kafka__outcome(k->error, k->status, atomic_load(&k->sent));
+	outcome = kafka__outcome(k->error, k->status, sent);
 	if (k->error == RD_KAFKA_RESP_ERR__UNKNOWN_TOPIC ||
 	    k->error == RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART)
 		k->partitions = 0;
@@ -605,7 +629,7 @@ static bool reads_committed(const struct kafka *k)
  * Add the value of a message. Returns 1 if there are more, 0 for the last before @end, or -EIO with
  * @error set.
  */
-static int add_message(const struct kafka *k, const rd_kafka_message_t *m, int64_t end,
+static int add_message(struct kafka *k, const rd_kafka_message_t *m, int64_t end,
 		       struct values *ret, int *error)
 {
 	const bool eof = m->err == RD_KAFKA_RESP_ERR__PARTITION_EOF;
@@ -618,9 +642,11 @@ static int add_message(const struct kafka *k, const rd_kafka_message_t *m, int64
 		return 1;
 	if (m->err)
 		return -EIO;
-	if (m->offset < end && kafka__value(&k->store.spec, m, &v))
+	if (m->offset < end && kafka__value(&k->store.spec, m, &v)) {
 		if (values__add(ret, v))
 			return -EMSGSIZE;
+		k->last = v;
+	}
 	return m->offset + 1 < end;
 }
 
@@ -675,16 +701,71 @@ static int consume(struct kafka *k, rd_kafka_t *rk, rd_kafka_topic_t *topic, int
 	return r == -ETIMEDOUT && stable < end ? -EBUSY : r;
 }
 
+/* A leader acknowledges a write with acks=all only when the high watermark has passed it. */
+static bool acks_early(const struct kafka *k)
+{
+	return !strcmp(k->store.spec.topic->acks ?: DEFAULT_ACKS, "1");
+}
+
+/* Returns the topic's min.insync.replicas, or the highest possible if the broker does not tell. */
+static int query_min_isr(struct kafka *k)
+{
+	_cleanup_(settings__reset) struct settings config = {0};
+	const char *text;
+	int64_t n;
+
+	describe_config(k, k->store.deadline_ns, &config);
+	text = settings__value(&config, "min.insync.replicas");
+	return text && value__parse(text, strlen(text), &n) && n < INT_MAX ? (int)n : INT_MAX;
+}
+
+/* Kafka limits the minimum to the number of replicas. @min_isr is 0 until it has been queried. */
+static bool is_below_min_isr(struct kafka *k, const struct rd_kafka_metadata_partition *p,
+			     int *min_isr)
+{
+	if (p->isr_cnt >= p->replica_cnt)
+		return false;
+	*min_isr = *min_isr ?: query_min_isr(k);
+	return p->isr_cnt < *min_isr;
+}
+
+/* Read each partition of @t. Returns as consume(). */
+static int read_partitions(struct kafka *k, rd_kafka_t *rk, rd_kafka_topic_t *topic,
+			   const struct rd_kafka_metadata_topic *t, struct values *ret, int *error)
+{
+	static const char why[] =
+		"the ISR is below min.insync.replicas, so Kafka hides the end of the log";
+	int r = 0, min_isr = 0;
+
+	for (int i = 0; !r && i < t->partition_cnt; i++) {
+		const bool hides =
+			acks_early(k) && is_below_min_isr(k, &t->partitions[i], &min_isr);
+
+		k->last = NO_VALUE;
+		r = consume(k, rk, topic, t->partitions[i].id, ret, error);
+		/* A new leader tells no offsets until the high watermark reaches its epoch (KIP-207). */
+		if (hides && r == -EIO && *error == RD_KAFKA_RESP_ERR_LEADER_NOT_AVAILABLE &&
+		    t->partitions[i].leader >= 0)
+			r = 0;
+		if (!r && hides)
+			r = values__hide_after(ret, k->last, why);
+	}
+	return r;
+}
+
 static void read_topic(struct kafka *k, struct values *ret, struct response *resp)
 {
 	int64_t deadline_ns = k->store.deadline_ns;
 	rd_kafka_t *rk = create_handle(k, RD_KAFKA_CONSUMER, deadline_ns);
 	rd_kafka_topic_t *topic = rk ? rd.rd_kafka_topic_new(rk, k->topic_name, NULL) : NULL;
-	int error = topic ? fetch_metadata(k, rk, topic, deadline_ns) : 0;
-	int r = topic && !error ? 0 : -EIO;
+	const struct rd_kafka_metadata *md = NULL;
+	int error = topic ? request_metadata(k, rk, topic, deadline_ns, &md) : 0;
+	int r = -EIO;
 
-	for (unsigned int i = 0; !r && i < k->partitions; i++)
-		r = consume(k, rk, topic, (int32_t)i, ret, &error);
+	if (md) {
+		r = read_partitions(k, rk, topic, md->topics, ret, &error);
+		rd.rd_kafka_metadata_destroy(md);
+	}
 	if (r == -EIO)
 		response__error(resp, OUTCOME_FAIL, "%s", describe_error(k, rk, error));
 	else if (r == -EBUSY)
@@ -700,7 +781,7 @@ static void kafka_list(void *store, struct values *ret, struct response *resp)
 {
 	struct kafka *k = store;
 
-	if (!reads_committed(k) || open_producer(k, k->store.deadline_ns, resp))
+	if (!(reads_committed(k) || acks_early(k)) || open_producer(k, k->store.deadline_ns, resp))
 		read_topic(k, ret, resp);
 }
 

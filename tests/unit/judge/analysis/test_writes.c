@@ -491,6 +491,58 @@ static void as_brute_force(void **state)
 	}
 }
 
+/* Values 1 to 4 are written one after the other, and the final read has only 1 and 3. */
+static void a_hidden_end_proves_only_earlier_losses(void **state)
+{
+	static const struct {
+		const char *after;
+		int proved;
+	} cases[] = {
+		{"", 0}, {",\"hidden_after\":[[1,1],[3,3]]", 0}, {",\"hidden_after\":[[3,3]]", 1}};
+
+	(void)state;
+	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+		_cleanup_json_ json_t *s = NULL;
+		struct ev_record e;
+
+		start(&e);
+		for (int64_t v = 1; v <= 4; v++)
+			ev__add(&e, "n1", v, v * 1000, v * 1000 + 10, "ok");
+		for (int n = 1; n <= 3; n++)
+			ev__line(
+				&e,
+				"{\"t_ns\":30500000000,\"type\":\"final\",\"workload\":\"set\",\"node\":\"n%d\",\"ok\":true,\"values\":[[1,1],[3,3]],\"hidden\":\"the ISR is small\"%s}",
+				n, cases[i].after);
+		s = ev__complete(&e, 31000);
+		assert_number(s, "writes.lost", cases[i].proved ?: 2);
+		assert_int_equal(ev__has_finding(s, "At least 1 of 4"), cases[i].proved);
+		assert_int_equal(ev__has_finding(s, "does not prove a loss: the ISR is small"),
+				 !cases[i].proved);
+	}
+}
+
+/* Values 1 and 2 are stored twice, and the client library has resent 2 and 3. */
+static void a_resend_excuses_only_its_own_duplicate(void **state)
+{
+	_cleanup_json_ json_t *s = NULL;
+	struct ev_record e;
+
+	(void)state;
+	start(&e);
+	for (int v = 1; v <= 3; v++)
+		ev__line(
+			&e,
+			"{\"t_ns\":2000,\"type\":\"op\",\"workload\":\"set\",\"client\":0,\"node\":\"n1\",\"op\":\"add\",\"value\":%d,\"resent\":%d,\"intended_ns\":1000,\"invoke_ns\":1000,\"outcome\":\"ok\"}",
+			v, v - 1);
+	ev__line(
+		&e,
+		"{\"t_ns\":30500000000,\"type\":\"final\",\"workload\":\"set\",\"node\":\"n1\",\"ok\":true,\"values\":[[1,3]],\"duplicates\":[[1,2]]}");
+	s = ev__complete(&e, 31000);
+	assert_number(s, "writes.duplicated", 1);
+	assert_number(s, "writes.duplicated_resends", 1);
+	assert_non_null(ev__finding(s, "writes.resent"));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -503,6 +555,8 @@ int main(void)
 		cmocka_unit_test(only_what_no_replica_has_is_lost),
 		cmocka_unit_test(an_unsettled_system_proves_nothing),
 		cmocka_unit_test(without_a_response_only_the_leader_proves_a_loss),
+		cmocka_unit_test(a_hidden_end_proves_only_earlier_losses),
+		cmocka_unit_test(a_resend_excuses_only_its_own_duplicate),
 		cmocka_unit_test(staleness_and_convergence),
 		cmocka_unit_test(stuck_until_the_end),
 		cmocka_unit_test(relayed_writes),

@@ -147,9 +147,20 @@ static void a_server_that_exits_under_load(void **state)
 static void a_restart_by_an_action_is_no_crash(void **state)
 {
 	static const struct {
-		const char *signal;
+		const char *how;
 		int at_s, crashed;
-	} cases[] = {{"SIGTERM", 10, 0}, {"SIGSEGV", 10, 1}, {"SIGTERM", 20, 1}};
+	} cases[] = {
+		{"\"signal\":\"SIGTERM\"", 9, 1},
+		{"\"signal\":\"SIGTERM\"", 10, 0},
+		{"\"signal\":\"SIGKILL\"", 10, 0},
+		{"\"signal\":\"SIGSEGV\"", 10, 1},
+		/* A shutdown takes time, but not without limit, and SIGKILL allows none. */
+		{"\"signal\":\"SIGTERM\"", 20, 0},
+		{"\"status\":143", 20, 0},
+		{"\"status\":1", 20, 1},
+		{"\"signal\":\"SIGKILL\"", 20, 1},
+		{"\"signal\":\"SIGTERM\"", 110, 1},
+	};
 
 	(void)state;
 	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
@@ -162,9 +173,9 @@ static void a_restart_by_an_action_is_no_crash(void **state)
 			"{\"t_ns\":11000000000,\"type\":\"action\",\"fault\":\"cut\",\"node\":\"n1\",\"command\":\"restart\",\"from_ns\":10000000000,\"to_ns\":11000000000}");
 		ev__line(
 			&e,
-			"{\"t_ns\":%d500000000,\"type\":\"server_exit\",\"node\":\"n1\",\"command\":\"redis-server\",\"signal\":\"%s\"}",
-			cases[i].at_s, cases[i].signal);
-		s = ev__complete(&e, 31000);
+			"{\"t_ns\":%d500000000,\"type\":\"server_exit\",\"node\":\"n1\",\"command\":\"redis-server\",%s}",
+			cases[i].at_s, cases[i].how);
+		s = ev__complete(&e, 120000);
 		assert_number(s, "servers.crashed", cases[i].crashed);
 	}
 }

@@ -1496,7 +1496,7 @@ static const char *why_final_unknown(const struct finals *f, enum checker checke
 	if (f->changing || (f->unsettled && checker != CHECKER_SET))
 		return "the system had not settled when the final reads ended; `settle` sets how long to wait";
 	if (checker == CHECKER_SET && !finals__prove_loss(f))
-		return "a replica did not respond to the final read";
+		return finals__why_loss_unknown(f);
 	return NULL;
 }
 

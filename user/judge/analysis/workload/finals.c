@@ -311,6 +311,33 @@ static void join_popped(const struct history *h, size_t workload, struct finals 
 	range_set__free(&all);
 }
 
+/* A write that was acknowledged before another one was sent is stored before it. */
+static int64_t hidden_from(const struct history *h, const struct history_final *f)
+{
+	int64_t from_ns = INT64_MAX;
+
+	for (size_t i = 0; f->n_hidden_after && i < h->n_ops; i++) {
+		const struct history_op o = history__op(h, i);
+
+		if (o.workload == f->workload && o.kind == OP_ADD && o.invoke_ns != HISTORY_NONE &&
+		    ranges__find(f->hidden_after, f->n_hidden_after, o.value) &&
+		    o.invoke_ns - history__clock_error(h, o.host) < from_ns)
+			from_ns = o.invoke_ns - history__clock_error(h, o.host);
+	}
+	return from_ns == INT64_MAX ? INT64_MIN : from_ns;
+}
+
+/* The read that hides least counts, because a value is lost only if no read has it. */
+static void add_hidden(const struct history *h, const struct history_final *f, struct finals *x)
+{
+	const int64_t from_ns = f->hidden ? hidden_from(h, f) : INT64_MAX;
+
+	if (x->responded && from_ns <= x->hidden_from_ns)
+		return;
+	x->hidden = f->hidden;
+	x->hidden_from_ns = from_ns;
+}
+
 void finals__compute(const struct history *h, size_t workload, const struct claims *claims,
 		     struct finals *ret)
 {
@@ -340,6 +367,7 @@ void finals__compute(const struct history *h, size_t workload, const struct clai
 			continue;
 		}
 		first = first ?: f;
+		add_hidden(h, f, ret);
 		add_replica(ret, f, first);
 		ret->overlapped |= is_overlapped(h, f);
 		range_set__add(&ret->duplicates, f->duplicates, f->n_duplicates);
@@ -370,13 +398,26 @@ int finals__diverged(const struct finals *f)
 }
 
 /* What the leader lacks is gone, even if a replica that did not respond should still have it. */
-bool finals__prove_loss(const struct finals *f)
+static bool are_conclusive(const struct finals *f)
 {
 	return !f->changing && (!(f->unresponsive || f->loading) || f->leader);
 }
 
-const char *finals__why_loss_unknown(bool changing)
+bool finals__prove_loss(const struct finals *f)
 {
-	return changing ? "values were still arriving when the run stopped waiting (see `settle`)"
-			: "a replica did not respond to the final read";
+	return are_conclusive(f) && !f->hidden;
+}
+
+bool finals__prove_loss_of(const struct history *h, const struct finals *f,
+			   const struct history_op *o)
+{
+	return are_conclusive(f) &&
+	       (!f->hidden || o->return_ns + history__clock_error(h, o->host) < f->hidden_from_ns);
+}
+
+const char *finals__why_loss_unknown(const struct finals *f)
+{
+	if (f->changing)
+		return "values were still arriving when the run stopped waiting (see `settle`)";
+	return f->hidden ?: "a replica did not respond to the final read";
 }

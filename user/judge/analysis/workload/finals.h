@@ -37,6 +37,8 @@ struct finals {
 	bool changing;	 /* values were still arriving when the run stopped waiting */
 	bool overlapped; /* another host may have hidden messages from a read of a queue */
 	bool unsettled;	 /* a difference between the replicas may be due to that, or mere lag */
+	const char *hidden;	/* why all reads may lack the end of a log, or NULL */
+	int64_t hidden_from_ns; /* what was acknowledged before this is not hidden */
 	struct range_set any, all, duplicates; /* on any replica; on all; more than once on any */
 };
 
@@ -58,8 +60,11 @@ void finals__free(struct finals *f);
 int finals__diverged(const struct finals *f);
 /* Returns whether a value that no final read has is certainly gone. */
 bool finals__prove_loss(const struct finals *f);
-/* Returns why it is not, as a message; see finals.changing. */
-const char *finals__why_loss_unknown(bool changing);
+/* The same for the value of the acknowledged write @o, which may be too old to be hidden. */
+bool finals__prove_loss_of(const struct history *h, const struct finals *f,
+			   const struct history_op *o);
+/* Returns why finals__prove_loss() is false, as a message. */
+const char *finals__why_loss_unknown(const struct finals *f);
 /* Returns whether both reads succeeded and returned the same values. */
 bool finals__agree(const struct history_final *a, const struct history_final *b);
 

@@ -42,7 +42,7 @@ struct messages messages__count(const struct history *h, size_t workload, const 
 	if (history__is_incomplete(h)) {
 		x.why_unknown = "operations are missing from the record";
 	} else if (!finals__prove_loss(f)) {
-		x.why_unknown = finals__why_loss_unknown(f->changing);
+		x.why_unknown = finals__why_loss_unknown(f);
 	} else {
 		x.why_unknown =
 			"pops that got no response may have removed them; raise its `timeout`, or set `allow: [checks.lost]`";

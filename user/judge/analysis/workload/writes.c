@@ -5,7 +5,8 @@
  *   lost            acknowledged, and on no replica
  *   unreplicated    acknowledged, and on some replicas but not on all
  *   duplicated      more than once on a replica. Adding to a set is idempotent, so this also counts
- *                   if the client has retried the write
+ *                   if the client has retried the write. It does not count if the client library
+ *                   has sent it again by itself, which the experiment cannot prevent
  *   vanished        not acknowledged, but read, and on no replica at the end
  *   recovered       on a replica, after a write whose outcome is unknown
  *   failed_present  on a replica, although every attempt to write it definitely failed
@@ -37,7 +38,7 @@
  */
 struct bitmap_chunk {
 	int64_t base; /* the first value, divided by 64 */
-	uint64_t sent, acked, indeterminate, retried;
+	uint64_t sent, acked, indeterminate, retried, resent;
 };
 
 struct value_bitmap {
@@ -80,6 +81,7 @@ static void collect_writes(const struct history *h, int workload, struct value_b
 		w->acked |= o.outcome == OP_OK ? bit : 0;
 		w->indeterminate |= o.outcome == OP_UNKNOWN ? bit : 0;
 		w->retried |= o.attempts > 1 ? bit : 0;
+		w->resent |= o.resent ? bit : 0;
 	}
 	stable_sort(ret->v, ret->n, sizeof(*ret->v), by_base);
 	for (size_t i = 0; i < ret->n; i++) {
@@ -93,6 +95,7 @@ static void collect_writes(const struct history *h, int workload, struct value_b
 		last->acked |= x.acked;
 		last->indeterminate |= x.indeterminate;
 		last->retried |= x.retried;
+		last->resent |= x.resent;
 	}
 	ret->n = n;
 }
@@ -155,7 +158,10 @@ static void account_value(const struct bitmap_chunk *x, int k, const struct rang
 		return;
 	}
 	ret->unexpected--;
-	ret->duplicated_retries += x->retried >> k & 1 && range_set__has(&f->duplicates, value);
+	if (x->resent >> k & 1)
+		ret->duplicated_resends += range_set__has(&f->duplicates, value);
+	else if (x->retried >> k & 1)
+		ret->duplicated_retries += range_set__has(&f->duplicates, value);
 	if (acked)
 		ret->unreplicated += f->differ && !range_set__has(&f->all, value);
 	else if (x->indeterminate >> k & 1)
@@ -174,12 +180,11 @@ static void account(const struct history *h, const struct timing *t, int workloa
 	collect_writes(h, workload, &bitmap);
 	find_read_values(h, t, workload, &f->any, &read);
 	ret->final = ret->unexpected = range_set__size(&f->any);
-	ret->duplicated = range_set__size(&f->duplicates);
 	for (size_t i = 0; i < bitmap.n; i++)
 		for (int k = 0; k < 64; k++)
 			if (bitmap.v[i].sent >> k & 1)
 				account_value(&bitmap.v[i], k, &read, ret);
-	ret->lost_is_upper_bound = ret->lost && !finals__prove_loss(f);
+	ret->duplicated = range_set__size(&f->duplicates) - ret->duplicated_resends;
 	ret->vanished_is_upper_bound = ret->vanished && !finals__prove_loss(f);
 	ret->unresponsive = f->unresponsive;
 	/* Late values may yet reach all replicas, or only some. */
@@ -289,10 +294,14 @@ static void mark_missing(const struct history *h, const struct timing *t, size_t
 			 const struct history_op *o, const struct value_ack *x, struct writes *w)
 {
 	const int side = t->side_of[workload__location(h, (size_t)o->workload, o->node)];
+	struct workload_writes *of = &w->workloads[o->workload];
 
-	w->op_lost[i] = finals__prove_loss(&w->workloads[o->workload].finals);
+	w->op_lost[i] = finals__prove_loss_of(h, &of->finals, o);
 	if (o->return_ns != x->acked_ns)
 		return;
+	of->lost_proved += w->op_lost[i];
+	if (!w->op_lost[i])
+		of->why_loss_unknown = finals__why_loss_unknown(&of->finals);
 	w->lost.start_ns = o->return_ns < w->lost.start_ns ? o->return_ns : w->lost.start_ns;
 	w->lost.end_ns = o->return_ns > w->lost.end_ns ? o->return_ns : w->lost.end_ns;
 	w->lost_by_side[side] += w->op_lost[i];
@@ -308,7 +317,6 @@ static void analyze_workload(const struct history *h, const struct timing *t,
 
 	finals__compute(h, i, claims, &x->finals);
 	x->diverged = finals__diverged(&x->finals);
-	x->changing = x->finals.changing;
 	if (h->workloads[i].is_set || !strcmp(h->workloads[i].check, "queue"))
 		w->n_replicated += x->finals.responded + x->finals.unresponsive > 1;
 	if (!strcmp(h->workloads[i].check, "queue") && x->finals.responded)
@@ -331,6 +339,7 @@ static void analyze_workload(const struct history *h, const struct timing *t,
 		if (is_lost(&o, known))
 			mark_missing(h, t, k, &o, find_ack(&vs, o.value), w);
 	}
+	x->lost_is_upper_bound = x->lost && !x->lost_proved;
 }
 
 /*
@@ -343,6 +352,7 @@ static void add_up(const struct workload_writes *x, struct workload_writes *all)
 	all->lost += x->lost;
 	all->duplicated += x->duplicated;
 	all->duplicated_retries += x->duplicated_retries;
+	all->duplicated_resends += x->duplicated_resends;
 	all->vanished += x->vanished;
 	all->recovered += x->recovered;
 	all->failed_present += x->failed_present;
@@ -352,7 +362,7 @@ static void add_up(const struct workload_writes *x, struct workload_writes *all)
 	else
 		all->unreplicated += x->unreplicated;
 	all->unresponsive |= x->unresponsive;
-	all->changing |= x->changing;
+	all->why_loss_unknown = all->why_loss_unknown ?: x->why_loss_unknown;
 	if (x->diverged < 0)
 		all->why_unknown =
 			x->finals.differ
@@ -371,7 +381,7 @@ static void bound_totals(struct writes *w)
 	int64_t lost = 0, vanished = 0;
 
 	for (size_t i = 0; i < w->n_workloads; i++) {
-		lost += w->workloads[i].lost_is_upper_bound ? 0 : w->workloads[i].lost;
+		lost += w->workloads[i].lost_proved;
 		vanished += w->workloads[i].vanished_is_upper_bound ? 0 : w->workloads[i].vanished;
 	}
 	w->lost_is_lower_bound = lost && lost < w->all.lost;

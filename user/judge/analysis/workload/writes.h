@@ -22,10 +22,12 @@ struct workload_writes {
 	const char *why_unknown;  /* why @diverged is; only in the totals */
 	int64_t final, lost, unreplicated, duplicated, vanished, recovered, failed_present,
 		unexpected;
-	int64_t duplicated_retries; /* duplicated values whose write was sent more than once */
+	int64_t duplicated_retries;   /* duplicated values whose write was sent more than once */
+	int64_t duplicated_resends;   /* not in @duplicated; see history_op.resent */
+	int64_t lost_proved;	      /* the part of @lost that is certain; not in the totals */
+	const char *why_loss_unknown; /* of the rest, or NULL */
 	bool lost_is_upper_bound, vanished_is_upper_bound;
 	bool unresponsive; /* a replica did not respond: the other counts are lower bounds */
-	bool changing;	   /* values were still arriving when the final reads ended */
 };
 
 struct writes {
