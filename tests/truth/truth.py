@@ -104,3 +104,8 @@ def active(t, w):
     """Returns from when until when the workload `w` was to send."""
     at = w['more'].get('at', 0)
     return at, min(t.s['duration'], at + w['more'].get('for', t.s['duration']))
+
+
+def is_resent(s, op, value):
+    """With `resends`, the client library says that it has sent each odd value again."""
+    return bool(s.get('resends')) and op == 'add' and value % 2 == 1

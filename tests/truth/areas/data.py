@@ -9,7 +9,7 @@ import chaos
 from compare import (ANY, NEVER, OTHERS, UNKNOWN, Expected, at_least, at_most, between, defect, finding, is_number, metric,
                      metrics, one_of, prop)
 from scenario import add_episode, add_fault, add_nodes, add_workload, emptied, family, isolate, uniform
-from truth import fact, fault_windows, operations
+from truth import fact, fault_windows, is_resent, operations
 
 SAMPLING = 0.16  # the sampling interval, plus the batch of writes that one sampled value represents
 BOUND = 1  # a time that is more uncertain than this is reported as a bound
@@ -50,6 +50,7 @@ def anomalies(rng, s):
             add_episode(s, 'forget', ['n1'], 1, 1.5, seconds=2)
         else:
             add_episode(s, what, ['n1'], 2, 3, op='add', ratio=0.5)
+    s['resends'] = not s['real'] and rng.random() < 0.5
 
 
 @family()
@@ -167,9 +168,11 @@ def classes(t):
     somewhere, everywhere = (set().union(*(getattr(f, key) for f in finals(t))) for key in ('any', 'all'))
     sent = {k: outcome(o) for k, o in adds(t).items() if any(a.sent is not None for a in o)}
     twice = {k for f in finals(t) for s in f.sets.values() for k in s if s[k] > 1}
+    resent = {k for k in twice & sent.keys() if is_resent(t.s, 'add', k[1])}
+    twice -= resent
     return {'final': somewhere, 'lost': acked(t).keys() - somewhere, 'unreplicated': acked(t).keys() & somewhere - everywhere,
             'duplicated': twice, 'duplicated_retries': {k for k in twice if len(adds(t).get(k, ())) > 1},
-            'duplicated_resends': set(),  # No simulated client sends an attempt twice.
+            'duplicated_resends': resent,
             'vanished': (was_read(t) & sent.keys()) - acked(t).keys() - somewhere,
             'recovered': {k for k in somewhere if sent.get(k) == 'unknown'},
             'failed_present': {k for k in somewhere if sent.get(k) == 'fail'}, 'unexpected': somewhere - sent.keys()}
@@ -253,6 +256,11 @@ def violated(t, *names):
 
 for _name in ('lost', 'duplicated', 'vanished', 'failed_present', 'unexpected', 'recovered'):
     finding('writes.' + _name)(lambda t, name=_name: violated(t, name))
+
+
+@finding('writes.resent')
+def _(t):
+    return violated(t, 'duplicated_resends')
 
 
 @finding('writes.unreplicated')

@@ -4,7 +4,7 @@ import math
 from collections import Counter, defaultdict, deque
 
 from scenario import HTTP_PORT, KV_PORT
-from truth import Attempt
+from truth import Attempt, is_resent
 from virtual.network import Connection
 from virtual.world import ns
 
@@ -181,6 +181,8 @@ class Workload:
             event['status'] = a.status
         if a.connected and a.op == 'request':
             event['conn'] = True
+        if is_resent(self.world.s, a.op, a.value) and a.sent is not None:
+            event['resent'] = 1
         self.world.record('op', **event)
         self.counts['late' if a.sent is None else 'attempts'] += 1
         if a.outcome == 'ok':
