@@ -99,8 +99,13 @@ spec:
     - {name: end, promql: {url: "http://mon:9090", query: duplicates}, expect: 0, timeout: 30s}
     - {name: always, promql: {url: "http://mon:9090", query: duplicates}, expect: 0, when: always, timeout: 30s}
     - {name: drained, promql: {url: "http://mon:9090", query: pending}, expect: 0, timeout: 30s}
+    - {name: up, promql: {url: "http://mon:9090", query: up}, expect: 1, within: 2m, timeout: 30s}
 END2
 "$CHAOS" run "$tmp/stale.yaml" --out "$tmp/stale" >"$tmp/out" 2>&1
-is "a PromQL invariant waits for the next scrape" "end=fail always=fail drained=pass" \
+is "a PromQL invariant waits for the next scrape" "end=fail always=fail drained=pass up=pass" \
 	"$(jq -r '[.invariants[] | "\(.name)=\(.verdict)"] | join(" ")' "$tmp/stale/summary.json")" || diag "$(cat "$tmp/out")"
+# Both invariants see the same scrape, so the last evaluation of `always` that saw the old one came first.
+check "a result from before the heal does not count for \`within\`" jq -se --slurpfile s "$tmp/stale/summary.json" '
+	(map(select(.probe == "always" and .good).send_ns) | max // 0) / 1e9 - 1 <=
+	$s[0].faults[0].cleared_at_s + $s[0].invariants[3].time_s' "$tmp/stale/events.jsonl"
 finish

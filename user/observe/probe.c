@@ -89,6 +89,8 @@ static void record_health(const struct probe *p, const struct sample *s, bool ab
 	fields__bool(o, "good", s->role != PROBE_ERROR);
 	if (s->status)
 		fields__int(o, "status", s->status);
+	if (s->age_ns)
+		fields__int(o, "age_ns", s->age_ns);
 	set_error(o, s);
 	if (abandoned)
 		fields__bool(o, "abandoned", true);

@@ -427,6 +427,7 @@ static const struct field_spec probe[] = {
 	{"send_ns", TIME, .help = "When it was sent."},
 	{"good", BOOL, REQUIRED, .help = "It got the expected response."},
 	{"status", INT(0, 999), SINCE(2), .help = "The HTTP status."},
+	{"age_ns", DURATION, SINCE(2), .help = "With `promql` and `within`: the age of the oldest scrape when it was sent."},
 	{"cause", CAUSE, SINCE(2), .help = "Why it failed."},
 	{"error", STRING, .help = "The error message."},
 	{"abandoned", BOOL, SINCE(2),

@@ -14,6 +14,7 @@
 #include "systems/transport/http.h"
 #include "lib/memory.h"
 
+#include <math.h>
 #include <string.h>
 
 struct health_probe {
@@ -240,12 +241,13 @@ static void evaluate(struct health_probe *probe, struct sample *s)
 
 /* This is max(time() - timestamp(up)). An age does not depend on the clock of the server. */
 #define SCRAPE_AGE_QUERY "max%28time%28%29-timestamp%28up%29%29"
+#define SCRAPE_AGE_MAX_S 86400
 
 /*
- * Returns 1 if Prometheus has scraped each of its targets since @since_ns, 0 if not, or -EIO. A
- * server without targets gets its samples in another way, of which nothing is known.
+ * Returns the age in ns of the oldest of the latest scrapes of Prometheus, or -EIO. A server without
+ * targets gets its samples in another way, of which nothing is known, so the age is then 0.
  */
-static int has_scraped_since(struct health_probe *probe, int64_t since_ns)
+static int64_t scrape_age(struct health_probe *probe)
 {
 	const struct custom_exchange *own = probe->role.config->exchange;
 	_cleanup_free_ char *url = xasprintf("%.*s%s", (int)(promql__query(own) - own->text),
@@ -253,7 +255,6 @@ static int has_scraped_since(struct health_probe *probe, int64_t since_ns)
 	const struct custom_exchange x = {.via = VIA_HTTP, .text = url, .http = own->http};
 	_cleanup_(cleanup_text) struct text response = {0};
 	struct match_result match = {.response = &response};
-	const int64_t send_ns = clock__now();
 	struct response resp = {0};
 	const char *value, *age;
 
@@ -263,11 +264,22 @@ static int has_scraped_since(struct health_probe *probe, int64_t since_ns)
 	/* A series has the member "value": [TIME, "NUMBER"]. */
 	value = strstr(response.v, "\"value\"");
 	if (!value)
-		return 1;
+		return 0;
 	age = strchr(value + strlen("\"value\""), '"');
 	if (!age)
 		return -EIO;
-	return strtod(age + 1, NULL) * NS_PER_S <= (double)(send_ns - since_ns);
+	return (int64_t)(fmin(fmax(strtod(age + 1, NULL), 0), SCRAPE_AGE_MAX_S) * NS_PER_S);
+}
+
+/* Returns 1 if Prometheus has scraped each of its targets since @since_ns, 0 if not, or -EIO. */
+static int has_scraped_since(struct health_probe *probe, int64_t since_ns, struct sample *s)
+{
+	const int64_t age_ns = scrape_age(probe);
+
+	if (age_ns < 0)
+		return -EIO;
+	s->age_ns = probe->role.config->purpose == PURPOSE_WITHIN ? age_ns : 0;
+	return !age_ns || age_ns <= s->send_ns - since_ns;
 }
 
 /*
@@ -278,7 +290,7 @@ static void evaluate_after_scrape(struct health_probe *probe, struct sample *s)
 {
 	const struct probe_config *c = probe->role.config;
 	const int64_t since_ns = c->earliest_ns + c->quiet_ns;
-	const int r = has_scraped_since(probe, since_ns);
+	const int r = has_scraped_since(probe, since_ns, s);
 	bool has_result;
 
 	if (!probe->give_up_ns)
@@ -303,9 +315,10 @@ static void health_query(void *state, int64_t deadline_ns, struct sample *s)
 
 	probe->store->deadline_ns = deadline_ns;
 	if (c->settles && !probe->scraped && promql__query(c->exchange))
-		evaluate_after_scrape(probe, s);
-	else
-		evaluate(probe, s);
+		return evaluate_after_scrape(probe, s);
+	if (c->purpose == PURPOSE_WITHIN && promql__query(c->exchange))
+		has_scraped_since(probe, 0, s);
+	evaluate(probe, s);
 }
 
 bool health_probe__awaits_data(const struct role_probe *role)

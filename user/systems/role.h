@@ -82,6 +82,7 @@ struct sample {
 	enum probe_role role;
 	enum cause cause; /* only for PROBE_ERROR */
 	int status;	  /* of the HTTP response to a health probe; 0 = none */
+	int64_t age_ns;	  /* of the data in that response at @send_ns, if it is known; or 0 */
 	bool claim;
 	int64_t epoch; /* -1 = none */
 	/* The number of all replicas and of in-sync ones, counting the leader; 0, 0 = not known. */

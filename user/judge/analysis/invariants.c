@@ -156,6 +156,9 @@ static void judge_heal(const struct history *h, const struct timing *t, struct i
 
 		if (x->send_ns < w.start_ns || (x->error && !is_wrong(x)))
 			continue;
+		/* Data from before the heal may also be from before the fault. */
+		if (!x->error && x->send_ns - x->age_ns < w.start_ns)
+			continue;
 		if (!x->error) {
 			if (!held && x->t_ns - since_ns > true_ns)
 				true_ns = x->t_ns - since_ns;

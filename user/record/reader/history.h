@@ -200,6 +200,7 @@ struct history_probe {
 /* Sorted by (probe, node, t_ns). */
 struct history_probe_result {
 	int64_t t_ns, send_ns;
+	int64_t age_ns;	   /* of the data at @send_ns, or 0 */
 	int probe, node;   /* node: HISTORY_OTHER for the host that runs chaos */
 	enum cause cause;  /* CAUSE_NONE: success */
 	int status;	   /* of HTTP; 0: none */

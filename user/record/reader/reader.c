@@ -1088,6 +1088,7 @@ static void parse_probe_result(struct event_parser *ep, struct history *h, const
 	a->probe = event__name(ep, &ep->probes, o, "probe");
 	a->node = event__node(ep, o, "node");
 	a->status = event__has(ep, o, "status") ? (int)event__int(ep, o, "status") : 0;
+	a->age_ns = event__has(ep, o, "age_ns") ? event__int(ep, o, "age_ns") : 0;
 	if (event__bool(ep, o, "good"))
 		return;
 	event__require(ep, o, "error");
