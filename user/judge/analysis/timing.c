@@ -257,6 +257,15 @@ void timing__compute(const struct history *h, struct timing *ret)
 	find_recorded(h, ret);
 }
 
+int64_t timing__all_recorded(const struct history *h, const struct timing *t)
+{
+	int64_t until_ns = INT64_MAX;
+
+	for (size_t i = 0; t->recorded_ns && i < h->n_workloads; i++)
+		until_ns = t->recorded_ns[i] < until_ns ? t->recorded_ns[i] : until_ns;
+	return until_ns;
+}
+
 struct window timing__scheduled(const struct history *h, const struct timing *t, size_t workload)
 {
 	return window__intersect(h->workloads[workload].active, (struct window){0, t->end_ns});

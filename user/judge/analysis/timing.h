@@ -56,6 +56,8 @@ static inline int64_t timing__record_end(const struct timing *t, size_t workload
 }
 
 void timing__compute(const struct history *h, struct timing *ret);
+/* Returns until when the record has the clients of all hosts; INT64_MAX if it lacks none. */
+int64_t timing__all_recorded(const struct history *h, const struct timing *t);
 /* Returns the part of the timeline in which @workload generates load. Its length may be 0. */
 struct window timing__scheduled(const struct history *h, const struct timing *t, size_t workload);
 /* Returns the part of that for which the record has all of its clients. */

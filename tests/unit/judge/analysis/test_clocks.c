@@ -261,6 +261,34 @@ static void a_missing_record_is_no_loss_of_goodput(void **state)
 	}
 }
 
+/* Host a has the primary, and its record ends at 5 s. The replica on b refuses all writes. */
+static void a_missing_primary_is_no_failure(void **state)
+{
+	_cleanup_json_ json_t *s = NULL;
+	struct ev_record e;
+
+	(void)state;
+	ev__run(&e, (struct ev_run){.faults = "",
+				    .more = ",\"cluster\":{\"nodes\":[{\"node\":\"a\",\"segments\":"
+					    "[{\"from_ns\":0,\"to_ns\":5000" MS_JSON
+					    ",\"status\":null}]},{\"node\":\"b\"}]}"});
+	for (int ms = 50; ms < 10000; ms += 100) {
+		if (ms < 5000)
+			acked(&e, 0, 0, ms, ms - 1, ms);
+		ev__line(&e,
+			 "{\"t_ns\":%d" MS_JSON
+			 ",\"type\":\"op\",\"workload\":\"set\",\"client\":1,"
+			 "\"node\":\"n2\",\"host\":\"b\",\"op\":\"add\",\"value\":%d,"
+			 "\"intended_ns\":%d" MS_JSON ",\"invoke_ns\":%d" MS_JSON
+			 ",\"return_ns\":%d" MS_JSON
+			 ",\"outcome\":\"fail\",\"cause\":\"read_only\",\"error\":\"READONLY\"}",
+			 ms + 1, ms + 1, ms, ms, ms + 1);
+	}
+	s = ev__until(&e, 10000, "end");
+	assert_int_equal(json_integer_value(at(s, "requests.failed")), 0);
+	assert_true(json_number_value(at(s, "availability.gap_s")) < 1);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -268,6 +296,7 @@ int main(void)
 		cmocka_unit_test(served_by_another_host),
 		cmocka_unit_test(a_claim_ends_at_another_host),
 		cmocka_unit_test(a_missing_record_is_no_gap),
+		cmocka_unit_test(a_missing_primary_is_no_failure),
 		cmocka_unit_test(a_missing_record_is_no_loss_of_goodput),
 	};
 

@@ -34,7 +34,8 @@ static int64_t max_ns(int64_t a, int64_t b)
 /* The successes of one workload on one side, or of all that side's workloads. */
 struct success_series {
 	const struct demand *demand;
-	int64_t last_ns; /* the start of the current gap, or HISTORY_NONE before the first */
+	int64_t last_ns;  /* the start of the current gap, or HISTORY_NONE before the first */
+	int64_t until_ns; /* later successes may be missing from the record */
 	bool served;
 	struct gap longest;
 };
@@ -48,7 +49,7 @@ void gap__add(struct gap *longest, struct gap x)
 
 static void end_gap(struct success_series *x, int64_t to_ns)
 {
-	const struct window w = {x->last_ns, to_ns};
+	const struct window w = {x->last_ns, to_ns < x->until_ns ? to_ns : x->until_ns};
 	struct window silent;
 	struct unserved u;
 	int64_t ns;
@@ -112,6 +113,8 @@ static void add_gaps(const struct history *h, const struct timing *t, const stru
 
 		v[i] = (struct success_series){demands__of_side(d, i / n, workload), from_ns,
 					       .longest = {HISTORY_NONE, 0, workload}};
+		/* The primary of the replicas that refuse writes may be on a missing host. */
+		v[i].until_ns = v[i].demand->declined ? timing__all_recorded(h, t) : INT64_MAX;
 	}
 	if (from_ns != w.start_ns)
 		visit_results(h, t, x, d, w, v, find_start);

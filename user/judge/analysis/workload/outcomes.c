@@ -222,6 +222,9 @@ static bool is_declined(const struct classifier *c, const struct history_op *o)
 		return c->acks > 0;
 	if (c->h->workloads[o->workload].target >= 0 || last == HISTORY_NONE)
 		return false;
+	/* The writes of the primary may be in the missing record. */
+	if (o->return_ns > timing__all_recorded(c->h, c->t))
+		return true;
 	return o->return_ns - last <= RECENT_NS ||
 	       (o->return_ns - last) / RECENT_WRITES <= c->t->end_ns / w->acks;
 }
