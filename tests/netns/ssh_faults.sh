@@ -567,10 +567,12 @@ like "and the isolation of one of them" '.a. and .b. are both known only by addr
 # ---- jump hosts ----
 
 # Neither end of the control connection knows the hop from the controller to m3, which is no endpoint. Its socket
-# belongs to a ProxyCommand.
+# belongs to a ProxyCommand, which a master that persists has left an orphan.
 set_delay 0
 printf '%s\n' 'Host gate' 'HostName 10.77.0.3' "ProxyCommand python3 $tap_root/tests/tools/delay_proxy.py %h $d/delay" \
+	'ControlMaster auto' 'ControlPersist 30' "ControlPath $d/gate" \
 	'Host behind' 'HostName 10.77.0.2' 'ProxyJump gate' >>"$d/ssh_config"
+"${controller[@]}" ssh -F "$d/ssh_config" gate true >/dev/null 2>&1
 run jump <<-'END'
 	duration: 9s
 	allowHost: true
@@ -578,6 +580,7 @@ run jump <<-'END'
 	faults: [{name: cut, at: 0s, for: 8s, partition: {halves: [here, jump]}}]
 END
 expect "the connection to a jump host survives a partition that is longer than the lease" jump .status '"complete"'
+ssh -F "$d/ssh_config" -O exit gate 2>/dev/null
 
 printf 'Host beyond\nHostName 10.77.0.1\nProxyJump m2\n' >>"$d/ssh_config"
 run forwarder <<-END

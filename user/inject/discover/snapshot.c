@@ -10,6 +10,7 @@
 #include "lib/compare.h"
 #include "lib/file.h"
 
+#include <dirent.h>
 #include <fcntl.h>
 #include <limits.h>
 #include <pwd.h>
@@ -278,9 +279,45 @@ const struct discover_process *snapshot__process(const struct snapshot *s, pid_t
 	return i < s->n_processes && s->processes[i].pid == pid ? &s->processes[i] : NULL;
 }
 
+/* Returns whether the process @pid has a descriptor that /proc shows as @target. */
+static bool has_open(const struct snapshot *s, pid_t pid, const char *target)
+{
+	_cleanup_free_ char *path = xasprintf("%s/proc/%d/fd", s->root, pid);
+	_cleanup_closedir_ DIR *d = opendir(path);
+	char link[64];
+
+	for (const struct dirent *e; d && (e = readdir(d));)
+		if (file__read_link(dirfd(d), e->d_name, link, sizeof(link)) >= 0 &&
+		    !strcmp(link, target))
+			return true;
+	return false;
+}
+
+/* Returns whether the descriptor @fd of @p is a pipe that @ssh has open too. */
+static bool shares_pipe(const struct snapshot *s, const struct discover_process *p, int fd,
+			const struct discover_process *ssh)
+{
+	_cleanup_free_ char *path = xasprintf("%s/proc/%d/fd/%d", s->root, p->pid, fd);
+	char link[64];
+
+	return file__read_link(AT_FDCWD, path, link, sizeof(link)) >= 0 &&
+	       !strncmp(link, "pipe:", strlen("pipe:")) && has_open(s, ssh->pid, link);
+}
+
+/* A master with ControlPersist forks into the background, and leaves its ProxyCommand an orphan. */
+static bool is_piped_to_master(const struct snapshot *s, const struct discover_process *p)
+{
+	for (const struct discover_process *q = s->processes; q < s->processes + s->n_processes;
+	     q++)
+		if (!strcmp(q->comm, "ssh") && !strncmp(q->argv, "ssh: ", strlen("ssh: ")) &&
+		    shares_pipe(s, p, STDIN_FILENO, q) && shares_pipe(s, p, STDOUT_FILENO, q))
+			return true;
+	return false;
+}
+
 bool snapshot__is_ssh(const struct snapshot *s, const struct discover_process *p)
 {
-	if (!strncmp(p->comm, "sshd", strlen("sshd")))
+	if (!strncmp(p->comm, "sshd", strlen("sshd")) || is_piped_to_master(s, p))
 		return true;
 	/* The bound ends the loop if /proc reports a cycle of parents. */
 	for (size_t steps = 0; p && steps <= s->n_processes; steps++) {
