@@ -91,6 +91,8 @@ check "a program is needed only where it runs" "${controller[@]}" "$CHAOS" check
 sed -i 's/\[b\]/[a, b]/' "$d/programs.yaml"
 like "a machine that lacks it is named before the run" 'm1: .*only-here. is not in PATH' \
 	"$("${controller[@]}" "$CHAOS" check "$d/programs.yaml" 2>&1)"
+sed -i 's|only-here|/run/bin/&|' "$d/programs.yaml"
+like "also if it has a path" 'm1: .*only-here. is not an executable file' "$("${controller[@]}" "$CHAOS" check "$d/programs.yaml" 2>&1)"
 with_program uname 'echo Linux sparc64'
 refused "another architecture" m2 'its architecture is sparc64.*install chaos'
 with_program head '/usr/bin/head "$@" >/dev/null; echo "#!/lib/missing"'

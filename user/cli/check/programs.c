@@ -27,6 +27,17 @@ static bool shell_knows(char *name)
 	return n > 0;
 }
 
+static bool may_create_programs(const struct experiment *e)
+{
+	bool any = e->has_lab;
+
+	for (size_t i = 0; i < e->n_faults; i++)
+		any |= e->faults[i].command.line != NULL;
+	for (size_t i = 0; i < e->n_systems; i++)
+		any |= e->systems[i].workload && e->systems[i].workload->setup;
+	return any;
+}
+
 /* Checks the first word of @line, which may be NULL. */
 static int check_line(const struct experiment *e, const char *line, bool sh, struct pos pos,
 		      struct error *err)
@@ -36,9 +47,16 @@ static int check_line(const struct experiment *e, const char *line, bool sh, str
 	/* A script may have a fallback, or define a function. */
 	if (!line || (sh && (strpbrk(line, ";&(\n") || strstr(line, "||"))))
 		return 0;
-	if (argv__split(line, &argv) <= 0 || strpbrk(argv[0], "/$=<>|`*?[{~#") ||
-	    program__is_installed(argv[0]) || (sh && shell_knows(argv[0])))
+	if (argv__split(line, &argv) <= 0 || strpbrk(argv[0], "$=<>|`*?[{~#") ||
+	    program__is_installed(argv[0]) || (sh && !strchr(argv[0], '/') && shell_knows(argv[0])))
 		return 0;
+	if (strchr(argv[0], '/'))
+		return may_create_programs(e)
+			       ? 0
+			       : err__set(
+					 err, -ENOENT,
+					 "%s:%d:%d: `%s` is not an executable file; expected an absolute path, or one from the working directory",
+					 e->file, pos.line, pos.col, argv[0]);
 	return err__set(
 		err, -ENOENT,
 		"%s:%d:%d: `%s` is not in PATH; expected a program that is installed, or its path",

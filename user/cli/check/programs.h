@@ -8,7 +8,7 @@
 
 /*
  * Returns -ENOENT if a probe or a workload of @e that runs on this machine names a program that is
- * not in PATH. A path is not checked, because the run may create that file.
+ * not in PATH. A path is checked too, unless a lab, an action or a `setup` may create that file.
  */
 int programs__check(const struct experiment *e, struct error *err);
 
