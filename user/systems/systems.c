@@ -23,7 +23,7 @@ bool system__has(const char *list, const char *name)
 {
 	size_t len = strlen(name);
 
-	for (const char *p = list; p && (p = strstr(p, name)); p++)
+	for (const char *p = list; len && p && (p = strstr(p, name)); p++)
 		if ((p == list || p[-1] == ' ') && (!p[len] || p[len] == ' '))
 			return true;
 	return false;
