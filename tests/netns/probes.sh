@@ -105,6 +105,7 @@ END2
 is "a PromQL invariant waits for the next scrape" "end=fail always=fail drained=pass up=pass" \
 	"$(jq -r '[.invariants[] | "\(.name)=\(.verdict)"] | join(" ")' "$tmp/stale/summary.json")" || diag "$(cat "$tmp/out")"
 # Both invariants see the same scrape, so the last evaluation of `always` that saw the old one came first.
+# shellcheck disable=SC2016 # $s is for jq
 check "a result from before the heal does not count for \`within\`" jq -se --slurpfile s "$tmp/stale/summary.json" '
 	(map(select(.probe == "always" and .good).send_ns) | max // 0) / 1e9 - 1 <=
 	$s[0].faults[0].cleared_at_s + $s[0].invariants[3].time_s' "$tmp/stale/events.jsonl"

@@ -27,8 +27,8 @@ def rules(rng, s):
     if rng.random() < 0.25:
         s['faults'], s['invariants'], s['command_exits'] = [], [], 12.5
         add_fault(s, 'loss', 2, 8, source='c1', target='n1', probability=1e-9)
-    elif rng.random() < 0.15:
-        s['workloads'] = []
+    elif rng.random() < 0.3:
+        s['workloads'], s['command']['status'] = [], 0
 
 
 def heal(s):
