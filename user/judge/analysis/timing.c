@@ -215,8 +215,7 @@ static void find_sides(const struct history *h, struct timing *t)
 	name_sides(h, t, partitioned);
 }
 
-/* Returns when the record of @host breaks off, or INT64_MAX if it is complete. */
-static int64_t host_end(const struct history *h, int host)
+int64_t timing__host_end(const struct history *h, int host)
 {
 	const struct history_segment *last;
 
@@ -235,7 +234,7 @@ static void find_recorded(const struct history *h, struct timing *t)
 		t->recorded_ns[i] = INT64_MAX;
 	for (size_t i = 0; i < h->n_ops; i++) {
 		const struct history_op o = history__op(h, i);
-		const int64_t end_ns = host_end(h, o.host);
+		const int64_t end_ns = timing__host_end(h, o.host);
 
 		if (end_ns < t->recorded_ns[o.workload])
 			t->recorded_ns[o.workload] = end_ns;

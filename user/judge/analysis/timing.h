@@ -56,6 +56,8 @@ static inline int64_t timing__record_end(const struct timing *t, size_t workload
 }
 
 void timing__compute(const struct history *h, struct timing *ret);
+/* Returns when the record of @host breaks off, or INT64_MAX if it is complete. */
+int64_t timing__host_end(const struct history *h, int host);
 /* Returns until when the record has the clients of all hosts; INT64_MAX if it lacks none. */
 int64_t timing__all_recorded(const struct history *h, const struct timing *t);
 /* Returns the part of the timeline in which @workload generates load. Its length may be 0. */

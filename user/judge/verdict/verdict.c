@@ -141,6 +141,8 @@ static char *why_not_applied(const struct history *h, size_t fault)
 		return xasprintf("was never armed%s%s",
 				 f->waits_for ? ": its trigger did not occur, " : "",
 				 f->waits_for ?: "");
+	if (f->processes_of.n && history__is_incomplete(h))
+		return xstrdup("reached no process in the records that have arrived");
 	if (f->processes_of.n)
 		return xasprintf("reached no process%s",
 				 f->types.n && !strncmp(f->types.v[0], "disk", strlen("disk"))
@@ -548,15 +550,23 @@ static bool is_exempt(const struct judgement *x, const struct evaluation *j)
 
 /*
  * The rest of a run that was cut short could have changed a ratio, a rate or a percentile of all its
- * requests. A guard ends a run on purpose.
+ * requests, or raised a count. If it has also lost a machine, what happened there could explain any
+ * value. A guard ends a run on purpose.
  */
 static bool is_premature(const struct judgement *x, const struct evaluation *j)
 {
 	const struct metric *m = j->e->metric;
 
-	return x->a && strcmp(x->a->h->end.status, "complete") != 0 &&
-	       strcmp(x->a->h->end.status, "aborted") != 0 && m->scope != SCOPE_RUN &&
-	       j->e->phase != IN_BASELINE && m->quantile != 1 &&
+	if (!x->a || !strcmp(x->a->h->end.status, "complete") ||
+	    !strcmp(x->a->h->end.status, "aborted"))
+		return false;
+	if (history__is_incomplete(x->a->h))
+		return true;
+	if (j->e->phase == IN_BASELINE)
+		return false;
+	if (m->unit == UNIT_COUNT)
+		return j->value.number < j->e->number;
+	return m->scope != SCOPE_RUN && m->quantile != 1 &&
 	       (m->unit == UNIT_RATIO || m->unit == UNIT_PER_S || m->unit == UNIT_MS);
 }
 

@@ -289,6 +289,30 @@ static void a_missing_primary_is_no_failure(void **state)
 	assert_true(json_number_value(at(s, "availability.gap_s")) < 1);
 }
 
+/* Most values depend on the events of all machines, so none is trusted if one of them is lost. */
+static void a_lost_machine_fails_no_expectation(void **state)
+{
+	(void)state;
+	for (int lost = 0; lost < 2; lost++) {
+		_cleanup_json_ json_t *s = NULL;
+		struct ev_record e;
+		char more[256];
+
+		snprintf(more, sizeof(more),
+			 ",\"cluster\":{\"nodes\":[{\"node\":\"a\",\"segments\":"
+			 "[{\"from_ns\":0,\"to_ns\":5000" MS_JSON
+			 ",\"status\":%s}]},{\"node\":\"b\"}]}",
+			 lost ? "null" : "\"failed\"");
+		ev__run(&e, (struct ev_run){
+				    .faults = "", .expect = "\"writes.acked == 0\"", .more = more});
+		acked(&e, 0, 0, 1, 3990, 4000);
+		ev__line(&e, "{\"t_ns\":9000" MS_JSON
+			     ",\"type\":\"end\",\"status\":\"failed\",\"reason\":\"lost\"}");
+		s = ev__summary(&e);
+		assert_string_at(s, "verdict", lost ? "unknown" : "fail");
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -296,6 +320,7 @@ int main(void)
 		cmocka_unit_test(served_by_another_host),
 		cmocka_unit_test(a_claim_ends_at_another_host),
 		cmocka_unit_test(a_missing_record_is_no_gap),
+		cmocka_unit_test(a_lost_machine_fails_no_expectation),
 		cmocka_unit_test(a_missing_primary_is_no_failure),
 		cmocka_unit_test(a_missing_record_is_no_loss_of_goodput),
 	};

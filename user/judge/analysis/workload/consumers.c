@@ -203,6 +203,8 @@ static void apply(struct subscription *s, const struct history_consumer_event *e
 		s->active.start_ns = e->t_ns;
 	/* Without a last "stopped", the record is of a run that goes on or has crashed. */
 	s->active.end_ns = e->kind == CONSUMER_STOPPED ? e->t_ns : s->log->h->last_ns;
+	if (s->active.end_ns > timing__host_end(s->log->h, e->host))
+		s->active.end_ns = higher(e->t_ns, timing__host_end(s->log->h, e->host));
 	switch (e->kind) {
 	case CONSUMER_STARTED:
 		c->assignment++;
