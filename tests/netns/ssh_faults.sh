@@ -333,6 +333,16 @@ is "a guard aborts the run" 3 "$status" || diag "$out"
 like "it is named" 'guard: writes.unknown > 0' "$out"
 is "the merged record has it once" 1 "$(grep -c '"type":"guard"' "$d/guard/events.jsonl")"
 expect "a fault has followed the writes of another machine" guard '.faults[0].armed_at_s > 0' true
+
+run hang <<-'END'
+	duration: 40s
+	endpoints: {a: ssh:m1, b: ssh:m2}
+	faults: [{name: cut, after: {writes: 20}, partition: {isolate: b}}]
+	observe: {workloads: [{name: w, system: redis, check: set, endpoints: [b], target: a, rate: 20/s, timeout: 50s}]}
+	guard: [{when: availability.gap > 1s}]
+	settle: 0s
+END
+like "a guard sees requests that hang" 'guard: availability.gap' "$out"
 check "the process runs again" on m2 timeout 30 redis-cli ping
 
 # The delay makes m1 the decider. Later it grows far beyond the lead time that was derived from it.

@@ -88,14 +88,17 @@ static void add_silence(struct demand *d, const struct demand_builder *b, const 
 			size_t workload)
 {
 	const struct history_workload *w = &d->h->workloads[workload];
-	const struct window silence = {b->last_ns, timing__load_end(d->h, t, workload)};
+	const int64_t end_ns = timing__load_end(d->h, t, workload);
+	const struct window silence = {b->last_ns, end_ns < timing__record_end(t, workload)
+							   ? end_ns
+							   : timing__record_end(t, workload)};
 	const bool ended = w->command.exists ? w->command.status != HISTORY_NONE
 					     : history__clients_stopped(d->h);
 
 	if (!b->n || w->command.tests ||
 	    window__length(silence) / SILENT_INTERVALS <= (b->last_ns - w->active.start_ns) / b->n)
 		return;
-	if (!ended && timing__record_end(t, workload) == INT64_MAX)
+	if (!ended)
 		*ARRAY_ADD(d->busy.v, d->busy.n) = silence;
 	else if (w->command.interrupted || w->command.full_load)
 		d->silent = silence;
