@@ -50,7 +50,7 @@ check_file()
 	echo "$out"
 	[[ $status == 0 || (${2-} && $out =~ $absent) ]] || return $status
 }
-absent='no running container|no such pod|no pod here|no interface|no process|does not resolve'
+absent='no running (container|pod)|no such pod|no pod here|no interface|no process|does not resolve'
 lab='lab: {nodes: {web: {}, db: {}}}'
 clients='observe: {workloads: [{name: w, system: http, url: "http://web/"}]}'
 

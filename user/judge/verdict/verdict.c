@@ -403,6 +403,15 @@ static void find_evidence_gaps(const struct analysis *a, struct evidence_gaps *d
 	if (strcmp(e->status, "complete") != 0)
 		add_reason(d->record, "", "the run did not complete: it %s%s%s%s",
 			   was ? "was " : "", e->status, e->reason ? ", " : "", e->reason ?: "");
+	/* A machine that is lost after an abort is not the reason of the end. */
+	for (size_t i = 0; i < h->n_hosts && !strcmp(e->status, "aborted"); i++) {
+		const struct history_host *host = &h->hosts[i];
+
+		if (host->n_segments && !host->segments[host->n_segments - 1].status)
+			add_reason(d->record, "", "the record of %s is missing from %s on",
+				   host->name,
+				   as_time(host->segments[host->n_segments - 1].to_ns).v);
+	}
 	if (e->lost_events > 0)
 		add_reason(d->record, "", "events were lost by the recorder: %lld",
 			   (long long)e->lost_events);
@@ -557,12 +566,11 @@ static bool is_premature(const struct judgement *x, const struct evaluation *j)
 {
 	const struct metric *m = j->e->metric;
 
-	if (!x->a || !strcmp(x->a->h->end.status, "complete") ||
-	    !strcmp(x->a->h->end.status, "aborted"))
+	if (!x->a || !strcmp(x->a->h->end.status, "complete"))
 		return false;
 	if (history__is_incomplete(x->a->h))
 		return true;
-	if (j->e->phase == IN_BASELINE)
+	if (!strcmp(x->a->h->end.status, "aborted") || j->e->phase == IN_BASELINE)
 		return false;
 	if (m->unit == UNIT_COUNT)
 		return j->value.number < j->e->number;

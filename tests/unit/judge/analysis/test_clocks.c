@@ -293,7 +293,8 @@ static void a_missing_primary_is_no_failure(void **state)
 static void a_lost_machine_fails_no_expectation(void **state)
 {
 	(void)state;
-	for (int lost = 0; lost < 2; lost++) {
+	for (int i = 0; i < 4; i++) {
+		const bool lost = i % 2;
 		_cleanup_json_ json_t *s = NULL;
 		struct ev_record e;
 		char more[256];
@@ -306,8 +307,10 @@ static void a_lost_machine_fails_no_expectation(void **state)
 		ev__run(&e, (struct ev_run){
 				    .faults = "", .expect = "\"writes.acked == 0\"", .more = more});
 		acked(&e, 0, 0, 1, 3990, 4000);
-		ev__line(&e, "{\"t_ns\":9000" MS_JSON
-			     ",\"type\":\"end\",\"status\":\"failed\",\"reason\":\"lost\"}");
+		ev__line(&e,
+			 "{\"t_ns\":9000" MS_JSON
+			 ",\"type\":\"end\",\"status\":\"%s\",\"reason\":\"why\"}",
+			 i < 2 ? "failed" : "aborted");
 		s = ev__summary(&e);
 		assert_string_at(s, "verdict", lost ? "unknown" : "fail");
 	}
