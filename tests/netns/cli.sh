@@ -378,6 +378,8 @@ like "a guard on an invariant that is evaluated at the end" ':17:19: warning: in
 	"$("$CHAOS" check "$tmp/late.yaml" 2>&1)"
 sed 's/^  faults:$/&\n    - {name: all, at: 0s, to: n1, loss: 1}/' "$file" >"$tmp/late.yaml"
 like "a probability without a unit" ': warning: .* 1 is 100%' "$("$CHAOS" check "$tmp/late.yaml" 2>&1)"
+sed 's/when: "[^"]*"/when: "faults[cut].dropped > 5"/' "$file" >"$tmp/late.yaml"
+like "a guard on the counter of an edge" ':17:19: warning: .*hits.dropped' "$("$CHAOS" check "$tmp/late.yaml" 2>&1)"
 usage_error "a guard on an unknown fault" ':17:26: no fault `cuts`; did you mean `cut`?' check "$tmp/nosuch.yaml"
 check "a run with a lab" eval '"$CHAOS" run -q "$file" --out "$tmp/together" >"$tmp/quiet" 2>&1'
 is "with -q it prints nothing" "" "$(cat "$tmp/quiet")"

@@ -355,6 +355,10 @@ static void warn_ineffective_guards(const struct experiment *e)
 			fprintf(stderr,
 				"chaos: %s:%d:%d: warning: this metric is only known after the run, from the final reads: the guard never triggers\n",
 				e->file, g->pos.line, g->pos.col + g->quoted);
+		if (expect__is_about_edge(g->text))
+			fprintf(stderr,
+				"chaos: %s:%d:%d: warning: this counter is that of one edge, which the guard may not see while the fault is active; use a total such as `faults[NAME].hits.dropped`\n",
+				e->file, g->pos.line, g->pos.col + g->quoted);
 		for (const struct probe_spec *p = e->probes; p && p < e->probes + e->n_probes; p++)
 			if (p->config.purpose == PURPOSE_END &&
 			    expect__names_invariant(g->text, p->resource))

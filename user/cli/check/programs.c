@@ -47,7 +47,7 @@ static int check_line(const struct experiment *e, const char *line, bool sh, str
 	/* A script may have a fallback, or define a function. */
 	if (!line || (sh && (strpbrk(line, ";&(\n") || strstr(line, "||"))))
 		return 0;
-	if (argv__split(line, &argv) <= 0 || strpbrk(argv[0], "$=<>|`*?[{~#") ||
+	if (argv__split(line, &argv) <= 0 || strpbrk(argv[0], sh ? "$=<>|`*?[{~#" : "$") ||
 	    program__is_installed(argv[0]) || (sh && !strchr(argv[0], '/') && shell_knows(argv[0])))
 		return 0;
 	if (strchr(argv[0], '/'))

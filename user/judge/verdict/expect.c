@@ -904,6 +904,14 @@ bool expect__has_lost_source(const char *text, const struct history *h)
 	return false;
 }
 
+bool expect__is_about_edge(const char *text)
+{
+	_cleanup_(cleanup_expect) struct expect *e = NULL;
+	struct error err = {0};
+
+	return !expect__parse(text, &e, &err) && strstr(e->metric->path, ".edges[");
+}
+
 bool expect__needs_final_reads(const char *text)
 {
 	_cleanup_(cleanup_expect) struct expect *e = NULL;

@@ -91,6 +91,8 @@ int expect__check(const char *text, const struct expect_names *names, int *ret_c
  * it can never abort the run. @text must have passed expect__check().
  */
 bool expect__needs_final_reads(const char *text);
+/* Returns whether the metric of @text is a counter of one edge of a fault. */
+bool expect__is_about_edge(const char *text);
 
 /* Returns whether @text is about the invariant @name. */
 bool expect__names_invariant(const char *text, const char *name);
