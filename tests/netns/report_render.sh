@@ -54,7 +54,7 @@ like "redis: p95" '<td>p95</td><td class="n">[0-9]' "$page"
 shape etcd 12 pass etcd
 like "etcd: nothing was lost, so the lost-write navigation is hidden" 'id="lost" hidden' "$page"
 shape nine-nodes 31 fail redis --nodes 9 --faults 2
-shape cluster 12 fail redis --cluster
+shape cluster 12 unknown redis --cluster
 like "cluster: a lane names its host" 'class="lab" title="n2, on worker-b">' "$page"
 like "cluster: missing records are reported before the findings" 'class="banner">The run is not complete: failed, no record came from node worker-d' "$page"
 like "cluster: and come first in the table of nodes" '<tbody><tr><td class="id">worker-d</td><td[^>]*><b class="lv-error">none: it has not reported' "$page"

@@ -657,7 +657,7 @@ defect('idle: a pause of seconds is demand', DEMAND, '(250 * NS_PER_MS)', '(2500
        family='sparse', caught_by='availability.gap_s')
 defect('idle: it ends an outage between two failures', DEMAND, 'part.end_ns < failing.start_ns ||', 'failing.end_ns >= 0 ||',
        family='sparse', caught_by='availability.outage_s')
-defect('idle: the silence of a command that has ended is an outage', DEMAND, 'if (!ended && ', 'if ((!ended || w->command.exists) && ',
+defect('idle: the silence of a command that has ended is an outage', DEMAND, 'if (!ended)', 'if (!ended || w->command.exists)',
        family='sparse', caught_by='availability.outage_s')
 defect('idle: a request that was overtaken is demand', DEMAND, 'if (later < b->served.n)', 'if (later > b->served.n)',
        family='stragglers', caught_by='availability.gap_s')

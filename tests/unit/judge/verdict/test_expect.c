@@ -505,10 +505,14 @@ static void a_gap_elsewhere_makes_only_the_run_unknown(void **state)
 static void a_fail_stays_a_fail(void **state)
 {
 	(void)state;
-	verdict((struct run_defects){.expect = "writes.acked >= 2",
+	verdict((struct run_defects){.expect = "writes.acked == 0",
 				     .no_final = true,
 				     .lost_events = 4},
 		"fail", NULL);
+	/* But the rest of a run that was cut short could have raised a count. */
+	verdict((struct run_defects){.status = "failed", .expect = "writes.acked >= 2"}, "unknown",
+		"did not complete");
+	verdict((struct run_defects){GOOD, .expect = "writes.acked >= 2"}, "fail", NULL);
 	verdict((struct run_defects){.status = "failed", .expect = "status == complete"}, "fail",
 		NULL);
 	verdict((struct run_defects){GOOD, .expect = "split_brain.level != L0", .gap = true},
