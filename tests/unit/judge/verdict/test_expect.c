@@ -506,6 +506,7 @@ static void a_fail_stays_a_fail(void **state)
 {
 	(void)state;
 	verdict((struct run_defects){.expect = "writes.acked == 0",
+				     .dropped = 5,
 				     .no_final = true,
 				     .lost_events = 4},
 		"fail", NULL);
