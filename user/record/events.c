@@ -241,7 +241,7 @@ static const struct field_spec op[] = {
 	{"intent", VALUE, .help = "The id of the operation in its workload, which its attempts share."},
 	{"attempt", INT(0, INT_MAX), .help = "The number of the attempt, from 0."},
 	{"resent", INT(0, INT_MAX), SINCE(2),
-	 .help = "How often the client library sent this attempt again by itself. The server may store each copy."},
+	 .help = "How often the client library retried this attempt internally. The server may store each copy."},
 	{"value", VALUE, .help = "The value that is written, read or looked for; of `use`, the token; of `transfer`, the amount."},
 	{"key", INT(0, HISTORY_KEY_MAX), OR(STRING), .help = "The key."},
 	{"to_key", COUNT, SINCE(2), .help = "The account to which a transfer goes; `key` is the one that it comes from."},

@@ -88,8 +88,8 @@ struct response {
 	int64_t value;	  /* result of ACTION_READ, INC and POP if OK; may be NO_VALUE */
 	int64_t token; /* ACTION_ACQUIRE: the token; ACTION_USE: the number of this use, from 1 */
 	int status;    /* of HTTP, if the operation of a custom system has failed; otherwise 0 */
-	unsigned int resent; /* how often the client library has sent the request again by itself */
-	bool non_retryable;  /* a precondition failed, so a retry is pointless */
+	unsigned int resent;  /* how often the client library has retried the request internally */
+	bool non_retryable;   /* a precondition failed, so a retry is pointless */
 	bool retry_elsewhere; /* this server rejected it; another (the leader) may accept it */
 	char error[128];
 	/* With store_ops.routes: the address or id of the server that responded; "": not known. */

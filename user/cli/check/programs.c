@@ -11,7 +11,7 @@
 
 #define SHELL_TIMEOUT_NS (10 * NS_PER_S)
 
-/* The shell also knows its keywords and built-in commands. If it cannot be asked, it may. */
+/* The shell also knows its keywords and built-in commands. If it does not start, none is refused. */
 static bool shell_knows(char *name)
 {
 	char *argv[] = {(char *)"/bin/sh", (char *)"-c", (char *)"command -v -- \"$0\"", name,
@@ -50,13 +50,13 @@ static int check_line(const struct experiment *e, const char *line, bool sh, str
 	if (argv__split(line, &argv) <= 0 || strpbrk(argv[0], sh ? "$=<>|`*?[{~#" : "$") ||
 	    program__is_installed(argv[0]) || (sh && !strchr(argv[0], '/') && shell_knows(argv[0])))
 		return 0;
+	if (strchr(argv[0], '/') && may_create_programs(e))
+		return 0;
 	if (strchr(argv[0], '/'))
-		return may_create_programs(e)
-			       ? 0
-			       : err__set(
-					 err, -ENOENT,
-					 "%s:%d:%d: `%s` is not an executable file; expected an absolute path, or one from the working directory",
-					 e->file, pos.line, pos.col, argv[0]);
+		return err__set(
+			err, -ENOENT,
+			"%s:%d:%d: `%s` is not an executable file; expected an absolute path, or one from the working directory",
+			e->file, pos.line, pos.col, argv[0]);
 	return err__set(
 		err, -ENOENT,
 		"%s:%d:%d: `%s` is not in PATH; expected a program that is installed, or its path",

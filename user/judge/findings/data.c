@@ -100,7 +100,7 @@ static void resent_writes(struct finding *f)
 	if (n)
 		finding__add(
 			f,
-			"%s stored more than once because the client library of chaos sent the write again, which is no fault of the server",
+			"%s stored more than once because the client library of chaos retried the write, so the server is not the cause",
 			as_plural(n, "value was", "values were").v);
 }
 
@@ -304,7 +304,7 @@ const struct finding_type data_findings[] = {
 	{"reads.staleness", SEVERITY_WARNING, "A replica lagged by 250 ms or more.", stale_replica,
 	 .metrics = {"reads.max_staleness_s"}},
 	{"writes.resent", SEVERITY_WARNING,
-	 "Writes that the client library sent again were stored more than once.", resent_writes,
+	 "Writes that the client library retried were stored more than once.", resent_writes,
 	 .metrics = {"writes.duplicated_resends"}},
 	{"writes.missing", SEVERITY_WARNING,
 	 "The final reads lack acknowledged writes, which may not be lost.", missing_writes,

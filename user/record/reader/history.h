@@ -281,7 +281,7 @@ struct history_op {
 	enum cause cause; /* CAUSE_NONE if and only if OP_OK */
 	bool found;	  /* of a successful read: the value was present */
 	bool new_conn;	  /* of an attempt: it opened a new connection */
-	bool resent;	  /* the client library has sent it again by itself */
+	bool resent;	  /* the client library has retried it internally */
 	bool merged;	  /* an operation merged from several attempts, which are stored too */
 };
 
