@@ -212,6 +212,25 @@ static void two_bugs(const struct trial *t, struct trial_result *r)
 		violate(r, LOST);
 }
 
+/* Any kill loses writes, so the outage after a long one never occurs alone. */
+static void outage_behind_a_loss(const struct trial *t, struct trial_result *r)
+{
+	if (on_leader(t, CLASS_ACTION + TRIAL_KILL))
+		violate(r, LOST);
+	if (on_leader(t, CLASS_ACTION + TRIAL_KILL) >= 2 * S)
+		violate(r, OUTAGE);
+}
+
+static void test_violation_that_shrinking_drops(void **state)
+{
+	(void)state;
+	search(outage_behind_a_loss, (struct search_policy){0}, 1, 150);
+	assert_int_equal(found.n, 2);
+	assert_string_equal(found.v[1].violation.expr, OUTAGE);
+	assert_int_equal(found.v[1].stage, STAGE_DONE);
+	assert_in_range(found.v[1].trial.v[0].for_ns, 2 * S, 4 * S);
+}
+
 static void test_second_bug(void **state)
 {
 	(void)state;
@@ -368,6 +387,7 @@ int main(void)
 		cmocka_unit_test(test_length_of_the_failure),
 		cmocka_unit_test(test_what_was_not_tried),
 		cmocka_unit_test(test_second_bug),
+		cmocka_unit_test(test_violation_that_shrinking_drops),
 		cmocka_unit_test(test_first_only),
 		cmocka_unit_test(test_confirmed_after_the_budget),
 		cmocka_unit_test(test_shrinking_keeps_its_violation),

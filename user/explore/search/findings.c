@@ -293,13 +293,12 @@ void findings__derive(const struct strategy *s, const struct search_policy *poli
 	for (size_t i = 0; i < s->n; i++) {
 		const struct trial_entry *x = &s->v[i];
 
-		if (!x->trial.n || x->result.verdict != RESULT_FAIL ||
-		    (x->result.availability_only && all.overloaded))
+		if (!x->trial.n || x->result.verdict != RESULT_FAIL)
 			continue;
 		for (size_t k = 0; k < x->result.n_violations; k++) {
 			const struct violation *v = &x->result.violations[k];
 
-			if (v->availability == x->result.availability_only &&
+			if (!(v->availability && all.overloaded) &&
 			    !is_known(s, &all, &x->trial, &x->result, v->expr))
 				add(s, &host, x, v, &all);
 		}

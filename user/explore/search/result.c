@@ -334,7 +334,7 @@ void trial_result__from_summary(const json_t *summary, int status, bool only_fau
 	if (!summary || (status > 1 && !is_aborted(summary))) {
 		*ret = (struct trial_result){.verdict = RESULT_INVALID};
 		snprintf(ret->reason, sizeof(ret->reason), "%s",
-			 first_string(summary, "verdict_reasons", "the run did not complete"));
+			 first_string(summary, "findings", "the run did not complete"));
 		utf8__trim(ret->reason);
 		return;
 	}
