@@ -768,7 +768,7 @@ spec:
                                   none:
                                     minLength: 1
                                     type: string
-                                    description: "Regular expression for a response line that indicates completion with no value, or with a different value than expected. The body of a proxy's error, such as 502, never matches."
+                                    description: "Regular expression for a response line that indicates completion with no value, or with a different value than expected. An HTTP status of 500 or more matches only a pattern such as `^HTTP 500`."
                                   value:
                                     minLength: 1
                                     type: string
@@ -853,7 +853,7 @@ spec:
                                   none:
                                     minLength: 1
                                     type: string
-                                    description: "Regular expression for a response line that indicates completion with no value, or with a different value than expected. The body of a proxy's error, such as 502, never matches."
+                                    description: "Regular expression for a response line that indicates completion with no value, or with a different value than expected. An HTTP status of 500 or more matches only a pattern such as `^HTTP 500`."
                                   value:
                                     minLength: 1
                                     type: string
@@ -938,7 +938,7 @@ spec:
                                   none:
                                     minLength: 1
                                     type: string
-                                    description: "Regular expression for a response line that indicates completion with no value, or with a different value than expected. The body of a proxy's error, such as 502, never matches."
+                                    description: "Regular expression for a response line that indicates completion with no value, or with a different value than expected. An HTTP status of 500 or more matches only a pattern such as `^HTTP 500`."
                                   value:
                                     minLength: 1
                                     type: string
@@ -1028,7 +1028,7 @@ spec:
                                   none:
                                     minLength: 1
                                     type: string
-                                    description: "Regular expression for a response line that indicates completion with no value, or with a different value than expected. The body of a proxy's error, such as 502, never matches."
+                                    description: "Regular expression for a response line that indicates completion with no value, or with a different value than expected. An HTTP status of 500 or more matches only a pattern such as `^HTTP 500`."
                                   value:
                                     minLength: 1
                                     type: string
@@ -1113,7 +1113,7 @@ spec:
                                   none:
                                     minLength: 1
                                     type: string
-                                    description: "Regular expression for a response line that indicates completion with no value, or with a different value than expected. The body of a proxy's error, such as 502, never matches."
+                                    description: "Regular expression for a response line that indicates completion with no value, or with a different value than expected. An HTTP status of 500 or more matches only a pattern such as `^HTTP 500`."
                                   value:
                                     minLength: 1
                                     type: string
@@ -1203,7 +1203,7 @@ spec:
                                   none:
                                     minLength: 1
                                     type: string
-                                    description: "Regular expression for a response line that indicates completion with no value, or with a different value than expected. The body of a proxy's error, such as 502, never matches."
+                                    description: "Regular expression for a response line that indicates completion with no value, or with a different value than expected. An HTTP status of 500 or more matches only a pattern such as `^HTTP 500`."
                                   value:
                                     minLength: 1
                                     type: string
@@ -1288,7 +1288,7 @@ spec:
                                   none:
                                     minLength: 1
                                     type: string
-                                    description: "Regular expression for a response line that indicates completion with no value, or with a different value than expected. The body of a proxy's error, such as 502, never matches."
+                                    description: "Regular expression for a response line that indicates completion with no value, or with a different value than expected. An HTTP status of 500 or more matches only a pattern such as `^HTTP 500`."
                                   value:
                                     minLength: 1
                                     type: string
@@ -1373,7 +1373,7 @@ spec:
                                   none:
                                     minLength: 1
                                     type: string
-                                    description: "Regular expression for a response line that indicates completion with no value, or with a different value than expected. The body of a proxy's error, such as 502, never matches."
+                                    description: "Regular expression for a response line that indicates completion with no value, or with a different value than expected. An HTTP status of 500 or more matches only a pattern such as `^HTTP 500`."
                                   value:
                                     minLength: 1
                                     type: string
@@ -1463,7 +1463,7 @@ spec:
                                   none:
                                     minLength: 1
                                     type: string
-                                    description: "Regular expression for a response line that indicates completion with no value, or with a different value than expected. The body of a proxy's error, such as 502, never matches."
+                                    description: "Regular expression for a response line that indicates completion with no value, or with a different value than expected. An HTTP status of 500 or more matches only a pattern such as `^HTTP 500`."
                                   value:
                                     minLength: 1
                                     type: string
@@ -1548,7 +1548,7 @@ spec:
                                   none:
                                     minLength: 1
                                     type: string
-                                    description: "Regular expression for a response line that indicates completion with no value, or with a different value than expected. The body of a proxy's error, such as 502, never matches."
+                                    description: "Regular expression for a response line that indicates completion with no value, or with a different value than expected. An HTTP status of 500 or more matches only a pattern such as `^HTTP 500`."
                                   value:
                                     minLength: 1
                                     type: string
@@ -1638,7 +1638,7 @@ spec:
                                   none:
                                     minLength: 1
                                     type: string
-                                    description: "Regular expression for a response line that indicates completion with no value, or with a different value than expected. The body of a proxy's error, such as 502, never matches."
+                                    description: "Regular expression for a response line that indicates completion with no value, or with a different value than expected. An HTTP status of 500 or more matches only a pattern such as `^HTTP 500`."
                                   value:
                                     minLength: 1
                                     type: string
@@ -1723,7 +1723,7 @@ spec:
                                   none:
                                     minLength: 1
                                     type: string
-                                    description: "Regular expression for a response line that indicates completion with no value, or with a different value than expected. The body of a proxy's error, such as 502, never matches."
+                                    description: "Regular expression for a response line that indicates completion with no value, or with a different value than expected. An HTTP status of 500 or more matches only a pattern such as `^HTTP 500`."
                                   value:
                                     minLength: 1
                                     type: string
@@ -1808,7 +1808,7 @@ spec:
                                   none:
                                     minLength: 1
                                     type: string
-                                    description: "Regular expression for a response line that indicates completion with no value, or with a different value than expected. The body of a proxy's error, such as 502, never matches."
+                                    description: "Regular expression for a response line that indicates completion with no value, or with a different value than expected. An HTTP status of 500 or more matches only a pattern such as `^HTTP 500`."
                                   value:
                                     minLength: 1
                                     type: string
@@ -1898,7 +1898,7 @@ spec:
                                   none:
                                     minLength: 1
                                     type: string
-                                    description: "Regular expression for a response line that indicates completion with no value, or with a different value than expected. The body of a proxy's error, such as 502, never matches."
+                                    description: "Regular expression for a response line that indicates completion with no value, or with a different value than expected. An HTTP status of 500 or more matches only a pattern such as `^HTTP 500`."
                                   value:
                                     minLength: 1
                                     type: string
@@ -1983,7 +1983,7 @@ spec:
                                   none:
                                     minLength: 1
                                     type: string
-                                    description: "Regular expression for a response line that indicates completion with no value, or with a different value than expected. The body of a proxy's error, such as 502, never matches."
+                                    description: "Regular expression for a response line that indicates completion with no value, or with a different value than expected. An HTTP status of 500 or more matches only a pattern such as `^HTTP 500`."
                                   value:
                                     minLength: 1
                                     type: string
@@ -2068,7 +2068,7 @@ spec:
                                   none:
                                     minLength: 1
                                     type: string
-                                    description: "Regular expression for a response line that indicates completion with no value, or with a different value than expected. The body of a proxy's error, such as 502, never matches."
+                                    description: "Regular expression for a response line that indicates completion with no value, or with a different value than expected. An HTTP status of 500 or more matches only a pattern such as `^HTTP 500`."
                                   value:
                                     minLength: 1
                                     type: string
@@ -2158,7 +2158,7 @@ spec:
                                   none:
                                     minLength: 1
                                     type: string
-                                    description: "Regular expression for a response line that indicates completion with no value, or with a different value than expected. The body of a proxy's error, such as 502, never matches."
+                                    description: "Regular expression for a response line that indicates completion with no value, or with a different value than expected. An HTTP status of 500 or more matches only a pattern such as `^HTTP 500`."
                                   value:
                                     minLength: 1
                                     type: string
@@ -2243,7 +2243,7 @@ spec:
                                   none:
                                     minLength: 1
                                     type: string
-                                    description: "Regular expression for a response line that indicates completion with no value, or with a different value than expected. The body of a proxy's error, such as 502, never matches."
+                                    description: "Regular expression for a response line that indicates completion with no value, or with a different value than expected. An HTTP status of 500 or more matches only a pattern such as `^HTTP 500`."
                                   value:
                                     minLength: 1
                                     type: string
@@ -2331,7 +2331,7 @@ spec:
                               none:
                                 minLength: 1
                                 type: string
-                                description: "Regular expression for a response line that indicates completion with no value, or with a different value than expected. The body of a proxy's error, such as 502, never matches."
+                                description: "Regular expression for a response line that indicates completion with no value, or with a different value than expected. An HTTP status of 500 or more matches only a pattern such as `^HTTP 500`."
                               value:
                                 minLength: 1
                                 type: string

@@ -242,8 +242,8 @@ def time_without_success(t, variants):
                                     *[UNKNOWN] * (None in variants)))
 
 
-def gaps_in(t, ops, start, end, unsent):
-    clients, times = Clients(t, ops, unsent), [x for x in successes(t, ops) if start <= x <= end]
+def gaps_in(t, ops, start, end, unsent, redirects=()):
+    clients, times = Clients(t, ops, unsent), sorted(x for x in [*successes(t, ops), *redirects] if start <= x <= end)
     return longest([clients.unserved(a, b) for a, b in pairwise([start] + times + [end])] + [(0, 0)] * bool(times))
 
 
@@ -251,7 +251,8 @@ def gaps_in(t, ops, start, end, unsent):
 def gaps(t, most):
     """
     Returns the longest gap of each side, if all that may count against the service does (`most`), or only what certainly does.
-    A gap counts from the first request or partition. Clients that have only replicas have none.
+    A gap counts from the first request or partition. Clients that have only replicas have none. Outside of the cut, the clients
+    of a replica could go to a primary on another side.
     """
     declined, found = set(map(id, refusals(t)[not most])), {}
     for name, all_ops in sides(t).items():
@@ -262,7 +263,8 @@ def gaps(t, most):
                 continue
             due = [o[0].due for o in ops if id(o) not in declined and (most or o[0].sent is not None and o[-1].cause != 'stalled')]
             start = min(due + [a for a, _ in partition_windows(t)], default=None)
-            times += [gaps_in(t, ops, start, t.end, most)] if start is not None else []
+            redirects = [o[-1].ended for o in ops if not most and id(o) in declined and not any(a < o[-1].ended < b for a, b in partition_windows(t))]
+            times += [gaps_in(t, ops, start, t.end, most, redirects)] if start is not None else []
         found[name] = longest(times)
     return found
 

@@ -242,11 +242,17 @@ def rank_of(name, n):
 
 def percentile(t, name, samples):
     """Requests without a response are censored. The value is a lower bound if counting them as infinite raises it by over 1 %."""
+    certain, possible = (set(map(id, some)) for some in refusals(t))
+    samples = [(seconds, o) for seconds, o in samples if id(o) not in certain]
     if not samples:
         return UNKNOWN
     if t.real or any(len(o) > 1 for o in failed(t)):
         return ANY
     rank = rank_of(name, len(samples))
+    if possible - certain:  # a request that a replica has refused has no latency
+        value = between(*(1000 * sorted(x if id(o) in possible else seconds for seconds, o in samples)[rank] + error
+                          for x, error in ((0, -1e-3), (max(seconds for seconds, _ in samples), 1e-3))))
+        return one_of(value, at_least(value), at_most(value))
     low = sorted(seconds for seconds, _ in samples)[rank]
     high = sorted(math.inf if no_response(o) else seconds for seconds, o in samples)[rank]
     value = near(1000 * low, 1e-3)

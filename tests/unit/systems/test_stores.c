@@ -571,6 +571,9 @@ static void test_http_status_is_not_body(void **state)
 		{"^$", "(.+)", "", 500, -1, -1},
 		{"not found", "(.+)", "key not found", 400, CUSTOM_NONE, -1},
 		{"not found", "(.+)", "upstream not found", 503, -1, -1},
+		{"null", "(.+)", "{\"error\": \"timeout\", \"value\": null}", 500, -1, -1},
+		{"0", "(.+)", "", 500, -1, -1},
+		{"^HTTP 500", "(.+)", "", 500, CUSTOM_NONE, -1},
 	};
 
 	(void)state;

@@ -30,7 +30,7 @@ void analysis__finish(struct analysis *a)
 	demands__compute(a->h, &a->timing, &a->outcomes, &a->demands);
 	recovery__compute(a->h, &a->timing, &a->writes, &a->outcomes, &a->demands, &a->recovery);
 	requests__compute(a->h, &a->timing, &a->outcomes, &a->recovery, &a->requests);
-	latency__compute(a->h, &a->latency);
+	latency__compute(a->h, &a->outcomes, &a->latency);
 	availability__compute(a->h, &a->timing, a->failovers, &a->outcomes, &a->demands,
 			      &a->availability);
 	replication__compute(a->h, &a->timing, &a->writes, NULL, &a->replication);

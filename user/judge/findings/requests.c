@@ -589,9 +589,11 @@ static void failed_requests(struct finding *f)
 
 	if (!failed)
 		return;
-	finding__add(f, "%s of %s failed (%s%.1f %%)", as_count(failed).v,
+	finding__add(f, "%s of %s failed (%s%.1f %%%s)", as_count(failed).v,
 		     as_plural(finding__count(f, "requests.due"), "request", "requests").v,
-		     percent < 0.05 ? "<" : "", percent < 0.05 ? 0.1 : percent);
+		     percent < 0.05 ? "<" : "", percent < 0.05 ? 0.1 : percent,
+		     f->a->requests.all.would_fail ? " with those that replicas declined meanwhile"
+						   : "");
 	describe_causes(f);
 }
 

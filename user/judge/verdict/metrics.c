@@ -351,7 +351,7 @@ static struct metric_value failed_requests(const struct metric_at *at)
 
 static struct metric_value error_rate_of(const struct request_counts *c)
 {
-	return of_failures(c, (double)c->failed / (double)(c->due ?: 1));
+	return of_failures(c, (double)(c->failed + c->would_fail) / (double)(c->due ?: 1));
 }
 
 static struct metric_value error_rate(const struct metric_at *at)
@@ -734,7 +734,8 @@ static const struct metric_list links = {.names = NAMES_EDGES}; /* see explore/l
 #define PENDING \
 	"a fault held requests until the run ended; end it earlier, or give them a shorter `timeout`"
 
-/* clang-format off: related columns share a line */
+/* Related columns share a line. */
+/* clang-format off */
 #define OF(member) MEMBER(struct analysis, member)
 #define CHOICES(...)              \
 	(const char *const[])     \
@@ -1207,7 +1208,8 @@ const struct metric metric_table[] = {
 	 .help = "Longest time in which a workload had no successful write or request on one side, with or without a fault. "
 		 "Idle time, in which none is due or in flight for over 250 ms, counts only between a failure and a later request. "
 		 "It is an upper bound if over a quarter of it is idle time that is not between two failures. "
-		 "A stall of the consumers of a log also counts. A conflict is a success, unless it counts in requests.failed.",
+		 "A stall of the consumers of a log also counts. A conflict is a success, unless it counts in requests.failed. "
+		 "After the heal, a side's gap also ends when it declines a write while another side accepts them.",
 	 .needs = {&need_workloads},
 	 .if_absent = "no operation succeeded",
 	 .worse = WORSE_HIGHER,
@@ -1396,7 +1398,7 @@ const struct metric metric_table[] = {
 	{.path = "requests.declined",
 	 .performance = true,
 	 .field = OF(requests.all.declined),
-	 .help = "Requests that a replica refused while another node accepted writes; they do not count as failed.",
+	 .help = "Requests that a replica refused while another node accepted writes. They do not count as failed, and have no latency.",
 	 .needs = NEEDS_REQUESTS,
 	 .scope = SCOPE_SCHEDULED},
 	{.path = "requests.stalled",
@@ -1434,6 +1436,7 @@ const struct metric metric_table[] = {
 	 .if_at_least = PENDING,
 	 .samples = SAMPLES_FAILED_REQUESTS,
 	 .help = "Failed requests, including timeouts and unsent requests, divided by all that were due. "
+		 "One that a replica declined counts like the next that none declined, as if it had been redirected. "
 		 "In a closed loop nothing is due while a client waits, so hanging gives a lower rate than failing fast. "
 		 "It is a lower bound if a fault held requests until the run ended.",
 	 .needs = NEEDS_REQUESTS,

@@ -150,7 +150,7 @@ static const struct option_def exchange_options[] = {
 	PATTERN("fail", "that indicates a definite failure."),
 	PATTERN("unknown", "that indicates an indeterminate outcome."),
 	PATTERN("none",
-		"that indicates completion with no value, or with a different value than expected. The body of a proxy's error, such as 502, never matches."),
+		"that indicates completion with no value, or with a different value than expected. An HTTP status of 500 or more matches only a pattern such as `^HTTP 500`."),
 	PATTERN("value", "whose first group captures a value, if `ok` does not."),
 };
 

@@ -199,12 +199,18 @@ bool http_status__is_rejection(int status)
 	       (status >= 502 && status <= 504);
 }
 
+/* A server that has failed, or has rejected the request, says nothing about the data. */
+static bool is_about_data(int status)
+{
+	return status < 500 && !http_status__is_rejection(status);
+}
+
 /* Returns whether the body of an error response can decide the outcome @p. */
 static bool error_body_decides(enum custom_pattern p, int status, size_t len)
 {
 	if (p != CUSTOM_NONE)
 		return p != CUSTOM_OK;
-	return status == 404 || status == 410 || (len && !http_status__is_rejection(status));
+	return status == 404 || status == 410 || (len && is_about_data(status));
 }
 
 void matcher__match_http(const struct matcher *matcher, int status, bool success, const char *body,
@@ -217,7 +223,10 @@ void matcher__match_http(const struct matcher *matcher, int status, bool success
 		extract_values(matcher, line, n, match);
 	extract_all(matcher, body, len, match);
 	for (enum custom_pattern p = CUSTOM_UNKNOWN; p <= CUSTOM_OK; p++) {
-		if ((matcher->names_status[p] || (!success && p != CUSTOM_OK)) &&
+		const bool by_error =
+			p < CUSTOM_NONE || (p == CUSTOM_NONE && is_about_data(status));
+
+		if ((matcher->names_status[p] || (!success && by_error)) &&
 		    decide(matcher, p, line, n, match))
 			return;
 		if ((success || error_body_decides(p, status, len)) &&

@@ -51,7 +51,8 @@ void matcher__match_all(const struct matcher *matcher, const char *text, size_t 
  * The same for an HTTP response, whose @status is a @success or not. The line "HTTP STATUS" is
  * matched only by a pattern that contains "HTTP", so that `([0-9]+)` does not find 200 in it; and
  * after an error also by `unknown`, `fail` and `none`. The body of an error never matches `ok`.
- * It matches `none` only if the status is 404 or 410, or if it is not empty and no rejection.
+ * Otherwise, a rejection or a status of 500 or more never matches `none`, and an empty body does
+ * only with 404 or 410.
  */
 void matcher__match_http(const struct matcher *matcher, int status, bool success, const char *body,
 			 size_t len, struct match_result *match);

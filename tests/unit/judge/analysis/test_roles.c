@@ -62,6 +62,27 @@ static void only_a_replica_may_refuse(void **state)
 	}
 }
 
+static void an_indeterminate_write_is_no_refusal(void **state)
+{
+	_cleanup_json_ json_t *s = NULL;
+	struct ev_record e;
+
+	(void)state;
+	ev__run(&e, (struct ev_run){"", "", WORKLOAD_OF("own")});
+	for (int k = 1; k <= 40; k++) {
+		ev__add(&e, "n1", k, 100 * k, 100 * k + 1, "ok");
+		ev__line(
+			&e,
+			"{\"t_ns\":%d01000000,\"type\":\"op\",\"workload\":\"set\",\"client\":1,"
+			"\"node\":\"n2\",\"op\":\"add\",\"value\":%d,\"intended_ns\":%d00000000,"
+			"\"invoke_ns\":%d00000000,\"return_ns\":%d01000000,\"outcome\":\"unknown\","
+			"\"cause\":\"error_response\",\"error\":\"HTTP 500: disk full\"}",
+			k, 100 + k, k, k, k);
+	}
+	s = ev__complete(&e, 30000);
+	assert_number(s, "requests.failed", 40);
+}
+
 /* n2 is a follower whose samples end at the fault, and which then refuses reads as well as writes. */
 static void a_follower_that_served_reads_may_not_refuse_them(void **state)
 {
@@ -129,6 +150,36 @@ static void one_of_several_writers_is_no_replica(void **state)
 	(void)state;
 	assert_number(both, "requests.failed", 200);
 	assert_number(failover, "requests.failed", 0);
+}
+
+/* n2 is a replica from the cut at 10 s on, and its clients can reach n1 again at 20 s. */
+static void the_gap_of_a_demoted_primary_ends_at_the_heal(void **state)
+{
+	_cleanup_json_ json_t *s = stops_accepting(WORKLOAD_OF("redis"), "read_only", 100, 300);
+
+	(void)state;
+	assert_float_equal(json_number_value(at(s, "availability.gap_s")), 10.1, 0.1);
+}
+
+/* n1 takes 40 ms for a write and fails every fourth. n2 refuses twice as many at once. */
+static void replicas_dilute_neither_errors_nor_latency(void **state)
+{
+	_cleanup_json_ json_t *s = NULL;
+	struct ev_record e;
+
+	(void)state;
+	ev__run(&e, (struct ev_run){"", "", WORKLOAD_OF("redis")});
+	for (int k = 1; k <= 200; k++) {
+		if (k > 1) {
+			refuse(&e, "add", 100 * k, "read_only");
+			refuse(&e, "add", 100 * k + 10, "read_only");
+		}
+		ev__add(&e, "n1", k, 100 * k + 20, 100 * k + 60, k % 4 ? "ok" : "unknown");
+	}
+	s = ev__complete(&e, 30000);
+	assert_number(s, "requests.failed", 50);
+	assert_float_equal(json_number_value(at(s, "requests.error_rate")), 0.25, 0.001);
+	assert_number(s, "latency.intended_ms.p50", 40);
 }
 
 /* The last write of n1 is just before the heal, and excuses the refusals of the next 2 s. */
@@ -297,7 +348,10 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(only_a_replica_may_refuse),
 		cmocka_unit_test(a_follower_that_served_reads_may_not_refuse_them),
+		cmocka_unit_test(an_indeterminate_write_is_no_refusal),
 		cmocka_unit_test(one_of_several_writers_is_no_replica),
+		cmocka_unit_test(the_gap_of_a_demoted_primary_ends_at_the_heal),
+		cmocka_unit_test(replicas_dilute_neither_errors_nor_latency),
 		cmocka_unit_test(phases_classify_requests_as_the_run_does),
 		cmocka_unit_test(a_follower_forwards_to_the_leader_of_its_epoch),
 		cmocka_unit_test(writes_of_an_unknown_leader_after_the_heal_give_a_bound),

@@ -6,7 +6,8 @@
  *                   workloads was served, during a fault or not. It is measured from when
  *                   the first request was due that no replica refused, or from the cut if that is
  *                   earlier. Idle time counts only after a failure, and until the last demand
- *                   (demand.h)
+ *                   (demand.h). Outside of the cut, a gap also ends when the side refuses a write
+ *                   as a replica of another side, because its clients could go there
  *   heal tail       the longer of two times after the worst heal: until the possible end of the
  *                   claim that existed at the cut, and until the first acknowledgement on the
  *                   slowest side, or of a workload that certainly took longer there. A side that
@@ -78,22 +79,36 @@ static void find_start(struct success_series *x, const struct history_op *o,
 static void add_result(struct success_series *x, const struct history_op *o,
 		       enum request_result result, struct window w)
 {
-	if (result != REQUEST_SUCCEEDED || o->return_ns > w.end_ns)
+	if (o->return_ns > w.end_ns)
 		return;
-	x->served = true;
-	end_gap(x, o->return_ns);
+	x->served |= result == REQUEST_SUCCEEDED;
+	if (result == REQUEST_SUCCEEDED ||
+	    (result == REQUEST_REPLICA_REFUSED && x->last_ns != HISTORY_NONE &&
+	     o->return_ns > x->last_ns))
+		end_gap(x, o->return_ns);
 }
 
-/* Calls @visit for each operation from @w on, with its two series in @v (see add_gaps()). */
+/*
+ * Calls @visit for each operation from @w on, with its two series in @v (see add_gaps()). A replica's
+ * refusal is left out unless its clients could have gone to a primary on another side.
+ */
 static void visit_results(const struct history *h, const struct timing *t, const struct outcomes *x,
 			  const struct demands *d, struct window w, struct success_series *v,
 			  typeof(add_result) *visit)
 {
+	const struct success_series *primary = NULL;
+
 	for (size_t i = 0; i < h->n_ops; i++) {
 		const struct history_op o = history__op(h, i);
 		struct success_series *all = &v[(size_t)t->side_of[o.node] * (h->n_workloads + 1)];
 
+		if (o.kind != OP_READ && x->result[i] == REQUEST_SUCCEEDED)
+			primary = all;
 		if (o.return_ns < w.start_ns || !demands__side_has(d, &o))
+			continue;
+		if (x->result[i] == REQUEST_REPLICA_REFUSED &&
+		    (primary == all ||
+		     windows__overlap(&t->cut, (struct window){o.scheduled_ns, o.return_ns})))
 			continue;
 		visit(all, &o, x->result[i], w);
 		visit(&all[o.workload + 1], &o, x->result[i], w);

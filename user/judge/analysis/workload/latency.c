@@ -2,7 +2,8 @@
 /*
  * latency.c: the response time ("intended" in summary.json) runs from when a request was due to its
  * last response, so it includes retries and the wait for a client, and avoids coordinated omission.
- * Every request that was due has one. The service time covers only the attempt that gave the
+ * Every request that was due has one, unless a replica refused it: that says nothing about how long
+ * the service takes. The service time covers only the attempt that gave the
  * result, so a request that was never sent has none.
  *
  * An error counts with its duration. A request that timed out or was never sent counts with its
@@ -88,7 +89,7 @@ static void count_stalls(const struct history *h, struct latency *l)
 	}
 }
 
-void latency__compute(const struct history *h, struct latency *ret)
+void latency__compute(const struct history *h, const struct outcomes *x, struct latency *ret)
 {
 	count_stalls(h, ret);
 	for (size_t i = 0; i < h->n_ops; i++) {
@@ -96,6 +97,8 @@ void latency__compute(const struct history *h, struct latency *ret)
 		const bool censored = o.cause == CAUSE_TIMEOUT || o.cause == CAUSE_NOT_SENT ||
 				      o.cause == CAUSE_STALLED;
 
+		if (x->result[i] == REQUEST_REPLICA_REFUSED)
+			continue;
 		latencies__add(&ret->response, o.return_ns - o.scheduled_ns, censored, h->n_ops);
 		if (o.service_ns != HISTORY_NONE)
 			latencies__add(&ret->service, o.service_ns, censored, h->n_ops);

@@ -3,6 +3,7 @@
 #ifndef CHAOS_ANALYSIS_LATENCY_H
 #define CHAOS_ANALYSIS_LATENCY_H
 
+#include "judge/analysis/workload/outcomes.h"
 #include "record/reader/history.h"
 #include "lib/algo/hist.h"
 
@@ -36,7 +37,7 @@ struct percentile {
 	bool at_most; /* a stall of the clients may account for more than a tenth of it */
 };
 
-void latency__compute(const struct history *h, struct latency *ret);
+void latency__compute(const struct history *h, const struct outcomes *x, struct latency *ret);
 void latency__free(struct latency *l);
 /* Adds one of about @total durations, which must be the same in each call. Sort them at the end. */
 void latencies__add(struct latencies *d, int64_t ns, bool censored, size_t total);

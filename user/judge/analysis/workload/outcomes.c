@@ -9,8 +9,9 @@
  * - A built-in driver knows the refusal of a replica, and names it by CAUSE_READ_ONLY.
  * - With a custom system, or in a record without causes, any error may be such a refusal, unless
  *   the node claims to be the leader. In some systems only the leader serves reads, so a known
- *   follower may refuse reads too. A node is considered broken if it refuses reads without a known
- *   role, or if it accepted writes alongside another node before the first fault.
+ *   follower may refuse reads too. A node is considered broken if it accepted writes alongside
+ *   another node before the first fault. So is one without a known role that refuses reads, or
+ *   whose error is not a definite failure: a replica knows that it has not written.
  *
  * A conflict is a success because another client has won. It is a failure if none has for 9 s without
  * a fault, or for three leases of a lock: servers let a lease run for up to twice its time, and start
@@ -127,7 +128,9 @@ static bool may_be_replica(const struct classifier *c, const struct history_op *
 	}
 	if (o->kind == OP_READ)
 		return known_follower && !serves_reads;
-	return known_follower || serves_reads || s->refused_reads <= READS_IN_FLIGHT;
+	if (known_follower)
+		return true;
+	return o->outcome == OP_FAIL && (serves_reads || s->refused_reads <= READS_IN_FLIGHT);
 }
 
 static bool follows_fault(const struct timing *t, int64_t at)
