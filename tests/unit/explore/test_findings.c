@@ -326,6 +326,26 @@ static void kafka(const struct trial *t, struct trial_result *r)
 		unclean_election(t, r);
 }
 
+static void bug_on_each_port(const struct trial *t, struct trial_result *r)
+{
+	if (t->n == 1 && t->v[0].port == 9093)
+		violate(r, LOST);
+	kafka(t, r);
+}
+
+static void test_another_port_is_another_bug(void **state)
+{
+	size_t sequences = 0;
+
+	(void)state;
+	lagging = VICTIM_LEADER;
+	search(bug_on_each_port, (struct search_policy){0}, 1, 150);
+	for (size_t i = 0; i < found.n; i++)
+		sequences += found.v[i].trial.n == 2;
+	assert_int_equal(found.n, 2);
+	assert_int_equal(sequences, 1);
+}
+
 static void test_replication_then_leader(void **state)
 {
 	(void)state;
@@ -387,6 +407,7 @@ int main(void)
 		cmocka_unit_test(test_length_of_the_failure),
 		cmocka_unit_test(test_what_was_not_tried),
 		cmocka_unit_test(test_second_bug),
+		cmocka_unit_test(test_another_port_is_another_bug),
 		cmocka_unit_test(test_violation_that_shrinking_drops),
 		cmocka_unit_test(test_first_only),
 		cmocka_unit_test(test_confirmed_after_the_budget),

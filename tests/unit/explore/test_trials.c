@@ -240,6 +240,7 @@ static void test_servers(void **state)
 	_cleanup_(servers__reset) struct trial_servers servers = {0};
 	json_auto_t *links = json_pack("[{s:s,s:s,s:[i,i,i,i,i,i]}]", "from", "n1", "to", "n2",
 				       "ports", 1, 2, 3, 4, 5, 1);
+	json_t *ports = json_object_get(json_array_get(links, 0), "ports");
 	struct error err = {0};
 
 	(void)state;
@@ -250,6 +251,14 @@ static void test_servers(void **state)
 		assert_int_equal(servers.v[i].class, classes[i]);
 	servers__add_ports(&servers, links);
 	assert_int_equal(servers.v[1].ports.n, 5);
+	/* One ephemeral port may be that of a service, but many are those of clients. */
+	json_array_append_new(ports, json_integer(50051));
+	servers__add_ports(&servers, links);
+	assert_int_equal(servers.v[1].ports.n, 6);
+	for (int port = 40000; port < 40100; port++)
+		json_array_append_new(ports, json_integer(port));
+	servers__add_ports(&servers, links);
+	assert_int_equal(servers.v[1].ports.n, 6);
 }
 
 int main(void)

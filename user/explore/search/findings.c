@@ -169,12 +169,19 @@ static bool target_other_services(const struct trial_fault *a, const struct tria
 	       service_of(a->peer, a->peer_class) != service_of(b->peer, b->peer_class);
 }
 
+/* True if @a and @b cut different ports or directions, and so other messages. */
+static bool cut_other_messages(const struct trial_fault *a, const struct trial_fault *b)
+{
+	return a->port != b->port || a->direction != b->direction;
+}
+
 /* True if @t is of the class of @known, or has the only fault of @known among its own. */
 static bool is_similar(const struct trial *t, const struct trial *known)
 {
 	for (size_t i = 0; i < t->n && known->n == 1; i++)
 		if (t->v[i].target == known->v[0].target &&
 		    !target_other_services(&t->v[i], known->v) &&
+		    !cut_other_messages(&t->v[i], known->v) &&
 		    trial__class(&(struct trial){.n = 1, .v = {t->v[i]}}) == trial__class(known))
 			return true;
 	return trial__class(t) == trial__class(known) && !target_other_services(t->v, known->v);

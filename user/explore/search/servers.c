@@ -7,6 +7,8 @@
 
 #include <string.h>
 
+enum { EPHEMERAL_SERVICES_MAX = 4 };
+
 void servers__reset(struct trial_servers *p)
 {
 	for (size_t i = 0; i < p->n; i++) {
@@ -142,6 +144,26 @@ static void add_port(struct server_ports *ports, uint16_t port)
 	*ARRAY_ADD(ports->v, ports->n) = port;
 }
 
+/* Linux's default for net.ipv4.ip_local_port_range. */
+static bool is_ephemeral(const json_t *port)
+{
+	return json_integer_value(port) >= 32768 && json_integer_value(port) <= 60999;
+}
+
+/*
+ * The recorder takes the lower port of a datagram for that of the service, which may be the source
+ * port of a client. Each of those would get trials of its own, and none would hit a packet.
+ */
+static bool has_client_ports(const json_t *link)
+{
+	const json_t *x;
+	size_t i, n = 0;
+
+	json_array_foreach(json_object_get(link, "ports"), i, x)
+		n += is_ephemeral(x);
+	return n > EPHEMERAL_SERVICES_MAX;
+}
+
 void servers__add_ports(struct trial_servers *p, const json_t *links)
 {
 	const json_t *link, *x;
@@ -150,12 +172,15 @@ void servers__add_ports(struct trial_servers *p, const json_t *links)
 	json_array_foreach(links, i, link) {
 		struct trial_server *from = find_server(p, json__text(link, "from", "")),
 				    *to = find_server(p, json__text(link, "to", ""));
+		const bool of_clients = has_client_ports(link);
 
 		if (!from || !to)
 			continue;
 		json_array_foreach(json_object_get(link, "ports"), k, x) {
 			const uint16_t port = (uint16_t)json_integer_value(x);
 
+			if (of_clients && is_ephemeral(x))
+				continue;
 			add_port(&from->ports, port);
 			add_port(&to->ports, port);
 			if (from->member || to->member)
