@@ -59,6 +59,13 @@ cp "$d/known_hosts" "$d/known_hosts.before"
 refused "a wrong host key" changed 'its host key is unknown or has changed'
 refused "an unknown host key" new 'its host key is unknown or has changed'
 check "no key was accepted" cmp "$d/known_hosts" "$d/known_hosts.before"
+# A configuration as Vagrant writes it, with which ssh accepts any key without a word.
+cp "$d/known_hosts" "$d/lax_hosts"
+printf 'StrictHostKeyChecking no\nLogLevel FATAL\nUserKnownHostsFile %s\n' "$d/lax_hosts" | cat - "$d/ssh_config" >"$d/lax_config"
+for key in new CHANGED; do
+	like "a $key key that ssh accepts is reported" "accepted a $key host key" "$("${controller[@]}" env \
+		CHAOS_SSH_COMMAND="ssh -F $d/lax_config" timeout 100 "$CHAOS" status --ssh "${key,,}" 2>&1)"
+done
 refused "no server" ssh://10.77.0.2:23 'cannot connect: .*refused'
 refused "no sudo" admin@m2 'chaos needs root there; .*sudo'
 

@@ -1084,6 +1084,33 @@ static void tick_fault(struct timeline *tl, struct fault_state *fs, int64_t now)
 	record_missed(tl, fs, &missed);
 }
 
+/*
+ * A process that was ready before the agreed start should not have joined late. One that was started
+ * later is for new members, or replaces another (injector__report_gap()).
+ */
+static void check_late_start(const struct timeline *tl, int64_t joined)
+{
+	const struct selection *sel = tl->ctx->plan->selection;
+
+	if (!sel || !sel->members || sel->members->off_since_ns ||
+	    json__integer(sel->members->root, "spawned_ns", 0))
+		return;
+	for (const struct fault_state *fs = tl->faults; fs->f; fs++) {
+		const struct window *w = fs->windows->v;
+
+		if (fs->waiting || !fs->windows->n || joined - w->start_ns <= tolerance(w))
+			continue;
+		journal__impair(
+			tl->ctx->journal,
+			&(struct impairment){.kind = IMPAIRMENT_WINDOW_MISSED,
+					     .from_ns = w->start_ns,
+					     .to_ns = joined},
+			"the faults were off from %.1f s to %.1f s: the news of the start arrived late, or chaos was stalled",
+			SECONDS(w->start_ns), SECONDS(joined));
+		return;
+	}
+}
+
 void timeline__prime(struct timeline *tl, int64_t now)
 {
 	const struct experiment *e = tl->ctx->e;
@@ -1107,6 +1134,7 @@ void timeline__prime(struct timeline *tl, int64_t now)
 			if (fs->programmed_ns[k] - joined <= TOLERANCE_MAX_NS)
 				fs->programmed_ns[k] = 0;
 	}
+	check_late_start(tl, joined);
 }
 
 /* Installs the rules that had to wait until other faults ended (dataplane.h). */

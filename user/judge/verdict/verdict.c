@@ -560,7 +560,7 @@ static bool is_exempt(const struct judgement *x, const struct evaluation *j)
 /*
  * The rest of a run that was cut short could have changed a ratio, a rate or a percentile of all its
  * requests, or raised a count. If it has also lost a machine, what happened there could explain any
- * value. A guard ends a run on purpose.
+ * value, also once its record has been fetched: it does not say what befell the machine. A guard ends a run on purpose.
  */
 static bool is_premature(const struct judgement *x, const struct evaluation *j)
 {
@@ -568,7 +568,8 @@ static bool is_premature(const struct judgement *x, const struct evaluation *j)
 
 	if (!x->a || !strcmp(x->a->h->end.status, "complete"))
 		return false;
-	if (history__is_incomplete(x->a->h))
+	if (history__is_incomplete(x->a->h) ||
+	    (x->a->h->n_hosts && !strcmp(x->a->h->end.status, "failed")))
 		return true;
 	if (!strcmp(x->a->h->end.status, "aborted") || j->e->phase == IN_BASELINE)
 		return false;

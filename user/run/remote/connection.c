@@ -4,6 +4,7 @@
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 #include "lib/json.h"
+#include "lib/log.h"
 #include "lib/os/environment.h"
 #include "lib/os/process.h"
 #include "lib/str/argv.h"
@@ -63,7 +64,8 @@ static const char *const bootstrap[] = {
  * Nothing may prompt, since many connections are opened at once: an unknown host key is an error,
  * unless the user's configuration says otherwise. The machine gets no access to the user's keys.
  * An existing master connection is used, but ours never becomes one: it is killed at the end, and
- * would take the user's other sessions with it.
+ * would take the user's other sessions with it. Below the level INFO, ssh does not say that it has
+ * accepted a key.
  */
 static const char *const ssh_options[] = {
 	"-T",
@@ -73,6 +75,7 @@ static const char *const ssh_options[] = {
 	"-oClearAllForwardings=yes",
 	"-oRemoteCommand=none",
 	"-oControlMaster=no",
+	"-oLogLevel=INFO",
 	"--",
 };
 
@@ -87,6 +90,7 @@ struct connection {
 	int stderr_fd; /* -1 after its end */
 	int upload_fd; /* the executable, while it is being sent */
 	unsigned int noise_lines;
+	const char *accepted_key; /* "a new" or "a CHANGED", if ssh has complained about one */
 	int64_t received_ns;
 	char stderr_tail[2048]; /* the end of what has arrived on @stderr_fd */
 };
@@ -264,11 +268,20 @@ static void read_stderr(struct connection *c)
 		if (chunk[i] == '\n' || (chunk[i] >= ' ' && chunk[i] < 0x7f))
 			c->stderr_tail[len++] = chunk[i];
 	c->stderr_tail[len] = '\0';
+	if (strstr(c->stderr_tail, "HOST IDENTIFICATION HAS CHANGED"))
+		c->accepted_key = "a CHANGED";
+	else if (!c->accepted_key && strstr(c->stderr_tail, "Permanently added"))
+		c->accepted_key = "a new";
 }
 
-const char *connection__warnings(const struct connection *c)
+/* The user's configuration may let ssh accept any host key, but the user must learn of it. */
+static void report_accepted_key(struct connection *c)
 {
-	return c->stderr_tail;
+	for (int i = 0; i < 64; i++)
+		read_stderr(c);
+	if (c->accepted_key)
+		log_warn("%s: ssh has accepted %s host key, as its StrictHostKeyChecking allows",
+			 c->machine, c->accepted_key);
 }
 
 /* ---- failures ---- */
@@ -355,6 +368,7 @@ static int handle_greeting(struct connection *c, const char *text, struct error 
 	struct utsname own = {0};
 	struct stat st = {0};
 
+	report_accepted_key(c);
 	sscanf(text, "%31[A-Za-z0-9_-] %31[A-Za-z0-9_-]", system, arch);
 	uname(&own);
 	if (strcmp(system, own.sysname) != 0)

@@ -41,7 +41,5 @@ int connection__await(struct connection *c, json_t **ret, struct error *err);
 bool connection__poll_fds(const struct connection *c, struct pollfd ret[CONNECTION_FDS]);
 /* When data was last received, in CLOCK_MONOTONIC. */
 int64_t connection__last_received(const struct connection *c);
-/* What ssh has printed so far, such as a warning about a new host key; may be empty. */
-const char *connection__warnings(const struct connection *c);
 
 #endif

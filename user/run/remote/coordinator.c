@@ -221,12 +221,6 @@ static int on_pong(struct machine *m, const json_t *pong, struct error *err)
 
 static void on_hello(struct coordinator *c, struct machine *m)
 {
-	const char *warnings = connection__warnings(m->connection);
-
-	/* If the user's configuration lets ssh accept a new host key, this is where it says so. */
-	if (strstr(warnings, "Warning"))
-		log_warn("%s: %.*s", m->name, (int)strcspn(strstr(warnings, "Warning"), "\n"),
-			 strstr(warnings, "Warning"));
 	m->stage = MACHINE_PREPARING;
 	connection__send(m->connection, "prepare",
 			 json_pack("{s:I,s:s,s:s,s:O,s:b,s:i,s:i,s:i}", "run_number",
@@ -821,6 +815,16 @@ static void check_guards(struct coordinator *c, int64_t now)
 		abort_for_guards(c);
 }
 
+/* `inject` starts its command at the first tick with an active fault, so all must have it by then. */
+static bool have_all_started(const struct coordinator *c)
+{
+	for_each_machine(c, m)
+		if (!strcmp(json__text(json_object_get(c->statuses, m->name), "phase", PHASE_ARMED),
+			    PHASE_ARMED))
+			return false;
+	return true;
+}
+
 static void monitor(struct coordinator *c)
 {
 	const struct run_ui *ui = &c->opts->ui;
@@ -840,7 +844,7 @@ static void monitor(struct coordinator *c)
 		}
 		next_tick = now + TICK_MS * NS_PER_MS;
 		update_status(c, now);
-		if (ui->tick)
+		if (ui->tick && have_all_started(c))
 			ui->tick(ui->arg, c->status);
 		decide_steps(c, now);
 		check_guards(c, now);
