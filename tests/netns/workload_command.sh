@@ -168,6 +168,17 @@ like "iterations that k6's log calls interrupted are reported" 'workload .grpc. 
 is "a shell gets a path without spaces" "ok <testcase/>" "$(operations space) $(cat run/workloads/space.results)"
 sed -i "s/'true'/absent-program/" e.yaml
 like "a program that is not installed is refused" 'e.yaml:[0-9:]+ .absent-program. is not in PATH' "$("$CHAOS" check e.yaml 2>&1)"
+for program in absent-program ./absent-program; do
+	cat >setup.yaml <<-END
+	apiVersion: netchaos.dev/v1alpha1
+	kind: Experiment
+	spec:
+	  duration: 1s
+	  systems: [{name: s, workload: {setup: $program, request: {command: 'true'}}}]
+	  observe: {workloads: [{name: w, system: s, check: none}]}
+	END
+	like "so is $program in a \`setup\`" "setup.yaml:[0-9:]+ .$program. is not " "$("$CHAOS" check setup.yaml 2>&1)"
+done
 sed -i 's|absent-program|./&|' e.yaml
 like "a command that cannot start ends the run" 'cannot run ./absent-program: No such file' "$("$CHAOS" run e.yaml --out absent 2>&1)"
 finish

@@ -27,6 +27,12 @@ struct lab;
 int lab__check(const struct experiment *e, struct error *err);
 /* Is @program in PATH? Searches as execvp() does. */
 bool program__is_installed(const char *program);
+/*
+ * Return the program that the command @line starts if it is not installed; the caller frees it.
+ * Returns NULL also if only running the command would tell, because it depends on a variable or,
+ * with @sh, on what the shell does.
+ */
+char *program__find_missing(const char *line, bool sh);
 /* Is the program of @dep installed? It may also be an absolute path to a directory. */
 bool lab_dependency__is_installed(const struct lab_dependency *dep);
 

@@ -5,13 +5,17 @@
 #include "lab/nodes.h"
 #include "lib/array.h"
 #include "lib/cleanup.h"
+#include "lib/clock.h"
 #include "lib/str/argv.h"
 #include "lib/text.h"
+#include "systems/transport/program.h"
 
 #include <glob.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
+
+#define SHELL_TIMEOUT_NS (10 * NS_PER_S)
 
 struct missing_program {
 	char *program;
@@ -76,6 +80,35 @@ bool program__is_installed(const char *program)
 	return false;
 }
 
+/* The shell also knows its keywords and built-in commands. If it does not start, none is refused. */
+static bool shell_knows(char *name)
+{
+	char *argv[] = {(char *)"/bin/sh", (char *)"-c", (char *)"command -v -- \"$0\"", name,
+			NULL};
+	char found[2];
+	struct program shell;
+	size_t n = 1;
+
+	if (program__start(argv, 0, &shell))
+		return true;
+	program__collect(&shell, clock__now() + SHELL_TIMEOUT_NS, found, sizeof(found), &n);
+	program__kill(&shell);
+	return n > 0;
+}
+
+char *program__find_missing(const char *line, bool sh)
+{
+	_cleanup_free_ char **argv = NULL;
+
+	/* A script may have a fallback, or define a function. */
+	if (sh && (strpbrk(line, ";&(\n") || strstr(line, "||")))
+		return NULL;
+	if (argv__split(line, &argv) <= 0 || strpbrk(argv[0], sh ? "$=<>|`*?[{~#" : "$") ||
+	    program__is_installed(argv[0]) || (sh && !strchr(argv[0], '/') && shell_knows(argv[0])))
+		return NULL;
+	return xstrdup(argv[0]);
+}
+
 bool lab_dependency__is_installed(const struct lab_dependency *dep)
 {
 	struct stat st;
@@ -111,15 +144,11 @@ static bool sets_path(const struct lab_node *n)
 /* Check the program of @line, unless it depends on a shell or on a variable. */
 static void check_command(struct missing_programs *m, const struct lab_node *n, const char *line)
 {
-	_cleanup_free_ char **argv = NULL;
+	_cleanup_free_ char *program = n->sh ? NULL : program__find_missing(line, false);
 
-	if (n->sh || argv__split(line, &argv) <= 0 || strchr(argv[0], '$'))
-		return;
 	/* It may be relative to the node's directory, which does not exist yet. */
-	if (argv[0][0] != '/' && (strchr(argv[0], '/') || sets_path(n)))
-		return;
-	if (!program__is_installed(argv[0]))
-		add_missing(m, n->name, argv[0]);
+	if (program && (*program == '/' || (!strchr(program, '/') && !sets_path(n))))
+		add_missing(m, n->name, program);
 }
 
 static void check_node(struct missing_programs *m, const struct lab_node *n)

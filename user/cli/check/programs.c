@@ -3,38 +3,21 @@
 
 #include "lab/lab.h"
 #include "lib/cleanup.h"
-#include "lib/clock.h"
-#include "lib/str/argv.h"
-#include "systems/transport/program.h"
 
 #include <string.h>
 
-#define SHELL_TIMEOUT_NS (10 * NS_PER_S)
-
-/* The shell also knows its keywords and built-in commands. If it does not start, none is refused. */
-static bool shell_knows(char *name)
-{
-	char *argv[] = {(char *)"/bin/sh", (char *)"-c", (char *)"command -v -- \"$0\"", name,
-			NULL};
-	char found[2];
-	struct program shell;
-	size_t n = 1;
-
-	if (program__start(argv, 0, &shell))
-		return true;
-	program__collect(&shell, clock__now() + SHELL_TIMEOUT_NS, found, sizeof(found), &n);
-	program__kill(&shell);
-	return n > 0;
-}
-
-static bool may_create_programs(const struct experiment *e)
+/* Whether something other than the command @line itself may create a file for it to run. */
+static bool may_create_programs(const struct experiment *e, const char *line)
 {
 	bool any = e->has_lab;
 
 	for (size_t i = 0; i < e->n_faults; i++)
 		any |= e->faults[i].command.line != NULL;
-	for (size_t i = 0; i < e->n_systems; i++)
-		any |= e->systems[i].workload && e->systems[i].workload->setup;
+	for (size_t i = 0; i < e->n_systems; i++) {
+		const struct custom_workload *c = e->systems[i].workload;
+
+		any |= c && c->setup && c->setup != line;
+	}
 	return any;
 }
 
@@ -42,25 +25,19 @@ static bool may_create_programs(const struct experiment *e)
 static int check_line(const struct experiment *e, const char *line, bool sh, struct pos pos,
 		      struct error *err)
 {
-	_cleanup_free_ char **argv = NULL;
+	_cleanup_free_ char *program = line ? program__find_missing(line, sh) : NULL;
 
-	/* A script may have a fallback, or define a function. */
-	if (!line || (sh && (strpbrk(line, ";&(\n") || strstr(line, "||"))))
+	if (!program || (strchr(program, '/') && may_create_programs(e, line)))
 		return 0;
-	if (argv__split(line, &argv) <= 0 || strpbrk(argv[0], sh ? "$=<>|`*?[{~#" : "$") ||
-	    program__is_installed(argv[0]) || (sh && !strchr(argv[0], '/') && shell_knows(argv[0])))
-		return 0;
-	if (strchr(argv[0], '/') && may_create_programs(e))
-		return 0;
-	if (strchr(argv[0], '/'))
+	if (strchr(program, '/'))
 		return err__set(
 			err, -ENOENT,
 			"%s:%d:%d: `%s` is not an executable file; expected an absolute path, or one from the working directory",
-			e->file, pos.line, pos.col, argv[0]);
+			e->file, pos.line, pos.col, program);
 	return err__set(
 		err, -ENOENT,
 		"%s:%d:%d: `%s` is not in PATH; expected a program that is installed, or its path",
-		e->file, pos.line, pos.col, argv[0]);
+		e->file, pos.line, pos.col, program);
 }
 
 static int check_exchange(const struct experiment *e, const struct custom_exchange *x,
@@ -76,6 +53,10 @@ static int check_workload(const struct experiment *e, const struct workload *w, 
 
 	if (!c)
 		return check_line(e, w->command.line, w->command.sh, w->pos, err);
+	/* Of several machines, only the one with the first endpoint runs the setup. */
+	if (experiment__observes_here(e, w->endpoints, w->n_endpoints ? 1 : 0) &&
+	    check_line(e, c->setup, c->setup_sh, c->pos, err))
+		return -ENOENT;
 	for (const struct custom_exchange *x = c->exchanges; x < c->exchanges + c->n_exchanges; x++)
 		if ((!strcmp(w->check, "none") ? x == custom__request(c)
 					       : !strcmp(x->check, w->check)) &&

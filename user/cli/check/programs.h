@@ -7,8 +7,9 @@
 #include "spec/experiment/experiment.h"
 
 /*
- * Returns -ENOENT if a probe or a workload of @e that runs on this machine names a program that is
- * not in PATH. A path is checked too, unless a lab, an action or a `setup` may create that file.
+ * Returns -ENOENT if a probe, a workload or a `setup` of @e that runs on this machine names a
+ * program that is not in PATH. A path is checked too, unless a lab, an action or another `setup` may
+ * create that file.
  */
 int programs__check(const struct experiment *e, struct error *err);
 
