@@ -62,10 +62,12 @@ is "a topic has the defaults of the broker" "plain/file 2/server 1/server 1/serv
 	"$(settings topic partitions replicas min.insync.replicas acks)"
 check "all its partitions are read" all_are_read
 
-own='partitions: 3, replicas: 1, topic_config: {retention.ms: 3600000}, acks: 1, isolation: read_committed'
+own='partitions: 3, replicas: 1, topic_config: {retention.ms: 3600000, min.cleanable.dirty.ratio: 0.50}, acks: 1, isolation: read_committed'
 run "$own"
 is "and what the file says" "chaos-w/driver 3/file 1/file 3600000/file 1/file read_committed/file" \
 	"$(settings topic partitions replicas retention.ms acks isolation.level)"
+is "a number may be spelled differently, and the timers of the client are recorded" "0.5/file 500/driver" \
+	"$(settings min.cleanable.dirty.ratio reconnect.backoff.max.ms)"
 check "all its partitions are read" all_are_read
 run "$own"
 check "the same file runs again" all_are_read

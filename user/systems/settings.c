@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "systems/settings.h"
 #include "lib/array.h"
+#include "lib/cleanup.h"
 #include "lib/memory.h"
 
 #include <stdarg.h>
@@ -42,6 +43,38 @@ void settings__add_option(struct settings *s, const char *name, const char *give
 			  const char *fallback)
 {
 	settings__add(s, name, given ? SETTING_FILE : SETTING_DRIVER, "%s", given ?: fallback);
+}
+
+/* Returns a copy of the item at *@list without the spaces around it, and advances to its end. */
+static char *next_item(const char **list)
+{
+	const char *start = *list + strspn(*list, " "), *end = strchrnul(start, ',');
+
+	*list = end;
+	while (end > start && end[-1] == ' ')
+		end--;
+	return xstrndup(start, (size_t)(end - start));
+}
+
+static bool same_item(const char *a, const char *b)
+{
+	char *a_end, *b_end;
+	/* A double would not tell large 64-bit integers apart. */
+	const long double x = strtold(a, &a_end), y = strtold(b, &b_end);
+
+	return !strcasecmp(a, b) || (*a && *b && !*a_end && !*b_end && x == y);
+}
+
+bool settings__same_value(const char *a, const char *b)
+{
+	for (;; a++, b++) {
+		_cleanup_free_ char *x = next_item(&a), *y = next_item(&b);
+
+		if (!same_item(x, y) || *a != *b)
+			return false;
+		if (!*a)
+			return true;
+	}
 }
 
 void settings__reset(struct settings *s)

@@ -7,6 +7,7 @@
 #ifndef CHAOS_SYSTEMS_SETTINGS_H
 #define CHAOS_SYSTEMS_SETTINGS_H
 
+#include <stdbool.h>
 #include <stddef.h>
 
 /* Who chose a value. */
@@ -35,6 +36,11 @@ void settings__add_option(struct settings *s, const char *name, const char *give
 			  const char *fallback);
 /* Return the value of the setting called @name, or NULL. */
 const char *settings__value(const struct settings *s, const char *name);
+/*
+ * A server reports a value in its own spelling. This compares numbers by their value, words without
+ * case, and comma-separated lists item by item.
+ */
+bool settings__same_value(const char *a, const char *b);
 void settings__reset(struct settings *s);
 
 #endif

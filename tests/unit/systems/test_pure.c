@@ -414,6 +414,20 @@ static void test_http_base(void **state)
 	assert_string_equal(buf, "http://[fd99::1]:1");
 }
 
+static void test_same_setting(void **state)
+{
+	(void)state;
+	assert_true(settings__same_value("0.5", "0.50"));
+	assert_true(settings__same_value("1.0E-4", "0.0001"));
+	assert_true(settings__same_value("true", "True"));
+	assert_true(settings__same_value("compact,delete", "compact, delete"));
+	assert_true(settings__same_value("", ""));
+	assert_false(settings__same_value("", "0"));
+	assert_false(settings__same_value("0:1", "0:2"));
+	assert_false(settings__same_value("compact", "compact,delete"));
+	assert_false(settings__same_value("9223372036854775807", "9223372036854775806"));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -423,7 +437,7 @@ int main(void)
 		cmocka_unit_test(test_etcd_term),     cmocka_unit_test(test_etcd_status),
 		cmocka_unit_test(test_redis_outcome), cmocka_unit_test(test_etcd_outcome),
 		cmocka_unit_test(test_errno_outcome), cmocka_unit_test(test_etcd_page),
-		cmocka_unit_test(test_http_base),
+		cmocka_unit_test(test_http_base),     cmocka_unit_test(test_same_setting),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

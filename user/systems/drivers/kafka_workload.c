@@ -496,7 +496,7 @@ static void kafka_prepare(void *store, struct response *resp)
 	for (size_t i = 0; i < given.n && !resp->non_retryable; i++) {
 		const char *value = settings__value(&actual, given.v[i].name);
 
-		resp->non_retryable = !value || strcasecmp(value, given.v[i].value) != 0;
+		resp->non_retryable = !value || !settings__same_value(value, given.v[i].value);
 		if (resp->non_retryable)
 			response__error(
 				resp, OUTCOME_FAIL,
@@ -521,8 +521,9 @@ static void report_topic(const struct settings *actual, const struct settings *g
 
 		if (value || system__has(relevant, s->name))
 			settings__add(ret, s->name,
-				      value && !strcasecmp(value, s->value) ? SETTING_FILE
-									    : SETTING_SERVER,
+				      value && settings__same_value(value, s->value)
+					      ? SETTING_FILE
+					      : SETTING_SERVER,
 				      "%s", s->value);
 	}
 }
@@ -540,6 +541,7 @@ static bool kafka_settings(void *store, struct settings *ret)
 	settings__add_option(ret, "acks", t->acks, DEFAULT_ACKS);
 	for (size_t i = 0; i < ARRAY_SIZE(producer); i++)
 		settings__add(ret, producer[i].key, SETTING_DRIVER, "%s", producer[i].value);
+	kafka__report_timers(&k->store.spec, ret);
 	settings__add(ret, "resends", SETTING_DRIVER, "when the leader has moved");
 	settings__add_option(ret, "isolation.level", k->store.spec.login->isolation,
 			     KAFKA_ISOLATION);

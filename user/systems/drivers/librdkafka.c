@@ -12,15 +12,34 @@ static const struct kafka_setting common[] = {
 	{"client.id", "chaos"},
 	{"allow.auto.create.topics", "false"},
 	{"socket.nagle.disable", "true"},
-	{"socket.connection.setup.timeout.ms", "1000"},
-	{"reconnect.backoff.ms", "50"},
-	{"reconnect.backoff.max.ms", "500"},
-	/* A new leader must be noticed soon. */
-	{"topic.metadata.refresh.interval.ms", "1000"},
-	{"topic.metadata.refresh.fast.interval.ms", "100"},
 	/* We wait for a new topic ourselves. */
 	{"topic.metadata.propagation.max.ms", "1000"},
 };
+
+/* These are shorter than the defaults, so that a broker's recovery is measured, not the client's. */
+static const struct kafka_setting timers[] = {
+	{"reconnect.backoff.ms", "50"},
+	{"reconnect.backoff.max.ms", "500"},
+	{"topic.metadata.refresh.interval.ms", "1000"},
+	{"topic.metadata.refresh.fast.interval.ms", "100"},
+};
+
+/* The handshakes of TLS and SASL need several round trips, and a new JVM is slow at them. */
+static struct kafka_setting connect_timeout(const struct store_spec *spec)
+{
+	return (struct kafka_setting){"socket.connection.setup.timeout.ms",
+				      tls__is_on(spec->tls) || spec->login->user ? "10000"
+										 : "1000"};
+}
+
+void kafka__report_timers(const struct store_spec *spec, struct settings *ret)
+{
+	const struct kafka_setting connect = connect_timeout(spec);
+
+	settings__add(ret, connect.key, SETTING_DRIVER, "%s", connect.value);
+	for (size_t i = 0; i < ARRAY_SIZE(timers); i++)
+		settings__add(ret, timers[i].key, SETTING_DRIVER, "%s", timers[i].value);
+}
 
 static void log_nothing(const rd_kafka_t *rk, int level, const char *facility, const char *text)
 {
@@ -45,8 +64,7 @@ static int set_security(rd_kafka_conf_t *conf, const struct store_spec *spec, ch
 	char ca[TLS_PATH_SIZE];
 	const struct kafka_setting all[] = {
 		{"security.protocol", protocols[tls][l->user != NULL]},
-		/* The handshakes need several round trips, and a new JVM is slow at them. */
-		{"socket.connection.setup.timeout.ms", tls || l->user ? "10000" : NULL},
+		connect_timeout(spec),
 		{"sasl.mechanisms", l->user ? l->sasl_mechanism ?: "PLAIN" : NULL},
 		{"sasl.username", l->user},
 		{"sasl.password", l->password},
@@ -78,6 +96,9 @@ int kafka__configure(rd_kafka_conf_t *conf, const struct store_spec *spec, char 
 	if (r)
 		return r;
 	r = kafka__set(conf, common, ARRAY_SIZE(common), why);
+	if (r)
+		return r;
+	r = kafka__set(conf, timers, ARRAY_SIZE(timers), why);
 	if (r)
 		return r;
 	return set_security(conf, spec, why);

@@ -88,6 +88,8 @@ struct kafka_setting {
 int kafka__set(rd_kafka_conf_t *conf, const struct kafka_setting *s, size_t n, char *why);
 /* Set how to connect to the brokers of @spec. */
 int kafka__configure(rd_kafka_conf_t *conf, const struct store_spec *spec, char *why);
+/* Add the timers that kafka__configure() sets to @ret. They affect how soon a client recovers. */
+void kafka__report_timers(const struct store_spec *spec, struct settings *ret);
 
 /* Milliseconds until @deadline_ns; at least 1, because 0 would not wait at all. */
 static inline int kafka__left_ms(int64_t deadline_ns)

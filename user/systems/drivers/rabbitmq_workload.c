@@ -452,6 +452,8 @@ static bool rabbit_settings(void *store, struct settings *ret)
 
 	settings__add_option(ret, "virtual host", l->database, "/");
 	settings__add_option(ret, "x-queue-type", l->queue_type, "not sent");
+	/* The library sends heartbeats only during a call, so the broker would drop an idle client. */
+	settings__add(ret, "heartbeat", SETTING_DRIVER, "off");
 	settings__add(ret, "messages", SETTING_DRIVER,
 		      "persistent, mandatory, with publisher confirms");
 	return true;
