@@ -47,10 +47,12 @@ spec:
   observe:
     roles:
       - {resource: consul, system: consul, endpoints: [n1, n2, n3], every: 200ms}
+    # Only the TTL ends these sessions, and no lock delay follows. By default, Consul adds 15 s.
     workloads:
-      - {name: lock, system: consul, check: lock, endpoints: [c1, c2], target: n1, clients: 2, rate: 4/s, timeout: 3s}
+      - {name: lock, system: consul, check: lock, endpoints: [c1, c2], target: n1, clients: 2, rate: 4/s, timeout: 3s,
+         lock_delay: 1ms, health_checks: false}
       - {name: held, system: consul, check: lock, hold: 30s, endpoints: [c1, c2], target: n1, clients: 2, rate: 2/s,
-         timeout: 3s}
+         timeout: 3s, lock_delay: 1ms, health_checks: false}
   expect:
     - checks[lock].verdict == pass
     - checks[lock-tokens].verdict == pass

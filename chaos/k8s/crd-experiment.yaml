@@ -2828,6 +2828,11 @@ spec:
                           follow:
                             type: boolean
                             description: "During its window, the fault is active whenever the endpoint has the role. Default: false."
+                          random:
+                            minimum: 1
+                            maximum: 4096
+                            type: integer
+                            description: "What `{role: follower, random: N}` expands to. Of the consecutive faults NAME-ENDPOINT with this key, the seed selects one for which N endpoints have the role: its own and those of the next faults."
                         required: [endpoint, role, resource]
                         type: object
                         description: Starts the fault only if an endpoint has a role at that time.
@@ -3990,7 +3995,7 @@ spec:
                             minimum: 0
                             maximum: 0
                             x-kubernetes-int-or-string: true
-                            description: "With consumes: how long the server waits for a consumer before it delivers its messages again: session.timeout.ms of Kafka, ack_wait of NATS. Defaults to that of the system."
+                            description: "With consumes: how long the server waits for a consumer before it delivers its messages again: session.timeout.ms of Kafka, ack_wait of NATS. Defaults to that of the system. With zookeeper: the session timeout that the clients request, by default 4s."
                           commit_interval:
                             pattern: "^ *(0|[0-9]+(\\.[0-9]+)?(ns|us|ms|s|m|h)) *$"
                             minimum: 0
@@ -4030,6 +4035,15 @@ spec:
                             maximum: 0
                             x-kubernetes-int-or-string: true
                             description: "With lock: how long a client keeps the lock. Meanwhile each of its operations renews the lease. Default: 0s."
+                          lock_delay:
+                            pattern: "^ *(0|[0-9]+(\\.[0-9]+)?(ns|us|ms|s|m|h)) *$"
+                            minimum: 0
+                            maximum: 0
+                            x-kubernetes-int-or-string: true
+                            description: "With a lock of consul: how long nobody can acquire it after the session of its holder has ended. Defaults to that of the server."
+                          health_checks:
+                            type: boolean
+                            description: "With a lock of consul: a session has the server's default health checks, and ends when one fails. With false, only its TTL ends it. Default: true."
                           accounts:
                             minimum: 2
                             maximum: 1000

@@ -139,6 +139,8 @@ Experiment:
     - observe:
         workloads:
           - {name: log, system: kafka, check: log, endpoints: [a], topic: orders, partitions: 3, topic_config: {min.insync.replicas: 2}}
+          - {name: znodes, system: zookeeper, check: set, endpoints: [a], session_timeout: 6s}
+          - {name: sessions, system: consul, check: lock, endpoints: [a], lock_delay: 1s, health_checks: false}
           - {name: readers, consumes: log, endpoints: [a], group: true, session_timeout: 6s}
     - systems:
         - name: mine

@@ -101,7 +101,8 @@ spec:
       - {name: register, system: consul, check: register, consistency: consistent, endpoints: [c1, c2], target: s, clients: 20, rate: 60/s}
       - {name: cas, system: consul, check: cas, consistency: consistent, endpoints: [c1, c2], target: s, clients: 4, rate: 60/s}
       - {name: counter, system: consul, check: counter, consistency: consistent, endpoints: [c1, c2], target: s, clients: 2, rate: 40/s}
-      - {name: lock, system: consul, check: lock, endpoints: c2, target: s, clients: 3, rate: 40/s}
+      - {name: lock, system: consul, check: lock, endpoints: c2, target: s, clients: 3, rate: 40/s,
+         lock_delay: 1ms, health_checks: false}
   expect: ["checks[register].violations == 0", "checks[cas].violations == 0", "checks[counter].violations == 0",
            "checks[lock].violations == 0", "checks[lock-tokens].violations == 0"]
   # The mock server is a Python program, whose throughput says more about the load of this host than about the driver.

@@ -140,6 +140,9 @@ class Handler(http.server.BaseHTTPRequestHandler):
         return key
 
     def get(self, path, query, _body, _persist):
+        if path.startswith("/v1/session/info/"):
+            session = store.sessions.get(path.rsplit("/", 1)[1])
+            return [{"LockDelay": 1_000_000, "NodeChecks": []}] if session else []
         key = self.key(path)
         if "consistent" not in query or "stale" in query:
             print("not consistent:", self.path, flush=True)
@@ -176,8 +179,8 @@ class Handler(http.server.BaseHTTPRequestHandler):
         ttl = re.fullmatch(r"(\d+)s", o.get("TTL", ""))
         if not ttl or not 10 <= int(ttl[1]) <= 86400:
             raise Refused(500, f"Invalid Session TTL '{o.get('TTL')}', must be between [10s=24h0m0s]")
-        # A lock cannot be reacquired during its lock delay, so a workload must make that negligible.
-        if o.get("LockDelay", "15s") != "1ms" or o.get("Behavior", "release") != "release":
+        # This mock has no lock delay and no health checks, so a test must turn them off.
+        if o.get("LockDelay", "15s") != "1ms" or o.get("NodeChecks") != [] or o.get("Behavior", "release") != "release":
             print("a session that is not as short as it can be:", o, flush=True)
         session = str(uuid.uuid4())
         store.commit({"session": session, "to": {"ttl": int(ttl[1])}})

@@ -22,8 +22,7 @@
 struct consumer_options {
 	char *log;  /* the workload that produces; NULL: this one has no consumers */
 	bool group; /* the consumers share the messages; otherwise each receives all */
-	/* These are 0 for the default of the system. */
-	int64_t session_timeout_ns, commit_interval_ns;
+	int64_t commit_interval_ns; /* 0: the default of the system */
 };
 
 struct log_message {

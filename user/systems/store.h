@@ -158,7 +158,8 @@ struct store_spec {
 	 * share. It is NULL for producers on several machines, which cannot keep it up to date.
 	 */
 	_Atomic int64_t *first_offsets;
-	/* For a consumer; the members above, except for @first_offsets, are those of its log. */
+	int64_t session_timeout_ns; /* 0: the default */
+	/* For a consumer; the members above @first_offsets are those of its log. */
 	const struct consumer_options *consumer;
 	char subscription[SUBSCRIPTION_SIZE]; /* its name, which the members of a group share */
 	int64_t max_run_ns; /* the subscription is needed for at most this time; 0: not known */

@@ -58,6 +58,7 @@ struct store_spec load__spec(const struct load *l, const struct load_worker *p, 
 	const unsigned int index = client < 0 ? load__first_client(l, p) : (unsigned int)client;
 
 	spec.first_offsets = l->first_offsets;
+	spec.session_timeout_ns = l->cfg.w.session_timeout_ns;
 	if (!l->cfg.log)
 		return spec;
 	spec.consumer = &l->cfg.w.consumer;

@@ -194,7 +194,8 @@ struct workload {
 	struct http_workload http;
 	struct command_workload command;
 	struct consumer_options consumer;
-	int64_t at_ns, for_ns; /* when it runs; for_ns 0: until the end of the run */
+	int64_t session_timeout_ns; /* 0: the default */
+	int64_t at_ns, for_ns;	    /* when it runs; for_ns 0: until the end of the run */
 	struct pos pos;
 };
 

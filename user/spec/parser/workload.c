@@ -32,7 +32,7 @@
 #define CONSUMER_KEYS "name consumes endpoints target clients at timeout ordered"
 /* The keys that a system has only if its driver lists them. */
 #define DRIVER_KEYS \
-	"user password database queue_type topic partitions replicas topic_config deduplicate acks isolation consistency"
+	"user password database queue_type topic partitions replicas topic_config deduplicate acks isolation consistency lock_delay health_checks session_timeout"
 #define CONNECTION_KEYS \
 	"tls ca_file cert_file key_file insecure token sasl_mechanism session_settings wait_replicas"
 
@@ -414,6 +414,14 @@ static void workload_password(struct reader *r, const struct yaml_node *n, void 
 	parse_secret(r, n, &l->password, &l->password_ref);
 }
 
+static void read_health_checks(struct reader *r, const struct yaml_node *n, void *no_health_checks)
+{
+	bool on;
+
+	if (reader__bool(r, n, &on))
+		*(bool *)no_health_checks = !on;
+}
+
 /* --- a topic ---------------------------------------------------------------------------------- */
 
 /* Without an acknowledgement (acks=0), the outcome of every write would be unknown. */
@@ -628,7 +636,6 @@ static void check_options(struct reader *r, const struct yaml_node *n, struct wo
 	reader__reject_key(r, n, "sh", "only applies to `command`");
 	reader__reject_key(r, n, "results", "only applies to `command`");
 	reader__reject_key(r, n, "group", "only applies to a workload with `consumes`");
-	reader__reject_key(r, n, "session_timeout", "only applies to a workload with `consumes`");
 	reader__reject_key(r, n, "commit_interval", "only applies to a workload with `consumes`");
 	only_with(r, n, "reads", !is_check(w, "log"),
 		  "does not apply to check log, which a workload with `consumes` reads");
@@ -704,9 +711,9 @@ static const struct option_def workload_options[] = {
 	      .help = "Instead of `system`: an earlier workload with check log, whose messages the clients of this one consume. They connect as its clients do."),
 	FIELD("group", BOOL, workload, consumer.group, .def = "false",
 	      .help = "With consumes: the clients are one consumer group, and share the messages. Otherwise each receives all."),
-	FIELD("session_timeout", DURATION, workload, consumer.session_timeout_ns,
+	FIELD("session_timeout", DURATION, workload, session_timeout_ns,
 	      .lo = 100 * NS_PER_MS, .hi = 300 * NS_PER_S,
-	      .help = "With consumes: how long the server waits for a consumer before it delivers its messages again: session.timeout.ms of Kafka, ack_wait of NATS. Defaults to that of the system."),
+	      .help = "With consumes: how long the server waits for a consumer before it delivers its messages again: session.timeout.ms of Kafka, ack_wait of NATS. Defaults to that of the system. With zookeeper: the session timeout that the clients request, by default 4s."),
 	FIELD("commit_interval", DURATION, workload, consumer.commit_interval_ns, .lo = NS_PER_MS,
 	      .hi = 3600 * NS_PER_S,
 	      .help = "With a consumer group of kafka: auto.commit.interval.ms. Defaults to that of the client library."),
@@ -728,6 +735,11 @@ static const struct option_def workload_options[] = {
 	      .help = "With lock: the duration of a lease, in whole seconds. Defaults to 3s, and for consul to 10s."),
 	FIELD("hold", DURATION, workload, hold_ns, .lo = 0, .hi = TIME_MAX, .def = "0s",
 	      .help = "With lock: how long a client keeps the lock. Meanwhile each of its operations renews the lease."),
+	FIELD("lock_delay", DURATION, workload, login.lock_delay_ns, .lo = NS_PER_MS, .hi = 60 * NS_PER_S,
+	      .help = "With a lock of consul: how long nobody can acquire it after the session of its holder has ended. Defaults to that of the server."),
+	FIELD("health_checks", CUSTOM, workload, login.no_health_checks, .parse = read_health_checks,
+	      .value_type = OPTION_BOOL, .def = "true",
+	      .help = "With a lock of consul: a session has the server's default health checks, and ends when one fails. With false, only its TTL ends it."),
 	FIELD("accounts", UINT, workload, accounts, .lo = 2, .hi = 1000, .def = "5",
 	      .help = "With bank: the number of accounts."),
 	FIELD("balance", UINT, workload, balance, .lo = 1, .hi = 1000000000, .def = "100",
@@ -860,8 +872,8 @@ static const struct cel_rule workload_policy[] = {
 	 "a workload with `check: log` needs another that `consumes` it, and only such a workload can be consumed"},
 	{"variables.workloads.filter(w, w.name == self.consumes).all(w, self.all(k, k in ('" CONSUMER_KEYS " ' + variables.consumer_keys[w.system]).split(' ')))",
 	 "a key does not apply to consumers of this system; see `chaos help system`"},
-	{CEL_IF("'group', 'session_timeout', 'commit_interval'", "has(self.consumes)"),
-	 "`group`, `session_timeout` and `commit_interval` only apply to a workload with `consumes`"},
+	{CEL_IF("'group', 'commit_interval'", "has(self.consumes)"),
+	 "`group` and `commit_interval` only apply to a workload with `consumes`"},
 	{"has(self.consumes) || '" DRIVER_KEYS " " CONNECTION_KEYS " resource'.split(' ').all(k, !(k in self) || k in (" IS_HTTP " ? '" TLS_KEYS " token'"
 	 " : variables.store_keys[?self.system].orValue('')).split(' '))",
 	 "a key for the login, the connection or the topic does not apply to this `system`; see `chaos help system`"},
@@ -873,9 +885,9 @@ static const struct cel_rule workload_policy[] = {
 	{"self.system == 'grpc' || self.method.matches(r'^[^a-z]') && self.method.matches(r'^" TOKEN_REGEX "$') && size(self.method) <= 32"
 	 " && (self.method != 'HEAD' || !" CEL_HAS("'body', 'ok'") ")",
 	 "`method` is not valid; expected e.g. GET, and no `body` or `ok` with HEAD"},
-	{"[{'accounts': 'bank', 'balance': 'bank', 'lease': 'lock', 'hold': 'lock', 'resource': 'lock', 'keys': 'none', 'read_from': 'session bank', 'deduplicate': 'log'}]"
+	{"[{'accounts': 'bank', 'balance': 'bank', 'lease': 'lock', 'hold': 'lock', 'lock_delay': 'lock', 'health_checks': 'lock', 'resource': 'lock', 'keys': 'none', 'read_from': 'session bank', 'deduplicate': 'log'}]"
 	 ".all(m, m.all(k, !(k in self) || " CHECK " in m[k].split(' ')))",
-	 "a key does not apply to this `check`: bank has accounts, balance and read_from; session has read_from; lock has lease, hold and resource; log has deduplicate; none has keys"},
+	 "a key does not apply to this `check`: bank has accounts, balance and read_from; session has read_from; lock has lease, hold, lock_delay, health_checks and resource; log has deduplicate; none has keys"},
 	{CEL_IF("'reads', 'ordered'", CHECK " != 'log'"), "`reads` and `ordered` do not apply to the producers of a log"},
 	{CEL_IF("'reads'", "!(" CHECK " in ['queue', 'lock']) || !string(self.reads).matches('^[0.]*[1-9]')"), "`reads` does not apply to the checks queue and lock"},
 	{CEL_IF("'fenced'", "has(self.resource)"), "`fenced` needs a `resource` to fence"},
@@ -892,7 +904,7 @@ static const struct cel_rule workload_policy[] = {
 	CREDENTIALS_RULE,
 	{CEL_IF("'sasl_mechanism'", "has(self.user)"), "`sasl_mechanism` needs `user`"},
 	{CEL_IF("'port'", "self.system in variables.store_keys"), "a system of `systems` has no `port`"},
-	{CEL_IF("'session_timeout', 'commit_interval'", CEL_GET("group", "false") " || variables.workloads.all(w, w.name != self.consumes"
+	{CEL_IF("'session_timeout', 'commit_interval'", "!has(self.consumes) || " CEL_GET("group", "false") " || variables.workloads.all(w, w.name != self.consumes"
 		" || !variables.consumer_keys[w.system].contains('commit_interval'))"),
 	 "`session_timeout` and `commit_interval` only apply to `group: true`"},
 	{CEL_PAIRS("'topic_config', 'session_settings'", "type(v) != map && type(v) != list && v != ''"),
@@ -919,6 +931,8 @@ static void check_object_options(struct reader *r, const struct yaml_node *n,
 	only_with(r, n, "balance", bank, "only applies to check bank");
 	only_with(r, n, "lease", lock, "only applies to check lock");
 	only_with(r, n, "hold", lock, "only applies to check lock");
+	only_with(r, n, "lock_delay", lock, "only applies to check lock");
+	only_with(r, n, "health_checks", lock, "only applies to check lock");
 	if (lock && w->lease_ns % NS_PER_S)
 		reader__reject_key(r, n, "lease",
 				   "is not a whole number of seconds; expected e.g. 3s");
@@ -980,6 +994,17 @@ static void check_connection(struct reader *r, const struct yaml_node *n, const 
 	only_with(r, n, "sasl_mechanism", w->login.user, "needs `user`");
 }
 
+/* What to do instead of using @key, which the store @s does not have. @s may be NULL. */
+static const char *driver_key_hint(const struct workload *w, const struct store_ops *s,
+				   const char *key)
+{
+	if (sends_http(w) && system__has("user password", key))
+		return "; use `headers: {Authorization: {env: AUTH}}`, with `Basic` and the base64 of USER:PASSWORD in that variable";
+	if (s && s->consumer && system__has(s->consumer->options, key))
+		return "; put it in the workload with `consumes`";
+	return "";
+}
+
 /* Reports options that this system does not support. */
 static void check_workload_system(struct reader *r, const struct yaml_node *n,
 				  const struct workload *w)
@@ -1013,11 +1038,8 @@ static void check_workload_system(struct reader *r, const struct yaml_node *n,
 			system__has(DRIVER_KEYS, name) ? yaml__get(n, name) : NULL;
 
 		if (key && (!s || !system__has(s->options, name)))
-			reader__error(
-				r, key->pos, "`%s` does not apply to system %s%s", name, w->system,
-				sends_http(w) && system__has("user password", name)
-					? "; use `headers: {Authorization: {env: AUTH}}`, with `Basic` and the base64 of USER:PASSWORD in that variable"
-					: "");
+			reader__error(r, key->pos, "`%s` does not apply to system %s%s", name,
+				      w->system, driver_key_hint(w, s, name));
 	}
 	check_connection(r, n, w, s);
 	if (strcmp(w->check, "lock") != 0 || !s || !system__has(s->options, "resource"))

@@ -43,6 +43,9 @@ struct workload_login {
 	char *isolation;    /* SQL and kafka: as "read_committed" */
 	char *queue_type;   /* rabbitmq: classic | quorum */
 	char *consistency;  /* of reads: one of store_ops.consistency */
+	/* The session of a lock in Consul. Zero selects the default of the server. */
+	int64_t lock_delay_ns;
+	bool no_health_checks;
 };
 
 /* The server to which a probe sends its query. */

@@ -18,14 +18,15 @@
  * A compare-and-set reads the key with its ModifyIndex, then writes it with ?cas=INDEX. It tries
  * once: if another client has changed a counter in between, that is a conflict.
  *
- * A lock is a key that is held by a session. The session expires after 10 s or later. It has no
- * health checks that could end it earlier, and no lock delay (Consul's default is 15 s before the
- * next client may have the lock). The key remains, so LockIndex, which counts the acquisitions,
- * only grows: it is the fencing token.
+ * A lock is a key that is held by a session. The session expires after its TTL or later, or ends
+ * when a health check of its agent fails. Then nobody gets the lock during the lock delay. The
+ * checks and the delay are Consul's, unless the experiment sets them. The key remains, so
+ * LockIndex, which counts the acquisitions, only grows: it is the fencing token.
  */
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 #include "lib/json.h"
+#include "lib/text.h"
 #include "systems/transport/http.h"
 #include "systems/parsers.h"
 #include "systems/system.h"
@@ -37,8 +38,7 @@
 #define KEY_MAX 320
 #define PATH_MAX_SIZE (KEY_MAX + 96)
 #define SESSION_MAX 64
-/* A delay of 0 would mean the default. */
-#define LOCK_DELAY "1ms"
+#define TTL_MIN_NS (10 * NS_PER_S)
 
 struct consul {
 	struct store store;
@@ -283,13 +283,19 @@ static void change(struct consul *s, const char *key, const struct request *rq,
 /* No other client can see a session, so a failure to create one is a definite failure. */
 static bool create_session(struct consul *s, int64_t lease_ns, struct response *resp)
 {
+	const struct workload_login *l = s->store.spec.login;
 	json_auto_t *o = NULL;
 	char body[192];
+	struct text t = text__in(body, sizeof(body));
 
-	snprintf(body, sizeof(body),
-		 "{\"Name\":\"chaos\",\"TTL\":\"%llds\",\"Behavior\":\"release\","
-		 "\"LockDelay\":\"" LOCK_DELAY "\",\"Checks\":[],\"NodeChecks\":[]}",
-		 lease_ns / NS_PER_S);
+	text__add(&t, "{\"Name\":\"chaos\",\"TTL\":\"%llds\",\"Behavior\":\"release\"",
+		  lease_ns / NS_PER_S);
+	if (l->lock_delay_ns)
+		text__add(&t, ",\"LockDelay\":\"%lldms\"", l->lock_delay_ns / NS_PER_MS);
+	/* Consul 1.7 has renamed Checks to NodeChecks. */
+	if (l->no_health_checks)
+		text__add(&t, ",\"Checks\":[],\"NodeChecks\":[]");
+	text__add(&t, "}");
 	if (exchange(s, "PUT", "session/create", body, resp)) {
 		o = parse(s);
 		if (!consul__session(o, s->session, sizeof(s->session)))
@@ -396,16 +402,49 @@ static const char *consistency(const struct store_spec *spec)
 	return spec->login ? spec->login->consistency : NULL;
 }
 
+static void report_session(const struct workload_login *l, const json_t *session,
+			   struct settings *ret)
+{
+	const json_t *checks =
+		json_object_get(session, "NodeChecks") ?: json_object_get(session, "Checks");
+	char buf[256];
+	struct text names = text__in(buf, sizeof(buf));
+
+	for (size_t i = 0; i < json_array_size(checks); i++)
+		text__add(&names, "%s%s", i ? ", " : "",
+			  json_string_value(json_array_get(checks, i)) ?: "");
+	settings__add(ret, "LockDelay", l->lock_delay_ns ? SETTING_FILE : SETTING_SERVER, "%gs",
+		      (double)json__integer(session, "LockDelay", 0) / NS_PER_S);
+	settings__add(ret, "NodeChecks", l->no_health_checks ? SETTING_FILE : SETTING_SERVER, "%s",
+		      names.n ? buf : "none");
+}
+
+/* Consul shows its defaults only in a session, so this creates one like those of the clients. */
+static bool lock_settings(struct consul *s, struct settings *ret)
+{
+	json_auto_t *sessions = NULL;
+	struct response resp = {0};
+	char path[128];
+
+	if (!create_session(s, TTL_MIN_NS, &resp))
+		return false;
+	snprintf(path, sizeof(path), "session/info/%s", s->session);
+	if (exchange(s, "GET", path, NULL, &resp))
+		sessions = parse(s);
+	destroy_session(s);
+	if (!json_array_size(sessions))
+		return false;
+	report_session(s->store.spec.login, json_array_get(sessions, 0), ret);
+	return true;
+}
+
 static bool consul_settings(void *store, struct settings *ret)
 {
-	const struct consul *s = store;
+	struct consul *s = store;
 
-	if (s->store.spec.object != OBJECT_LOCK) {
-		settings__add_option(ret, "consistency", consistency(&s->store.spec), "default");
-		return true;
-	}
-	settings__add(ret, "LockDelay", SETTING_DRIVER, LOCK_DELAY);
-	settings__add(ret, "NodeChecks", SETTING_DRIVER, "none");
+	if (s->store.spec.object == OBJECT_LOCK)
+		return lock_settings(s, ret);
+	settings__add_option(ret, "consistency", consistency(&s->store.spec), "default");
 	return true;
 }
 
@@ -437,14 +476,14 @@ static void consul_close(void *store)
 
 const struct store_ops store_consul = {
 	.port = 8500,
-	.lease_ns = 10 * NS_PER_S, /* the shortest that Consul allows */
+	.lease_ns = TTL_MIN_NS,
 	.size = sizeof(struct consul),
 	.open = consul_open,
 	.close = consul_close,
 	.execute = consul_execute,
 	.list = consul_list,
 	.settings = consul_settings,
-	.options = "consistency token " TLS_KEYS,
+	.options = "consistency lock_delay health_checks token " TLS_KEYS,
 	.consistency = "default consistent stale",
 	.checks = "set register cas counter lock",
 };

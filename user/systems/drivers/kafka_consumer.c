@@ -57,7 +57,7 @@ static int set_ms(rd_kafka_conf_t *conf, const char *key, int64_t ns, char *why)
 static int configure(struct kafka_consumer *c, rd_kafka_conf_t *conf)
 {
 	const struct store_spec *spec = &c->store.spec;
-	const int64_t session_ns = spec->consumer->session_timeout_ns;
+	const int64_t session_ns = spec->session_timeout_ns;
 	const struct kafka_setting all[] = {
 		{"group.id", spec->subscription},
 		{"enable.auto.commit", spec->consumer->group ? "true" : "false"},
@@ -243,7 +243,7 @@ static bool consumer_settings(void *store, struct settings *ret)
 	rd_kafka_conf_t *conf = rd.rd_kafka_conf_new();
 
 	if (!configure(c, conf) && o->group) {
-		add_setting(conf, "session.timeout.ms", o->session_timeout_ns, ret);
+		add_setting(conf, "session.timeout.ms", c->store.spec.session_timeout_ns, ret);
 		add_setting(conf, "heartbeat.interval.ms", false, ret);
 		add_setting(conf, "auto.commit.interval.ms", o->commit_interval_ns, ret);
 		add_setting(conf, "partition.assignment.strategy", false, ret);

@@ -71,8 +71,7 @@ static bool create(struct nats_consumer *c, struct response *resp)
 		"{\"stream_name\":\"%s\",\"config\":{\"durable_name\":\"%s\",\"deliver_policy\":\"by_start_sequence\",\"opt_start_seq\":%" PRId64
 		",\"ack_policy\":\"explicit\",\"ack_wait\":%" PRId64
 		",\"inactive_threshold\":%" PRId64 ",\"max_waiting\":%d}}",
-		c->nats.stream, c->name, first ?: 1,
-		c->nats.store.spec.consumer->session_timeout_ns,
+		c->nats.stream, c->name, first ?: 1, c->nats.store.spec.session_timeout_ns,
 		(int64_t)((c->nats.store.spec.max_run_ns ?: UNKNOWN_RUN_NS) + INACTIVE_MARGIN_NS),
 		MAX_WAITING);
 	*resp = (struct response){0};
@@ -282,7 +281,7 @@ static void consumer_close(void *store)
 static bool consumer_settings(void *store, struct settings *ret)
 {
 	struct nats_consumer *c = store;
-	const int64_t ack_wait_ns = c->nats.store.spec.consumer->session_timeout_ns;
+	const int64_t ack_wait_ns = c->nats.store.spec.session_timeout_ns;
 	json_auto_t *o = NULL;
 	struct response resp = {0};
 	int code;

@@ -23,6 +23,7 @@
 	X(zookeeper_close)     \
 	X(zoo_add_auth)        \
 	X(zoo_state)           \
+	X(zoo_recv_timeout)    \
 	X(zoo_set_debug_level) \
 	X(zoo_acreate)         \
 	X(zoo_aset)            \
@@ -40,8 +41,11 @@ LIBRARY_DEFINE(zk, FUNCTIONS, LIBRARY_ZOOKEEPER)
  */
 enum { STATE_EXPIRED = -112, STATE_AUTH_FAILED = -113, STATE_CONNECTED = 3, PERM_ALL = 0x1f };
 
-/* The session timeout. After two thirds of it without a response, the client reconnects. */
-#define SESSION_MS 4000
+/*
+ * A server has no default session timeout: it limits the one that the client requests. After two
+ * thirds of it without a response, the client reconnects.
+ */
+#define DEFAULT_SESSION_MS 4000
 #define PATH_SIZE 320
 
 struct zookeeper {
@@ -259,6 +263,11 @@ static void add_credentials(struct zookeeper *z)
 	zk.zoo_add_auth(z->handle, "digest", text, (int)strlen(text), NULL, NULL);
 }
 
+static int requested_session_ms(const struct zookeeper *z)
+{
+	return (int)(z->store.spec.session_timeout_ns / NS_PER_MS) ?: DEFAULT_SESSION_MS;
+}
+
 /* Wait for a connection first, or the library would queue the request and send it too late. */
 static bool ensure_connected(struct zookeeper *z, struct response *resp)
 {
@@ -269,7 +278,7 @@ static bool ensure_connected(struct zookeeper *z, struct response *resp)
 	if (state == STATE_EXPIRED || state == STATE_AUTH_FAILED) {
 		disconnect(z);
 		sock__address(z->store.spec.ip, z->store.spec.port, host);
-		z->handle = zk.zookeeper_init(host, on_change, SESSION_MS, NULL, z, 0);
+		z->handle = zk.zookeeper_init(host, on_change, requested_session_ms(z), NULL, z, 0);
 		if (z->handle && z->store.spec.login->user)
 			add_credentials(z);
 	}
@@ -436,10 +445,17 @@ static int load(struct error *err)
 
 static bool zookeeper_settings(void *store, struct settings *ret)
 {
-	const struct zookeeper *z = store;
+	struct zookeeper *z = store;
+	struct response resp = {0};
 
 	settings__add_option(ret, "consistency", z->store.spec.login->consistency, "default");
-	settings__add(ret, "requested session timeout", SETTING_DRIVER, "%d ms", SESSION_MS);
+	settings__add(ret, "requested session timeout",
+		      z->store.spec.session_timeout_ns ? SETTING_FILE : SETTING_DRIVER, "%d ms",
+		      requested_session_ms(z));
+	if (!ensure_connected(z, &resp))
+		return false;
+	settings__add(ret, "negotiated session timeout", SETTING_SERVER, "%d ms",
+		      zk.zoo_recv_timeout(z->handle));
 	return true;
 }
 
@@ -471,7 +487,7 @@ const struct store_ops store_zookeeper = {
 	.execute = zookeeper_execute,
 	.list = zookeeper_list,
 	.settings = zookeeper_settings,
-	.options = "consistency user password",
+	.options = "consistency session_timeout user password",
 	.consistency = "default sync",
 	.checks = "set register cas counter",
 };

@@ -207,6 +207,10 @@ static const struct error_case cases[] = {
 	 "f.yaml:10:52: `group` does not apply to consumers of etcd; expected one of <...>"},
 	{LAB "  observe:\n    workloads:\n    - {name: w, system: kafka, check: log, endpoints: n1}\n    - {name: c, consumes: w, endpoints: n1, session_timeout: 6s}\n",
 	 "f.yaml:10:62: `session_timeout` only applies to `group: true`"},
+	{LAB "  observe:\n    workloads:\n    - {name: w, system: kafka, check: set, endpoints: n1, session_timeout: 6s}\n",
+	 "f.yaml:9:76: `session_timeout` does not apply to system kafka; put it in the workload with `consumes`"},
+	{LAB "  observe:\n    workloads:\n    - {name: w, system: consul, check: set, endpoints: n1, lock_delay: 1s}\n",
+	 "f.yaml:9:72: `lock_delay` only applies to check lock"},
 	{LAB "  observe: {workloads: [{name: w, system: consul, check: queue, endpoints: n1, user: u}]}\n",
 	 "f.yaml:7:58: consul has no queue to check; expected one of set register cas counter lock session\n"
 "f.yaml:7:86: `user` does not apply to system consul"},
