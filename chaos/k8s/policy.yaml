@@ -1147,6 +1147,8 @@ spec:
       message: "spec.observe.workloads: `expect_status` is not valid; expected numbers for http, and names such as NOT_FOUND for grpc"
     - expression: "variables.t50.all(self, [duration(string(self.lease).trim())].all(d, d == duration(string(d.getSeconds()) + 's')))"
       message: "spec.observe.workloads: `lease` is not a whole number of seconds"
+    - expression: "variables.t50.all(self, self.system != 'consul' || duration(string(self.lease).trim()) >= duration('10s'))"
+      message: "spec.observe.workloads: consul has no `lease` below 10s"
     - expression: "variables.t51.all(self, self.all(k, k in ['policy', 'delay', 'base', 'cap', 'attempts', 'budget']) && 'policy' in self)"
       message: "spec.observe.workloads.retry: unknown or missing key; expected `policy` (required) `delay` `base` `cap` `attempts` `budget`"
     - expression: "variables.t51.all(self, [\"policy\"].all(k, !(k in self) || self[k] == null || [self[k]].all(v, type(v) != map && type(v) != list && (type(v) == double && v < 0.001 || string(v).matches(r'^(none|immediate|fixed|exponential|full-jitter)$')))))"

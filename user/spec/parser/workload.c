@@ -912,6 +912,7 @@ static const struct cel_rule workload_policy[] = {
 	{CEL_EACH("'expect_status'", "v.matches('^[0-9]') != (self.system == 'grpc')"),
 	 "`expect_status` is not valid; expected numbers for http, and names such as NOT_FOUND for grpc"},
 	{"[" CEL_TIME("self.lease") "].all(d, d == duration(string(d.getSeconds()) + 's'))", "`lease` is not a whole number of seconds"},
+	{"self.system != 'consul' || " CEL_TIME("self.lease") " >= duration('10s')", "consul has no `lease` below 10s"},
 	{0},
 };
 /* clang-format on */
