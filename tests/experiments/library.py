@@ -30,7 +30,9 @@ class Example:
         self.name = listed["name"]
         self.needs = listed["needs"]
         text = (ROOT / "chaos/experiments" / f"{self.name}.yaml").read_text()
-        self.notes = yaml.safe_load(text)["metadata"].get("annotations", {})
+        source = yaml.safe_load(text)
+        self.notes = source["metadata"].get("annotations", {})
+        self.faults = source["spec"].get("faults", [])
         # An example that says what prevents its failure must fail.
         self.verdicts = {"bug": self.notes.get("verdict", "fail" if listed["cure"] else "pass")}
         if listed["has_cure"]:
@@ -141,13 +143,13 @@ def system(example, runs):
     return re.sub(r"\{(.*?)\}", lambda m: printed.get(m[1]) or version(m[1]), text)
 
 
-def faults(runs):
-    """Returns the faults as they ran, which is with the values of the variables in place."""
+def faults(example, runs):
+    """Returns the faults as they are written. With variables, they are as they ran, which also expands their roles."""
     path = next((run.directory / "experiment.yaml" for run in runs if run.summary), None)
     if not path:
         return "?"
     texts = []
-    for fault in yaml.safe_load(path.read_text())["spec"].get("faults", []):
+    for fault in yaml.safe_load(path.read_text())["spec"].get("faults", []) if "${" in str(example.faults) else example.faults:
         keys = {key: value for key, value in fault.items() if key not in ("name", "at", "for")}
         text = yaml.safe_dump(keys, default_flow_style=True, sort_keys=False, width=1000).strip()[1:-1]
         texts.append(f"`{text}`" + (f" for {fault['for']}" if "for" in fault else ""))
@@ -160,7 +162,7 @@ def row(example, runs):
     expected = example.notes.get("expected", f"The verdict is {example.verdicts['bug']}.")
     if "source" in example.notes:
         expected += f" ({example.notes['source']})"
-    cells = [f"`{example.name}`", system(example, bug), faults(bug), expected, seen(bug, metrics), seen(cure, metrics)]
+    cells = [f"`{example.name}`", system(example, bug), faults(example, bug), expected, seen(bug, metrics), seen(cure, metrics)]
     return "| " + " | ".join(" ".join(cell.split()).replace("|", "\\|") for cell in cells) + " |"
 
 
