@@ -18,7 +18,7 @@ Claim = namedtuple('Claim', 'node epoch start end')
 Failover = namedtuple('Failover', 'at heal old new')
 OF_RESOURCE = 'split_brain.resources[resource].'
 GRACE = 1  # writes count for L5 only from this long after the heal on
-LEADERLESS = 0.5  # a shorter time without a leader is not reported
+LEADERLESS = 0.5  # a shorter time without a leader is reported only after a leader was seen to step down
 
 # ---- scenarios ----
 
@@ -563,7 +563,7 @@ def leaderless(t, in_fault, margin):
         start = max(x.end for x in claims(t)[:i + 1]) + margin
         end = claims(t)[i + 1].start - margin if i + 1 < len(claims(t)) else t.end
         longest_gap = max([longest_gap] + [min(end, b) - max(start, a) for a, b in windows])
-    return longest_gap if longest_gap >= LEADERLESS else 0
+    return longest_gap if longest_gap >= LEADERLESS or margin <= 0 else 0
 
 
 def leaderless_time(t, in_fault):

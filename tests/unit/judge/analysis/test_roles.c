@@ -214,6 +214,21 @@ static void a_follower_forwards_to_the_leader_of_its_epoch(void **state)
 	}
 }
 
+static void a_short_election_is_not_zero(void **state)
+{
+	_cleanup_json_ json_t *s = NULL;
+	struct ev_record e;
+
+	(void)state;
+	ev__run(&e, (struct ev_run){.faults = "", .workloads = ""});
+	ev__roles(&e, "n1", 0, 2000, 1, 1);
+	ev__roles(&e, "n1", 2000, 5000, 0, 1);
+	ev__roles(&e, "n2", 0, 2300, 0, 1);
+	ev__roles(&e, "n2", 2300, 5000, 1, 2);
+	s = ev__complete(&e, 5000);
+	assert_float_equal(json_number_value(at(s, "availability.leaderless_s")), 0.3, 0.05);
+}
+
 /* Both leaders outlive the heal at 4 s, and n3, through which a write goes, follows neither. */
 static void writes_of_an_unknown_leader_after_the_heal_give_a_bound(void **state)
 {
@@ -350,6 +365,7 @@ int main(void)
 		cmocka_unit_test(a_follower_that_served_reads_may_not_refuse_them),
 		cmocka_unit_test(an_indeterminate_write_is_no_refusal),
 		cmocka_unit_test(one_of_several_writers_is_no_replica),
+		cmocka_unit_test(a_short_election_is_not_zero),
 		cmocka_unit_test(the_gap_of_a_demoted_primary_ends_at_the_heal),
 		cmocka_unit_test(replicas_dilute_neither_errors_nor_latency),
 		cmocka_unit_test(phases_classify_requests_as_the_run_does),

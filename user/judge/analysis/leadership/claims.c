@@ -485,8 +485,14 @@ const struct sampling_gap *claims__longest_gap(const struct claims *c)
 	return longest;
 }
 
-/* A shorter time without a leader is within the resolution of the sampling. */
-#define LEADERLESS_NS (500 * NS_PER_MS)
+/* Returns whether a leader was seen to step down at @t_ns. */
+static bool steps_down_at(const struct claims *c, int64_t t_ns)
+{
+	for (size_t i = 0; i < c->n; i++)
+		if (c->v[i].end == CLAIM_OTHER_ROLE && c->v[i].outer.end_ns == t_ns)
+			return true;
+	return false;
+}
 
 bool claims__leaderless(const struct claims *c, int64_t start, int64_t end, struct window *ret)
 {
@@ -512,11 +518,12 @@ bool claims__leaderless(const struct claims *c, int64_t start, int64_t end, stru
 				       ? with_leader.v[i].start_ns
 				       : end;
 
-		if (next - covered > window__length(longest))
+		if (next - covered > window__length(longest) &&
+		    (next - covered >= LEADERLESS_NS || steps_down_at(c, covered)))
 			longest = (struct window){covered, next};
 		if (i < with_leader.n && with_leader.v[i].end_ns > covered)
 			covered = with_leader.v[i].end_ns;
 	}
 	*ret = longest;
-	return window__length(longest) >= LEADERLESS_NS;
+	return window__length(longest) > 0;
 }

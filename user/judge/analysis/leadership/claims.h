@@ -67,9 +67,11 @@ void claims__compute(const struct history *h, const struct timing *t, struct cla
 void claims__free(struct claims *c, size_t n);
 /* Returns the longest sampling gap in which a node may have been the leader, or NULL. */
 const struct sampling_gap *claims__longest_gap(const struct claims *c);
+/* Late samples may explain a shorter time without a leader, unless the leader has stepped down. */
+#define LEADERLESS_NS (500 * NS_PER_MS)
 /*
  * Finds the longest time in [@start, @end) without a claim, and without a sampling gap that is too
- * long to be tolerated. Returns false if it is too short to report.
+ * long to be tolerated. Returns false if there is none.
  */
 bool claims__leaderless(const struct claims *c, int64_t start, int64_t end, struct window *ret);
 

@@ -264,7 +264,8 @@ static bool ends_leaderless(const struct claims *c, const struct timing *t)
 {
 	struct window w;
 
-	return claims__leaderless(c, t->end_ns - NS_PER_S, t->end_ns, &w) && w.end_ns == t->end_ns;
+	return claims__leaderless(c, t->end_ns - NS_PER_S, t->end_ns, &w) &&
+	       w.end_ns == t->end_ns && window__length(w) >= LEADERLESS_NS;
 }
 
 /* Follows @old, which may be NULL, until @until_ns. @had_leader says that there has been a leader. */
