@@ -2828,11 +2828,9 @@ spec:
                           follow:
                             type: boolean
                             description: "During its window, the fault is active whenever the endpoint has the role. Default: false."
-                          random:
-                            minimum: 1
-                            maximum: 4096
-                            type: integer
-                            description: "What `{role: follower, random: N}` expands to. Of the consecutive faults NAME-ENDPOINT with this key, the seed selects one for which N endpoints have the role: its own and those of the next faults."
+                          or_last:
+                            type: boolean
+                            description: "While the resource has no leader, the endpoint keeps the role that it had under the last one. Default: false."
                         required: [endpoint, role, resource]
                         type: object
                         description: Starts the fault only if an endpoint has a role at that time.
@@ -4043,7 +4041,7 @@ spec:
                             description: "With a lock of consul: how long nobody can acquire it after the session of its holder has ended. Defaults to that of the server."
                           health_checks:
                             type: boolean
-                            description: "With a lock of consul: a session has the server's default health checks, and ends when one fails. With false, only its TTL ends it. Default: true."
+                            description: "With a lock of consul: a session has the server's default health checks, and ends when one fails. With false, it ends with its TTL, or when its node is deregistered. Default: true."
                           accounts:
                             minimum: 2
                             maximum: 1000

@@ -607,27 +607,6 @@ static bool is_deposed(const struct probe_set *ps, const char *resource, int64_t
 	return later;
 }
 
-/* Without a leader, the followers of many systems are candidates. */
-static bool reports_follower(const struct probe_state *st)
-{
-	return !strcmp(st->role, probe_role_names[PROBE_FOLLOWER]) ||
-	       !strcmp(st->role, probe_role_names[PROBE_CANDIDATE]);
-}
-
-/* If no server reports that role, as with VRRP, each one that responds and does not lead has it. */
-static bool is_follower(const struct probe_set *ps, const char *resource,
-			const struct probe_state *own)
-{
-	struct probe_state st;
-
-	if (own->claim || strcmp(own->role, probe_role_names[PROBE_NONE]) != 0)
-		return reports_follower(own);
-	for (size_t i = 0; next_probe_anywhere(ps, &i, resource, &st);)
-		if (reports_follower(&st))
-			return false;
-	return true;
-}
-
 int probe_set__has_role(const struct probe_set *ps, const struct only_if *condition)
 {
 	struct probe_state st, found = {0};
@@ -646,10 +625,10 @@ int probe_set__has_role(const struct probe_set *ps, const struct only_if *condit
 	/* If the endpoint has several servers, the condition is ambiguous. */
 	if (n != 1)
 		return 0;
-	if (condition->role == ONLY_FOLLOWER)
-		return is_follower(ps, condition->resource, &found);
-	return found.claim &&
-	       (condition->follow || !is_deposed(ps, condition->resource, found.epoch));
+	return condition->role == ONLY_FOLLOWER
+		       ? !strcmp(found.role, probe_role_names[PROBE_FOLLOWER])
+		       : found.claim && (condition->follow ||
+					 !is_deposed(ps, condition->resource, found.epoch));
 }
 
 bool probe_set__lost_role(const struct probe_set *ps, const struct only_if *condition)

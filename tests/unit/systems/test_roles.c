@@ -105,7 +105,13 @@ static void test_redis_cluster(void **state)
 	s = cluster(OK_INFO, nodes, 7000);
 	assert_sample(&s, PROBE_LEADER, 2, "127.0.0.1:30002");
 	s = cluster(OK_INFO, nodes, 7001);
-	assert_sample(&s, PROBE_FOLLOWER, 3, "127.0.0.1:30003");
+	assert_sample(&s, PROBE_NONE, 3, "127.0.0.1:30003");
+	s = cluster(OK_INFO,
+		    NODE1
+		    "myself,slave 67ed2db8d677e59ec4a4cefb06858cf2a1a89fa1 0 0 2 connected\n" NODE2
+		    "master - 0 0 2 connected 0-5460\n",
+		    0);
+	assert_sample(&s, PROBE_FOLLOWER, 2, "127.0.0.1:30002");
 	/* the owner refuses to serve */
 	s = cluster(FAIL_INFO, nodes, 0);
 	assert_sample(&s, PROBE_CANDIDATE, 2, "127.0.0.1:30002");

@@ -4,7 +4,6 @@
 #include "inject/faults/process.h"
 #include "inject/selection/members_file.h"
 #include "lib/algo/binary_search.h"
-#include "lib/algo/rng.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 #include "lib/compare.h"
@@ -28,9 +27,6 @@ enum {
 
 /* How long a superseded decision is still published, for nodes that are slow to apply it. */
 #define DECISION_KEPT_NS (LEASE_S * NS_PER_S)
-
-/* The RNG streams below this are those of the parser and the schedule. */
-#define STREAM_RANKS (3ULL << 32)
 
 #define SECONDS(ns) ((double)(ns) / NS_PER_S)
 
@@ -281,72 +277,6 @@ static void assume(const struct timeline *tl, struct fault_state *fs, struct ass
 	fs->assumed = a;
 }
 
-/* ---- the faults into which one on a role was expanded ---- */
-
-/* A range of timeline.faults. */
-struct siblings {
-	const struct fault_state *v;
-	size_t n;
-};
-
-static bool are_siblings(const struct fault *a, const struct fault *b)
-{
-	const size_t n = fault__base_name_length(a);
-
-	return b && b->only_if.resource && n == fault__base_name_length(b) &&
-	       !strncmp(a->name, b->name, n) && a->only_if.random == b->only_if.random;
-}
-
-static struct siblings siblings_of(const struct timeline *tl, const struct fault_state *fs)
-{
-	struct siblings s = {fs, 1};
-
-	while (s.v > tl->faults && are_siblings(fs->f, s.v[-1].f))
-		s.v--;
-	while (are_siblings(fs->f, s.v[s.n].f))
-		s.n++;
-	return s;
-}
-
-/* Whether all endpoints that sibling @i needs have the role; see only_if.random. */
-static bool is_eligible(struct siblings s, size_t i)
-{
-	for (size_t k = 0; k < (s.v[i].f->only_if.random ?: 1); k++)
-		if (s.v[(i + k) % s.n].has_role <= 0)
-			return false;
-	return true;
-}
-
-/* A flapping fault keeps its endpoints, but each occurrence of `every` has a new sample. */
-static uint64_t rank(const struct timeline *tl, const struct fault_state *fs, size_t window)
-{
-	struct rng rng = rng__fork(tl->ctx->e->seed, STREAM_RANKS + fs->i);
-
-	rng = rng__fork(rng__next(&rng), fs->f->every_ns ? window : 0);
-	return rng__next(&rng);
-}
-
-/* Whether @fs is the eligible alternative with the lowest rank for the window fs->undecided. */
-static bool is_selected(const struct timeline *tl, const struct fault_state *fs)
-{
-	const struct siblings s = siblings_of(tl, fs);
-	const size_t window = fs->undecided;
-
-	for (size_t i = 0; i < s.n; i++) {
-		const struct fault_state *other = &s.v[i];
-		/* The windows of flapping faults have different times. */
-		const bool taken =
-			fs->f->flap.down.hi_ns
-				? other->active
-				: decisions__held(&other->decisions, window, INT64_MAX) != NULL;
-
-		if (other != fs && (taken || (is_eligible(s, i) &&
-					      rank(tl, other, window) < rank(tl, fs, window))))
-			return false;
-	}
-	return is_eligible(s, (size_t)(fs - s.v));
-}
-
 /* ---- triggers: the event that a fault with `after` waits for ---- */
 
 static const struct step_time *step_time(const struct timeline *tl, const char *name)
@@ -453,19 +383,14 @@ static void check_trigger_delay(const struct timeline *tl, const struct fault_st
 				fs->f->name, SECONDS(now - event.from_ns));
 }
 
-/*
- * Whether a fault on a role can stop waiting. Followers need no leader. But with one the roles are
- * settled, so only a sample still waits for enough of them.
- */
-static bool has_target(const struct timeline *tl, const struct fault_state *fs)
+/* An action on a follower does not wait, because it may be what makes a leader. */
+static bool awaits_leader(const struct timeline *tl, const struct fault_state *fs)
 {
 	const struct only_if *o = &fs->f->only_if;
-	const struct siblings s = siblings_of(tl, fs);
 
-	for (size_t i = 0; o->role == ONLY_FOLLOWER && i < s.n; i++)
-		if (is_eligible(s, i))
-			return true;
-	return !o->random && find_leader(tl, o->resource, NULL);
+	if (fs->f->types >> FAULT_COMMAND & 1 && (fs->role_is_last || o->role == ONLY_FOLLOWER))
+		return false;
+	return !find_leader(tl, o->resource, NULL);
 }
 
 /* Decides when the fault starts, or that it is skipped, if that is known by now. */
@@ -497,16 +422,17 @@ static void decide_trigger(struct timeline *tl, struct fault_state *fs, int64_t 
 	}
 	start = t + after__delay(&f->after);
 	/*
-	 * There is often no leader just after a node has rejoined, so a fault on a role waits until
-	 * some server has it.
+	 * There is often no leader just after a node has rejoined, so a fault on the leader waits
+	 * for one.
 	 */
 	if (f->after.fault && f->only_if.resource &&
-	    (now + tl->lead_ns < start || !has_target(tl, fs)))
+	    (now + tl->lead_ns < start || awaits_leader(tl, fs)))
 		return;
 	/*
-	 * Likewise, the write that reaches the number may come while a probe times out.
+	 * Likewise, the write that reaches the number may come while the leader's probe times out.
 	 */
-	if (f->after.writes && f->only_if.resource && !has_target(tl, fs))
+	if (f->after.writes && f->only_if.resource && f->only_if.role != ONLY_FOLLOWER &&
+	    awaits_leader(tl, fs))
 		return;
 	/* A step starts at the same time on all nodes, so its start is not moved. */
 	if (fault__has_decided_trigger(f)) {
@@ -556,10 +482,25 @@ static void assume_role(const struct timeline *tl, struct fault_state *fs, bool 
 {
 	const struct only_if *o = &fs->f->only_if;
 
+	/* The merger could only compare it with the present role. */
+	if (fs->role_is_last)
+		return record_assumption(tl, fs);
 	assume(tl, fs,
 	       (struct assumption){o->resource, o->endpoint, fault_role_names[o->role], o->follow,
 				   held},
 	       o->follow ? tolerance(&fs->windows->v[fs->undecided]) : TOLERANCE_MIN_NS);
+}
+
+static void query_role(const struct timeline *tl, struct fault_state *fs)
+{
+	const struct only_if *o = &fs->f->only_if;
+	const int has_role = tl->ctx->hooks.has_role(tl->ctx->hooks.arg, o);
+	const bool has_leader = o->or_last && find_leader(tl, o->resource, NULL);
+
+	fs->had_leader |= has_leader;
+	fs->role_is_last = fs->had_leader && !has_leader;
+	if (!fs->role_is_last)
+		fs->has_role = has_role;
 }
 
 /* For a fault that stays on its endpoint. Returns false if window fs->undecided must wait. */
@@ -584,14 +525,11 @@ static bool choose_holder(struct timeline *tl, struct fault_state *fs, int64_t n
 		return false;
 	assume_role(tl, fs, fs->has_role > 0);
 	record_assumption(tl, fs);
-	if (fs->has_role <= 0)
+	if (fs->has_role > 0)
+		change_role(tl, fs, true);
+	else
 		journal__log(tl->ctx->journal, now, "%s: skipped, because %s is not a %s of %s",
 			     fs->f->name, o->endpoint, fault_role_names[o->role], o->resource);
-	else if (o->random && !is_selected(tl, fs))
-		journal__log(tl->ctx->journal, now,
-			     "%s: skipped, because it is not the random sample", fs->f->name);
-	else
-		change_role(tl, fs, true);
 	return true;
 }
 
@@ -601,7 +539,7 @@ static void follow_holder(struct timeline *tl, struct fault_state *fs, bool wind
 	if (!decisions__held(&fs->decisions, fs->undecided, INT64_MAX)) {
 		if (fs->has_role > 0)
 			change_role(tl, fs, true);
-	} else if (!window_is_over &&
+	} else if (!window_is_over && !fs->role_is_last &&
 		   tl->ctx->hooks.lost_role(tl->ctx->hooks.arg, &fs->f->only_if)) {
 		change_role(tl, fs, false);
 	}
@@ -1249,7 +1187,7 @@ void timeline__tick(struct timeline *tl, int64_t now)
 	/* Query all roles first: once one server is killed, another may take over its role. */
 	for (struct fault_state *fs = tl->faults; fs->f; fs++)
 		if (tl->decides && fs->f->only_if.resource)
-			fs->has_role = tl->ctx->hooks.has_role(tl->ctx->hooks.arg, &fs->f->only_if);
+			query_role(tl, fs);
 	for (struct fault_state *fs = tl->faults; fs->f; fs++)
 		tick_fault(tl, fs, now);
 	if (tl->capacity_freed && dataplane__has_deferred_rules(tl->ctx->dp))

@@ -42,6 +42,8 @@ struct fault_state {
 
 	struct chaos_edge_counts before; /* @total at the start of this occurrence */
 	int has_role;			 /* the last result of injector_hooks.has_role */
+	bool had_leader;		 /* with only_if.or_last: the resource has had one */
+	bool role_is_last;		 /* it has none now, so @has_role is from the last one */
 	struct decisions decisions;
 	struct assumption assumed; /* the latest one, until it is recorded */
 	size_t undecided;   /* the first window in which the role of only_if may still change */

@@ -129,7 +129,7 @@ static void add_sample(struct role_audit *a, struct event_parser *in, const json
 	set_state(a, i, in->t_ns,
 		  (struct server_state){.probed = true,
 					.claim = claim,
-					.follower = role == ROLE_FOLLOWER || role == ROLE_CANDIDATE,
+					.follower = role == ROLE_FOLLOWER,
 					.error = role == ROLE_ERROR,
 					.epoch = claim ? event__int(in, in->root, "epoch") : -1});
 }
@@ -182,7 +182,7 @@ static enum holding holding_of(const struct role_audit *a, const char *role, boo
 {
 	const bool follower = !strcmp(role, "follower");
 	const struct server_state *own = NULL;
-	bool other_claims = false, any_follower = false;
+	bool other_claims = false;
 	int64_t other_epoch = -1;
 
 	for (size_t i = 0; i < a->n_servers; i++) {
@@ -190,7 +190,6 @@ static enum holding holding_of(const struct role_audit *a, const char *role, boo
 
 		if (!s->of_resource || !s->state.probed)
 			continue;
-		any_follower |= s->state.follower;
 		if (s->at_endpoint && own)
 			return HOLDING_UNKNOWN;
 		if (s->at_endpoint) {
@@ -208,8 +207,7 @@ static enum holding holding_of(const struct role_audit *a, const char *role, boo
 	if (follow && own->error)
 		return other_claims && !follower ? HOLDING_NO : HOLDING_UNKNOWN;
 	if (follower)
-		return own->follower || !(any_follower || own->claim || own->error) ? HOLDING_YES
-										    : HOLDING_NO;
+		return own->follower ? HOLDING_YES : HOLDING_NO;
 	return own->claim && (follow || own->epoch < 0 || own->epoch >= other_epoch) ? HOLDING_YES
 										     : HOLDING_NO;
 }

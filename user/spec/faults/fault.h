@@ -260,13 +260,9 @@ struct fault {
 	struct only_if {
 		char *resource, *endpoint; /* NULL: always */
 		enum { ONLY_LEADER, ONLY_HOLDER, ONLY_FOLLOWER } role;
-		bool follow; /* the fault follows the role during an occurrence */
-		/*
-		 * If not 0, the faults NAME-ENDPOINT are alternatives, of which one starts. Each needs
-		 * the role at this many endpoints: its own and those of the next ones, cyclically.
-		 */
-		unsigned int random;
-	} only_if; /* the endpoint must have this role when an occurrence starts */
+		bool follow;  /* the fault follows the role during an occurrence */
+		bool or_last; /* while there is no leader, the last one counts */
+	} only_if;	      /* the endpoint must have this role when an occurrence starts */
 
 	struct after {
 		bool set;
@@ -314,9 +310,8 @@ void fault__reset(struct fault *f); /* frees the members and zeroes the struct *
  */
 bool fault__has_name(const struct fault *f, const char *name);
 /*
- * A fault on a role is expanded into NAME-ENDPOINT for each endpoint, and one whose random
- * followers depend on the leader into NAME-follower-of-LEADER. Either may be followed by -SAMPLE.
- * Returns the length of NAME.
+ * A fault on a role is expanded into NAME-ENDPOINT for each endpoint, and one on a random follower
+ * into NAME-follower-of-LEADER. Either may be followed by -SAMPLE. Returns the length of NAME.
  */
 #define FOLLOWER_OF "follower-of-"
 size_t fault__base_name_length(const struct fault *f);

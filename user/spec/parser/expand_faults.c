@@ -4,7 +4,6 @@
  *
  *   `delay: {matrix: {eu: {us: 90ms}}}`: one fault per pair of endpoints
  *   `{role: leader}`: one fault per server that may become the leader
- *   `{role: follower, random: 1}`: one fault per server, of which the timeline starts one
  *   `{random: 1, of: web}`: the same fault on a new endpoint, which selects one of many pods
  *
  * The experiment in the run directory therefore contains the expanded faults.
@@ -13,7 +12,6 @@
 #include "spec/parser/context.h"
 #include "spec/parser/passes.h"
 #include "lib/cleanup.h"
-#include "lib/units.h"
 
 #include <jansson.h>
 #include <stdio.h>
@@ -134,14 +132,13 @@ static const struct yaml_node *find_role(const struct yaml_node *n, bool followe
 	return found;
 }
 
-static const char *const set_keys[] = {"from", "to", "except", "partition"};
-
 static const struct yaml_node *find_in_fault(const struct yaml_node *fault, bool follower)
 {
+	static const char *const sets[] = {"from", "to", "except", "partition"};
 	const struct yaml_node *found = NULL;
 
-	for (size_t i = 0; i < ARRAY_SIZE(set_keys) && !found; i++)
-		found = find_role(yaml__get(fault, set_keys[i]), follower);
+	for (size_t i = 0; i < ARRAY_SIZE(sets) && !found; i++)
+		found = find_role(yaml__get(fault, sets[i]), follower);
 	return found;
 }
 
@@ -241,27 +238,14 @@ static struct yaml_node *expand_followers(struct fault_expansion *m, struct yaml
 	return fault;
 }
 
-/* Gives @fault the condition that @endpoint has the role called @name, and returns that. */
-static struct yaml_node *put_condition(struct fault_expansion *m, struct yaml_node *fault,
-				       const struct yaml_node *probe, const char *endpoint,
-				       struct yaml_node *name)
-{
-	struct yaml_node *condition = yaml__from_json(m->y, name->pos, json_object());
-
-	put_text(m, condition, "endpoint", endpoint, name->pos);
-	yaml__put(m->y, condition, "role", name);
-	put_text(m, condition, "resource", yaml__get(probe, "resource")->text, name->pos);
-	yaml__put(m->y, fault, "only_if", condition);
-	return condition;
-}
-
 /* Adds the fault that applies while @endpoint has the role. */
 static void add_role_fault(struct fault_expansion *m, const struct yaml_node *role,
 			   const struct yaml_node *probe, const struct yaml_node *endpoint)
 {
 	/* The leader determines the candidates for `random`, so @endpoint is then the leader. */
 	const bool is_random = yaml__get(role, "random");
-	struct yaml_node *fault = (struct yaml_node *)m->fault, *condition,
+	struct yaml_node *fault = (struct yaml_node *)m->fault,
+			 *condition = yaml__from_json(m->y, role->pos, json_object()),
 			 *follow = yaml__get(role, "follow");
 	char suffix[128];
 
@@ -271,96 +255,19 @@ static void add_role_fault(struct fault_expansion *m, const struct yaml_node *ro
 	fault = expand_followers(m, copy(m, fault, "name", m->fault->pos), probe, endpoint->text);
 	snprintf(suffix, sizeof(suffix), "%s%s", is_random ? FOLLOWER_OF : "", endpoint->text);
 	put_name(m, fault, "fault", suffix);
-	condition =
-		put_condition(m, fault, probe, endpoint->text,
-			      is_random ? yaml__from_json(m->y, role->pos, json_string("leader"))
-					: yaml__get(role, "role"));
+	put_text(m, condition, "endpoint", endpoint->text, role->pos);
+	if (is_random)
+		put_text(m, condition, "role", "leader", role->pos);
+	else
+		yaml__put(m->y, condition, "role", yaml__get(role, "role"));
+	put_text(m, condition, "resource", yaml__get(probe, "resource")->text, role->pos);
 	if (follow)
 		yaml__put(m->y, condition, "follow", follow);
+	if (is_random)
+		yaml__put(m->y, condition, "or_last",
+			  yaml__from_json(m->y, role->pos, json_true()));
+	yaml__put(m->y, fault, "only_if", condition);
 	yaml__add(m->out, fault);
-}
-
-/* The number of sets in @n that are a role or a sample. */
-static size_t count_selectors(const struct yaml_node *n)
-{
-	size_t count = 0;
-
-	if (yaml__get(n, "role") || yaml__get(n, "random"))
-		return 1;
-	for (size_t i = 0; n && n->kind != YAML_SCALAR && i < n->n; i++)
-		count += count_selectors(n->items[i]);
-	return count;
-}
-
-/*
- * The size of the sample if @role is random followers that do not depend on the leader, or else 0.
- * They do with `follow`, and beside another selector, which must not select the same endpoints.
- */
-static size_t sample_size(const struct fault_expansion *m, const struct yaml_node *role)
-{
-	const struct yaml_node *random = yaml__get(role, "random"),
-			       *follow = yaml__get(role, "follow");
-	size_t selectors = 0;
-	uint64_t n = 0;
-
-	for (size_t i = 0; i < ARRAY_SIZE(set_keys); i++)
-		selectors += count_selectors(yaml__get(m->fault, set_keys[i]));
-	if (selectors != 1 || !yaml__is(yaml__get(role, "role"), "follower") ||
-	    (follow && !yaml__is(follow, "false")) || !random || random->kind != YAML_SCALAR ||
-	    !units__unsigned(random->text, LIST_MAX, &n))
-		return 0;
-	return (size_t)n;
-}
-
-/* Whether @n has @endpoint as a value outside of @role. */
-static bool names_endpoint(const struct yaml_node *n, const struct yaml_node *role,
-			   const char *endpoint)
-{
-	bool found = yaml__is(n, endpoint);
-
-	for (size_t i = 0; n && n != role && n->kind != YAML_SCALAR && !found && i < n->n; i++)
-		found = (n->kind == YAML_SEQUENCE || i % 2) &&
-			names_endpoint(n->items[i], role, endpoint);
-	return found;
-}
-
-/*
- * Adds one alternative for each endpoint, on that endpoint and the next ones, because all subsets
- * would be too many. Returns false if @role is no valid sample of followers.
- */
-static bool add_alternatives(struct fault_expansion *m, const struct yaml_node *role,
-			     const struct yaml_node *probe)
-{
-	const struct yaml_node *endpoints = yaml__get(probe, "endpoints");
-	struct yaml_node *ring = yaml__new_sequence(m->y);
-	const size_t size = sample_size(m, role);
-
-	/* An endpoint cannot be on two sides of a partition. */
-	for (size_t i = 0; i < parse_count(endpoints); i++) {
-		const struct yaml_node *x = reader__item(endpoints, i);
-
-		if (x->kind == YAML_SCALAR &&
-		    !names_endpoint(yaml__get(m->fault, "partition"), role, x->text))
-			yaml__add(ring,
-				  yaml__from_json(m->y, role->pos, json_string_nocheck(x->text)));
-	}
-	if (!size || size > ring->n || size >= parse_count(endpoints))
-		return false;
-	for (size_t i = 0; i < ring->n && m->out->n <= FAULTS_MAX; i++) {
-		struct yaml_node *sample = yaml__from_json(m->y, role->pos, json_array()), *fault,
-				 *condition;
-
-		for (size_t k = 0; k < size; k++)
-			yaml__add(sample, ring->items[(i + k) % ring->n]);
-		fault = copy(m, replace(m, (struct yaml_node *)m->fault, role, sample), "name",
-			     m->fault->pos);
-		put_name(m, fault, "fault", ring->items[i]->text);
-		condition = put_condition(m, fault, probe, ring->items[i]->text,
-					  yaml__get(role, "role"));
-		yaml__put(m->y, condition, "random", yaml__get(role, "random"));
-		yaml__add(m->out, fault);
-	}
-	return true;
 }
 
 static void expand_role(struct fault_expansion *m, const struct yaml_node *role)
@@ -369,8 +276,6 @@ static void expand_role(struct fault_expansion *m, const struct yaml_node *role)
 			       *endpoints = yaml__get(probe, "endpoints");
 	const size_t errors = reader__errors(m->r);
 
-	if (add_alternatives(m, role, probe))
-		return;
 	for (size_t i = 0; i < parse_count(endpoints) && reader__errors(m->r) == errors; i++) {
 		const struct yaml_node *endpoint = reader__item(endpoints, i);
 

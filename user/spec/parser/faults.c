@@ -262,8 +262,8 @@ static const struct option_def only_if_options[] = {
 	      .help = "Resource in `observe.roles` that the role refers to."),
 	FIELD("follow", BOOL, only_if, follow, .def = "false",
 	      .help = "During its window, the fault is active whenever the endpoint has the role."),
-	FIELD("random", UINT, only_if, random, .lo = 1, .hi = LIST_MAX,
-	      .help = "What `{role: follower, random: N}` expands to. Of the consecutive faults NAME-ENDPOINT with this key, the seed selects one for which N endpoints have the role: its own and those of the next faults."),
+	FIELD("or_last", BOOL, only_if, or_last, .def = "false",
+	      .help = "While the resource has no leader, the endpoint keeps the role that it had under the last one."),
 };
 
 /* clang-format off */

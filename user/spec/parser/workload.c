@@ -739,7 +739,7 @@ static const struct option_def workload_options[] = {
 	      .help = "With a lock of consul: how long nobody can acquire it after the session of its holder has ended. Defaults to that of the server."),
 	FIELD("health_checks", CUSTOM, workload, login.no_health_checks, .parse = read_health_checks,
 	      .value_type = OPTION_BOOL, .def = "true",
-	      .help = "With a lock of consul: a session has the server's default health checks, and ends when one fails. With false, only its TTL ends it."),
+	      .help = "With a lock of consul: a session has the server's default health checks, and ends when one fails. With false, it ends with its TTL, or when its node is deregistered."),
 	FIELD("accounts", UINT, workload, accounts, .lo = 2, .hi = 1000, .def = "5",
 	      .help = "With bank: the number of accounts."),
 	FIELD("balance", UINT, workload, balance, .lo = 1, .hi = 1000000000, .def = "100",

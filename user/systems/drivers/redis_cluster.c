@@ -4,7 +4,7 @@
  * a master, so the leader is defined as the master that serves one given slot (0 by default), as
  * long as it reports cluster_state:ok. A master that is partitioned from the majority rejects
  * requests once it notices (cluster_state:fail), and then makes no claim. The epoch is the
- * configuration epoch of the slot's owner.
+ * configuration epoch of the slot's owner. The nodes of other shards have no role.
  */
 #include "lib/cleanup.h"
 #include "lib/clock.h"
@@ -80,7 +80,8 @@ static bool serves(char *slots, unsigned int slot)
 }
 
 struct cluster_view {
-	bool myself, owner_known, owner_is_myself, master;
+	bool myself, owner_known, owner_is_myself;
+	const char *own_master, *owner; /* node IDs; "-" for a master */
 };
 
 /* Parse one line of CLUSTER NODES. Returns false if it is malformed. */
@@ -94,10 +95,11 @@ static bool parse_node_line(char *text, unsigned int slot, struct cluster_view *
 	myself = has_flag(l.field[NODE_FLAGS], "myself");
 	v->myself |= myself;
 	if (myself)
-		v->master = has_flag(l.field[NODE_FLAGS], "master");
+		v->own_master = l.field[NODE_MASTER];
 	if (!has_flag(l.field[NODE_FLAGS], "master") || !serves(l.slots, slot))
 		return true;
 	v->owner_known = true;
+	v->owner = l.field[NODE_ID];
 	v->owner_is_myself = myself;
 	s->epoch = -1;
 	value__parse(l.field[NODE_EPOCH], strlen(l.field[NODE_EPOCH]), &s->epoch);
@@ -133,7 +135,7 @@ void redis_cluster__view(const redisReply *info, const redisReply *nodes, unsign
 		return sample__error(s, "CLUSTER NODES has no line for the node itself");
 	s->claim = v.owner_is_myself && ok;
 	s->role = s->claim ? PROBE_LEADER : v.owner_is_myself ? PROBE_CANDIDATE : PROBE_FOLLOWER;
-	if (!v.owner_known)
+	if (!v.owner_known || (!v.owner_is_myself && strcmp(v.own_master, v.owner) != 0))
 		s->role = PROBE_NONE;
 	at = strstr(info->str, current);
 	if (at)

@@ -62,40 +62,11 @@ static void test_leader_and_followers(void **state)
 	}
 }
 
-static void test_random_followers_need_no_leader(void **state)
-{
-	static const struct {
-		const char *fault;
-		size_t n_faults, size;
-	} cases[] = {
-		{"partition: {halves: [{role: follower, random: 1}, client]}", 3, 1},
-		{"partition: {halves: [{role: follower, random: 2}, client]}", 3, 2},
-		{"partition: {halves: [{role: follower, random: 1}, c]}", 2, 1},
-	};
-	struct error err = {0};
-
-	(void)state;
-	for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
-		_cleanup_(cleanup_experiment) struct experiment *e = parse(cases[i].fault, &err);
-
-		if (!e)
-			fail_msg("%s", err.msg);
-		assert_int_equal(e->n_faults, cases[i].n_faults);
-		for (const struct fault *f = e->faults; f < e->faults + e->n_faults; f++) {
-			assert_int_equal(f->only_if.role, ONLY_FOLLOWER);
-			assert_int_equal(f->only_if.random, cases[i].size);
-			assert_int_equal(f->partition.groups[0].n, cases[i].size);
-			assert_string_equal(f->partition.groups[0].names[0], f->only_if.endpoint);
-		}
-	}
-	assert_null(parse("to: {role: follower, random: 3}, pause: true", &err));
-}
-
 static void test_one_follower(void **state)
 {
 	struct error err = {0};
 	_cleanup_(cleanup_experiment) struct experiment *e =
-		parse("to: {role: follower, random: 1, follow: true}, loss: 5%", &err);
+		parse("to: {role: follower, random: 1}, pause: true", &err);
 
 	(void)state;
 	if (!e)
@@ -105,7 +76,7 @@ static void test_one_follower(void **state)
 		assert_int_equal(e->faults[i].only_if.role, ONLY_LEADER);
 		assert_int_equal(e->faults[i].to.n, 1);
 		assert_string_not_equal(e->faults[i].to.names[0], e->faults[i].only_if.endpoint);
-		/* Its name must not suggest that it hits the leader. */
+		/* Its name must not suggest that it pauses the leader. */
 		assert_memory_equal(e->faults[i].name + fault__base_name_length(&e->faults[i]),
 				    "-follower-of-", 13);
 	}
@@ -161,7 +132,6 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_leader_and_followers),
 		cmocka_unit_test(test_implicit_client),
-		cmocka_unit_test(test_random_followers_need_no_leader),
 		cmocka_unit_test(test_one_follower),
 		cmocka_unit_test(test_two_leaders),
 	};
