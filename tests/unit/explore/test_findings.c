@@ -333,6 +333,12 @@ static void bug_on_each_port(const struct trial *t, struct trial_result *r)
 	kafka(t, r);
 }
 
+static void loses_on_either_port(const struct trial *t, struct trial_result *r)
+{
+	if (t->v[0].port)
+		violate(r, LOST);
+}
+
 static void test_another_port_is_another_bug(void **state)
 {
 	size_t sequences = 0;
@@ -344,6 +350,9 @@ static void test_another_port_is_another_bug(void **state)
 		sequences += found.v[i].trial.n == 2;
 	assert_int_equal(found.n, 2);
 	assert_int_equal(sequences, 1);
+	search(loses_on_either_port, (struct search_policy){0}, 1, 150);
+	assert_int_equal(found.n, 2);
+	assert_int_not_equal(found.v[0].trial.v[0].port, found.v[1].trial.v[0].port);
 }
 
 static void test_replication_then_leader(void **state)

@@ -241,6 +241,9 @@ static void test_servers(void **state)
 	json_auto_t *links = json_pack("[{s:s,s:s,s:[i,i,i,i,i,i]}]", "from", "n1", "to", "n2",
 				       "ports", 1, 2, 3, 4, 5, 1);
 	json_t *ports = json_object_get(json_array_get(links, 0), "ports");
+	struct history_bins bins[] = {
+		{.port = 40000}, {.port = 50051}, {.port = 50051, .start_ns = NS_PER_S}};
+	const struct history h = {.bins = bins, .n_bins = ARRAY_SIZE(bins)};
 	struct error err = {0};
 
 	(void)state;
@@ -249,16 +252,14 @@ static void test_servers(void **state)
 	servers__find(e, NULL, &servers);
 	for (size_t i = 0; i < ARRAY_SIZE(classes); i++)
 		assert_int_equal(servers.v[i].class, classes[i]);
-	servers__add_ports(&servers, links);
+	servers__add_ports(&servers, &h, links);
 	assert_int_equal(servers.v[1].ports.n, 5);
-	/* One ephemeral port may be that of a service, but many are those of clients. */
+	/* A high port that is in use for a moment is that of a client. */
+	json_array_append_new(ports, json_integer(40000));
 	json_array_append_new(ports, json_integer(50051));
-	servers__add_ports(&servers, links);
+	servers__add_ports(&servers, &h, links);
 	assert_int_equal(servers.v[1].ports.n, 6);
-	for (int port = 40000; port < 40100; port++)
-		json_array_append_new(ports, json_integer(port));
-	servers__add_ports(&servers, links);
-	assert_int_equal(servers.v[1].ports.n, 6);
+	assert_int_equal(servers.v[1].ports.v[5], 50051);
 }
 
 int main(void)

@@ -162,17 +162,12 @@ static int service_of(enum victim target, unsigned int class)
 	return target == VICTIM_NODE ? (int)class : -1;
 }
 
-/* True if @a and @b differ in a service at one of their ends, which may have a bug of its own. */
+/* True if @a and @b differ in a port or in a service at one end, which may have a bug of its own. */
 static bool target_other_services(const struct trial_fault *a, const struct trial_fault *b)
 {
-	return service_of(a->target, a->class) != service_of(b->target, b->class) ||
+	return a->port != b->port ||
+	       service_of(a->target, a->class) != service_of(b->target, b->class) ||
 	       service_of(a->peer, a->peer_class) != service_of(b->peer, b->peer_class);
-}
-
-/* True if @a and @b cut different ports or directions, and so other messages. */
-static bool cut_other_messages(const struct trial_fault *a, const struct trial_fault *b)
-{
-	return a->port != b->port || a->direction != b->direction;
 }
 
 /* True if @t is of the class of @known, or has the only fault of @known among its own. */
@@ -181,7 +176,7 @@ static bool is_similar(const struct trial *t, const struct trial *known)
 	for (size_t i = 0; i < t->n && known->n == 1; i++)
 		if (t->v[i].target == known->v[0].target &&
 		    !target_other_services(&t->v[i], known->v) &&
-		    !cut_other_messages(&t->v[i], known->v) &&
+		    t->v[i].direction == known->v[0].direction &&
 		    trial__class(&(struct trial){.n = 1, .v = {t->v[i]}}) == trial__class(known))
 			return true;
 	return trial__class(t) == trial__class(known) && !target_other_services(t->v, known->v);

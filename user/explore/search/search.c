@@ -54,8 +54,8 @@ static int find_servers(struct trials *t, struct error *err)
 	for (size_t i = 0; i < h->n_workloads && i < t->e->n_workloads; i++)
 		if (h->workloads[i].command.exists)
 			t->command_end_ns[i] = h->workloads[i].command.exit_ns;
+	servers__add_ports(&t->servers, h, json_object_get(graph, "links"));
 	history__free(h);
-	servers__add_ports(&t->servers, json_object_get(graph, "links"));
 	return 0;
 }
 

@@ -7,7 +7,7 @@
 
 #include <string.h>
 
-enum { EPHEMERAL_SERVICES_MAX = 4 };
+enum { EPHEMERAL_PORT_MIN = 32768 }; /* Linux's default */
 
 void servers__reset(struct trial_servers *p)
 {
@@ -144,27 +144,27 @@ static void add_port(struct server_ports *ports, uint16_t port)
 	*ARRAY_ADD(ports->v, ports->n) = port;
 }
 
-/* Linux's default for net.ipv4.ip_local_port_range. */
-static bool is_ephemeral(const json_t *port)
-{
-	return json_integer_value(port) >= 32768 && json_integer_value(port) <= 60999;
-}
-
 /*
- * The recorder takes the lower port of a datagram for that of the service, which may be the source
- * port of a client. Each of those would get trials of its own, and none would hit a packet.
+ * Without a listening socket or a SYN, the recorder takes the lower port of a packet for that of the
+ * service. If that is a client's, it is soon gone, and a trial on it would hit nothing.
  */
-static bool has_client_ports(const json_t *link)
+static bool is_service_port(const struct history *h, uint16_t port)
 {
-	const json_t *x;
-	size_t i, n = 0;
+	const struct history_bins *first = NULL;
 
-	json_array_foreach(json_object_get(link, "ports"), i, x)
-		n += is_ephemeral(x);
-	return n > EPHEMERAL_SERVICES_MAX;
+	if (port < EPHEMERAL_PORT_MIN)
+		return true;
+	for (const struct history_bins *b = h->bins; b < h->bins + h->n_bins; b++) {
+		if (b->port != port)
+			continue;
+		if (b->counts[BINS_SYN] || (first && first->start_ns != b->start_ns))
+			return true;
+		first = b;
+	}
+	return false;
 }
 
-void servers__add_ports(struct trial_servers *p, const json_t *links)
+void servers__add_ports(struct trial_servers *p, const struct history *h, const json_t *links)
 {
 	const json_t *link, *x;
 	size_t i, k;
@@ -172,14 +172,13 @@ void servers__add_ports(struct trial_servers *p, const json_t *links)
 	json_array_foreach(links, i, link) {
 		struct trial_server *from = find_server(p, json__text(link, "from", "")),
 				    *to = find_server(p, json__text(link, "to", ""));
-		const bool of_clients = has_client_ports(link);
 
 		if (!from || !to)
 			continue;
 		json_array_foreach(json_object_get(link, "ports"), k, x) {
 			const uint16_t port = (uint16_t)json_integer_value(x);
 
-			if (of_clients && is_ephemeral(x))
+			if (!is_service_port(h, port))
 				continue;
 			add_port(&from->ports, port);
 			add_port(&to->ports, port);

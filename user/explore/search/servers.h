@@ -7,6 +7,7 @@
 #ifndef CHAOS_EXPLORE_SERVERS_H
 #define CHAOS_EXPLORE_SERVERS_H
 
+#include "record/reader/history.h"
 #include "spec/experiment/experiment.h"
 
 #include <jansson.h>
@@ -35,8 +36,8 @@ struct trial_servers {
 
 /* @control is the summary of the control run. A resource that had no leader in it is not used. */
 void servers__find(const struct experiment *e, const json_t *control, struct trial_servers *ret);
-/* Set the ports from the `links` of the control run (explore/links/links.h). */
-void servers__add_ports(struct trial_servers *p, const json_t *links);
+/* Set the ports from the `links` of the control run @h (explore/links/links.h). */
+void servers__add_ports(struct trial_servers *p, const struct history *h, const json_t *links);
 void servers__reset(struct trial_servers *p);
 
 #endif

@@ -280,8 +280,9 @@ static void report_accepted_key(struct connection *c)
 	for (int i = 0; i < 64; i++)
 		read_stderr(c);
 	if (c->accepted_key)
-		log_warn("%s: ssh has accepted %s host key, as its StrictHostKeyChecking allows",
-			 c->machine, c->accepted_key);
+		log_warn(
+			"%s: ssh has accepted %s host key, of this machine or a jump host, as StrictHostKeyChecking allows",
+			c->machine, c->accepted_key);
 }
 
 /* ---- failures ---- */
@@ -318,7 +319,7 @@ static int explain_end(struct connection *c, struct error *err)
 	if (c->state == AWAITING_GREETING && strstr(c->stderr_tail, "Host key verification failed"))
 		return err__set(
 			err, -EPERM,
-			"its host key is unknown or has changed, and chaos accepts none; check it with `ssh %s`%s",
+			"its host key is unknown or has changed, or that of its jump host, and chaos accepts none; check it with `ssh %s`%s",
 			c->machine, why);
 	if (c->state == AWAITING_GREETING)
 		return err__set(err, -EHOSTUNREACH, "cannot connect%s", why);
