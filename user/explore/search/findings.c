@@ -286,6 +286,14 @@ static void keep_first(struct search_findings *all)
 	all->n = 1;
 }
 
+/* Beside a loss of data, poor availability is mostly a symptom, unless the service never returns. */
+static bool deserves_finding(const struct trial_result *r, const struct violation *v,
+			     bool overloaded)
+{
+	return !v->availability ||
+	       (!overloaded && (r->availability_only || !strcmp(v->found, "never")));
+}
+
 void findings__derive(const struct strategy *s, const struct search_policy *policy,
 		      struct search_findings *ret)
 {
@@ -300,7 +308,7 @@ void findings__derive(const struct strategy *s, const struct search_policy *poli
 		for (size_t k = 0; k < x->result.n_violations; k++) {
 			const struct violation *v = &x->result.violations[k];
 
-			if (!(v->availability && all.overloaded) &&
+			if (deserves_finding(&x->result, v, all.overloaded) &&
 			    !is_known(s, &all, &x->trial, &x->result, v->expr))
 				add(s, &host, x, v, &all);
 		}

@@ -284,6 +284,28 @@ static void describe_missed(const struct trials *t, json_t *list)
 			add_missed(list, "probe", p->resource, first_ns, "Remove its `for`");
 }
 
+/* Return the first run without faults from @first_id on that has failed, or 0. */
+static size_t first_failed_control(const struct trials *t, size_t first_id)
+{
+	for (size_t id = first_id; id < t->log.n; id++)
+		if (!t->log.v[id].trial.n && t->log.v[id].result.verdict == RESULT_FAIL)
+			return id;
+	return 0;
+}
+
+/* What breaks without a fault is no finding, but must not go unmentioned beside those that are. */
+static void describe_failed_control(const struct trials *t, json_t *list)
+{
+	const size_t id = first_failed_control(t, 0);
+	char dir[TRIAL_PATH_SIZE];
+
+	if (id)
+		json_array_append_new(
+			list, json_sprintf("A run without faults breaks too: %s (%s).",
+					   t->log.v[id].result.reason,
+					   trial_log__dir(&t->log.v[id], id, dir, sizeof(dir))));
+}
+
 /* Write the minimal files and explore.html. @ret is search_result.report. */
 static int write_result(const struct trials *t, const struct search_findings *found, bool to_corpus,
 			json_t **ret, struct error *err)
@@ -294,6 +316,7 @@ static int write_result(const struct trials *t, const struct search_findings *fo
 	int r;
 
 	describe_missed(t, json_object_get(report, "classes"));
+	describe_failed_control(t, json_object_get(report, "classes"));
 	json_object_update_new(report, json_pack("{s:[],s:[]}", "found", "unconfirmed"));
 	for (int order = 0; order < 4; order++)
 		for (size_t i = 0; i < found->n; i++) {
@@ -430,15 +453,6 @@ static int compare_with_controls(struct trials *t, struct search_findings *found
 		}
 		fail_control(t, failed_id, ret);
 	}
-	return 0;
-}
-
-/* Return the first run without faults from @first_id on that has failed, or 0. */
-static size_t first_failed_control(const struct trials *t, size_t first_id)
-{
-	for (size_t id = first_id; id < t->log.n; id++)
-		if (!t->log.v[id].trial.n && t->log.v[id].result.verdict == RESULT_FAIL)
-			return id;
 	return 0;
 }
 
