@@ -86,6 +86,8 @@ invariant exponent "command: echo 5e+1, ok: 1"
 invariant exponent-0 "command: echo size1.0e+00, ok: 1"
 invariant part-of-word "$(sql "select ''unpaid''"), ok: paid"
 invariant part-of-name "command: echo not_in_sync node10, ok: node1"
+invariant part-of-variable "command: 'echo \${node}0', ok: '\${node}'"
+invariant variable "command: 'echo is \${node}.', ok: '\${node}'"
 invariant crlf "command: 'printf \"n=1\\r\\nn=0\"', sh: true, value: '^n=(\\d+)\$', expect: 0"
 invariant fraction "command: echo lag 1.0s, ok: 0s"
 invariant sentence "command: echo it is paid., ok: paid"
@@ -131,6 +133,8 @@ while read -r name expected; do
 	is "$name: $expected" "$expected" "$(jq -r --arg n "$name" '.invariants[] | select(.name == $n) | .verdict // "unknown"' run/summary.json)"
 done <<'END'
 plain fail
+part-of-variable fail
+variable pass
 keyed pass
 rows fail
 null-row unknown

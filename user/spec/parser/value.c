@@ -159,14 +159,21 @@ static char *number_pattern(const char *number)
 			 after);
 }
 
+/* Returns the length of the letter, digit or variable at @s, or 0. */
+static size_t word_part(const char *s)
+{
+	const char *end = strncmp(s, "${", 2) ? NULL : strchr(s, '}');
+
+	return end ? (size_t)(end + 1 - s) : !!isalnum((unsigned char)*s);
+}
+
 static bool is_word(const char *text)
 {
 	const char *s = text;
 
-	while (isalnum((unsigned char)*s) || *s == '_' || *s == '-')
-		s++;
-	return !*s && isalnum((unsigned char)*text) && isalnum((unsigned char)s[-1]) &&
-	       s - text < PATTERN_MAX / 2;
+	while (word_part(s) || *s == '_' || *s == '-')
+		s += word_part(s) ?: 1;
+	return !*s && word_part(text) && !strchr("_-", s[-1]) && s - text < PATTERN_MAX / 2;
 }
 
 bool parse_match_as_value(const struct yaml_node *n, char **pattern)
