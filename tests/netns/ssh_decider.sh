@@ -128,26 +128,33 @@ fi
 
 # ---- the start reaches a machine late ----
 
+set_delay 0.02
 cat >"$d/late_ssh" <<-END
 	#!/bin/bash
-	[[ " \$* " = *" m2 "* ]] || exec $CHAOS_SSH_COMMAND "\$@"
+	[[ " \$* " = *" far "* ]] || exec $CHAOS_SSH_COMMAND "\$@"
 	python3 -c '
 	import os, select, time
 	while select.select([0], [], []) and (data := os.read(0, 65536)):
-	    time.sleep(4 * (data.startswith(b"{") and b"start_monotonic_ns" in data))
+	    time.sleep(3.5 * (data.startswith(b"{") and b"start_monotonic_ns" in data))
 	    while data:
 	        data = data[os.write(1, data):]
 	' | $CHAOS_SSH_COMMAND "\$@"
 END
-experiment late <<-'END'
-	duration: 8s
-	endpoints: {a: ssh:m1, b: ssh:m2}
-	faults: [{name: cut, at: 0s, for: 7s, partition: {isolate: b}}]
-END
-"${controller[@]}" env CHAOS_SSH_COMMAND="bash $d/late_ssh" timeout 200 "$CHAOS" run "$d/late.yaml" --out "$d/late" >"$d/out" 2>&1
-like "a late start is an impairment" 'the news of the start arrived late' "$(cat "$d/out")"
-# The fault acts where its packets arrive or leave, and either is m2 for one of the directions.
-out=$("${controller[@]}" env CHAOS_SSH_COMMAND="bash $d/late_ssh" timeout 200 "$CHAOS" inject delay 300ms --from ssh:m2 --to ssh:m1 \
+# m1 decides when the trigger has occurred, because it is nearer.
+for when in 'at: 0s' 'after: {writes: 1}'; do
+	experiment late <<-END
+		duration: 5s
+		endpoints: {a: ssh:m1, b: ssh:far}
+		systems: [{name: own, workload: {request: {command: 'true'}}}]
+		observe: {workloads: [{name: load, system: own, check: none, endpoints: [a], clients: 1, rate: 20/s}]}
+		faults: [{name: cut, $when, for: 1s, partition: {isolate: b}}]
+	END
+	rm -rf "$d/late"
+	"${controller[@]}" env CHAOS_SSH_COMMAND="bash $d/late_ssh" timeout 200 "$CHAOS" run "$d/late.yaml" --out "$d/late" >"$d/out" 2>&1
+	like "a late start is an impairment: $when" 'the news of the start arrived late' "$(cat "$d/out")"
+done
+# The fault acts where its packets arrive or leave, and either is the late machine for one of the directions.
+out=$("${controller[@]}" env CHAOS_SSH_COMMAND="bash $d/late_ssh" timeout 200 "$CHAOS" inject delay 300ms --from ssh:far --to ssh:m1 \
 	--direction both -- ssh -F "$d/ssh_config" m1 ping -qc1 -W30 10.77.0.2 2>&1)
 like "inject starts its command when all machines have the fault" 'mdev = ([6-9][0-9]{2}|[0-9]{4,})\.' "$out"
 

@@ -187,6 +187,17 @@ wait $pid
 is "the run has failed" "3 unknown" "$? $(jq -r .verdict "$d/stopped/summary.json")" || diag "$(cat "$d/out")"
 fetch stopped >/dev/null
 
+# ---- the run is ended before the loss of a machine is noticed ----
+
+start unnoticed
+mapfile -t pids < <(runs_chaos m2)
+kill -STOP "${pids[@]}"
+kill -TERM $pid
+wait $pid
+kill -CONT "${pids[@]}"
+wait_until 60 eval '! runs_chaos m2'
+like "the fetched report names the machine" 'm2 is missing from [0-9.]+ s on: ' "$(fetch unnoticed | tr -s ' \n' ' ')"
+
 # ---- a machine reboots ----
 
 start reboot

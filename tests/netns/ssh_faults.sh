@@ -574,6 +574,14 @@ like "so is one pair of them in a larger fault" '.a. and .b. are both known only
 sed -i 's/host: \([0-9.]*\)/cidr: \1/g; s/{halves: .*]}/{isolate: a}/' "$d/pair.yaml"
 like "and the isolation of one of them" '.a. and .b. are both known only by address' "$(chaos check "$d/pair.yaml")"
 
+experiment spared <<-'END'
+	duration: 1s
+	endpoints: {app: {ssh: m3}, db: {host: 10.77.0.1}}
+	faults: [{name: cut, at: 0s, partition: {isolate: db}}]
+	observe: {workloads: [{name: web, system: http, url: "http://db/"}]}
+END
+like "and an isolation that would spare the clients here" 'cannot reach the clients of workload .web' "$(chaos check "$d/spared.yaml")"
+
 # ---- jump hosts ----
 
 # Neither end of the control connection knows the hop from the controller to m3, which is no endpoint. Its socket

@@ -46,6 +46,7 @@ struct timeline {
 	const int64_t *clock; /* see timeline__set_clock() */
 	bool disarmed;
 	bool capacity_freed; /* a fault has ended; see dataplane__has_deferred_rules() */
+	bool started_late;   /* that has been recorded */
 
 	bool decides;	      /* this node is the decider, or the only node */
 	int64_t lead_ns;      /* its decisions take effect this much later */
@@ -1056,6 +1057,30 @@ static void skip_windows_before_joining(struct timeline *tl, struct fault_state 
 	fs->next = tl->ctx->plan->dp.faults[fs->i].next_window = fs->first;
 }
 
+/*
+ * A process that was ready before the agreed start should not have joined late. One that was started
+ * later is for new members, or replaces another (injector__report_gap()).
+ */
+static void check_late_start(struct timeline *tl, const struct fault_state *fs)
+{
+	const struct selection *sel = tl->ctx->plan->selection;
+	const int64_t joined = journal__joined(tl->ctx->journal);
+	const struct window *w = fs->windows->v;
+
+	if (tl->started_late || !fs->windows->n || joined - w->start_ns <= tolerance(w))
+		return;
+	if (!sel || !sel->members || sel->members->off_since_ns ||
+	    json__integer(sel->members->root, "spawned_ns", 0))
+		return;
+	tl->started_late = true;
+	journal__impair(
+		tl->ctx->journal,
+		&(struct impairment){
+			.kind = IMPAIRMENT_WINDOW_MISSED, .from_ns = w->start_ns, .to_ns = joined},
+		"the faults were off from %.1f s to %.1f s: the news of the start arrived late, or chaos was stalled",
+		SECONDS(w->start_ns), SECONDS(joined));
+}
+
 static void stop_waiting(struct timeline *tl, struct fault_state *fs, int64_t now)
 {
 	const struct chaos_trigger *trigger = &tl->ctx->plan->dp.faults[fs->i].rule.trigger;
@@ -1066,6 +1091,7 @@ static void stop_waiting(struct timeline *tl, struct fault_state *fs, int64_t no
 	if (fs->f->after.step)
 		skip_windows_before_joining(tl, fs);
 	program_windows(tl, fs);
+	check_late_start(tl, fs);
 	if (!trigger->packets || !fs->windows->n)
 		return;
 	/* The kernel has started the first window by itself, with a lease of its own. */
@@ -1109,33 +1135,6 @@ static void tick_fault(struct timeline *tl, struct fault_state *fs, int64_t now)
 	record_missed(tl, fs, &missed);
 }
 
-/*
- * A process that was ready before the agreed start should not have joined late. One that was started
- * later is for new members, or replaces another (injector__report_gap()).
- */
-static void check_late_start(const struct timeline *tl, int64_t joined)
-{
-	const struct selection *sel = tl->ctx->plan->selection;
-
-	if (!sel || !sel->members || sel->members->off_since_ns ||
-	    json__integer(sel->members->root, "spawned_ns", 0))
-		return;
-	for (const struct fault_state *fs = tl->faults; fs->f; fs++) {
-		const struct window *w = fs->windows->v;
-
-		if (fs->waiting || !fs->windows->n || joined - w->start_ns <= tolerance(w))
-			continue;
-		journal__impair(
-			tl->ctx->journal,
-			&(struct impairment){.kind = IMPAIRMENT_WINDOW_MISSED,
-					     .from_ns = w->start_ns,
-					     .to_ns = joined},
-			"the faults were off from %.1f s to %.1f s: the news of the start arrived late, or chaos was stalled",
-			SECONDS(w->start_ns), SECONDS(joined));
-		return;
-	}
-}
-
 void timeline__prime(struct timeline *tl, int64_t now)
 {
 	const struct experiment *e = tl->ctx->e;
@@ -1152,14 +1151,15 @@ void timeline__prime(struct timeline *tl, int64_t now)
 		/* The windows of a step that has not started have no times yet. */
 		if (!fs->waiting || !fs->f->after.step)
 			skip_windows_before_joining(tl, fs);
-		if (!fs->waiting)
+		if (!fs->waiting) {
 			program_windows(tl, fs);
+			check_late_start(tl, fs);
+		}
 		/* Nothing is measured yet, so a normal startup delay does not count as lateness. */
 		for (size_t k = 0; k < CHAOS_WINDOWS; k++)
 			if (fs->programmed_ns[k] - joined <= TOLERANCE_MAX_NS)
 				fs->programmed_ns[k] = 0;
 	}
-	check_late_start(tl, joined);
 }
 
 /* Installs the rules that had to wait until other faults ended (dataplane.h). */

@@ -109,6 +109,7 @@ struct coordinator {
 	bool checking;	     /* for `chaos check`: a machine ends with its description */
 	int64_t deadline_ns; /* of the current stage, in CLOCK_MONOTONIC */
 	int64_t ended_ns;    /* the run time at which it was ended early */
+	char *loss;	     /* names the first machine that was lost after the start, or NULL */
 	bool rejected;	     /* a machine has found the experiment invalid */
 	struct error *err;
 };
@@ -173,6 +174,8 @@ static void mark_lost(struct coordinator *c, struct machine *m, struct error *wh
 			    (double)(since_ns > 0 ? since_ns : 0) / NS_PER_S);
 	else
 		err__prefix(why, "%s", m->name);
+	if (c->started && !c->loss)
+		c->loss = xstrdup(why->msg);
 	fail(c, why);
 }
 
@@ -624,6 +627,10 @@ static json_t *end_json(const struct coordinator *c)
 {
 	const enum run_end end = journal__outcome(c->journal);
 
+	/* It takes seconds to notice a loss, whose effects may have fired a guard by then. */
+	if (c->loss)
+		return json_pack("{s:s,s:o?,s:I}", "status", "failed", "reason",
+				 json_string(c->loss), "t_ns", (json_int_t)c->ended_ns);
 	/*
 	 * The machines of an endless run say themselves whether the interruption was its normal
 	 * end.
@@ -990,6 +997,7 @@ static void coordinator__free(struct coordinator *c)
 		run_dir__remove(c->dir);
 	free(c->machines);
 	free(c->dir);
+	free(c->loss);
 }
 
 int coordinator__run(const struct experiment *e, const struct run_options *opts,
