@@ -24,8 +24,9 @@ static struct {
 	struct pool pool;
 	size_t id;
 	unsigned int lab_runs;
-	const char *verdicts; /* of the next runs: `p`ass, `f`ail, `u`nknown or `d`own at the end */
-	char labs[8];	      /* of the runs of a trial: `n`ew or `r`eused */
+	const char
+		*verdicts; /* of the next runs: `p`ass, `f`ail, `u`nknown, `d`own, or also `l`ost */
+	char labs[8];	   /* of the runs of a trial: `n`ew or `r`eused */
 } x;
 
 static int start_shared(struct pool *p, const char *dir, const char *yaml, size_t id, bool fresh,
@@ -64,7 +65,11 @@ static int finish(struct pool *p, int64_t timeout_ns, int wake_fd, struct pool_r
 						      verdict == 'p'   ? "pass"
 						      : verdict == 'u' ? "unknown"
 								       : "fail")};
-	if (verdict == 'd')
+	if (verdict == 'l')
+		json_object_set_new(
+			ret->summary, "expectations",
+			json_pack("[{s:s,s:s}]", "expr", "writes.lost == 0", "verdict", "fail"));
+	if (verdict == 'd' || verdict == 'l')
 		json_object_set_new(ret->summary, "defaults",
 				    json_pack("[{s:s,s:s}]", "expr",
 					      "availability.missing_at_end == 0", "verdict",
@@ -189,6 +194,16 @@ static void test_time_to_recover(void **state)
 	assert_int_equal(x.trials.log.v[3].duration_ns, 9 * NS_PER_S);
 }
 
+static void test_no_recovery_beside_a_loss(void **state)
+{
+	(void)state;
+	run(TRIAL_PARTITION, 9, ORIGIN_SEARCH, "l");
+	assert_int_equal(x.trials.log.v[1].result.n_violations, 1);
+	run(TRIAL_PAUSE, 9, ORIGIN_SEARCH, "l");
+	assert_true(x.trials.log.v[2].duration_ns > x.trials.log.v[1].duration_ns);
+	assert_int_equal(x.trials.log.v[2].result.n_violations, 2);
+}
+
 /* A trial leaves each part of the file the time that it may need. */
 static void test_times_of_the_file(void **state)
 {
@@ -269,6 +284,7 @@ int main(void)
 		cmocka_unit_test_setup_teardown(test_labs_that_are_not_kept, set_up, tear_down),
 		cmocka_unit_test_setup_teardown(test_inconclusive_runs, set_up, tear_down),
 		cmocka_unit_test_setup_teardown(test_time_to_recover, set_up, tear_down),
+		cmocka_unit_test_setup_teardown(test_no_recovery_beside_a_loss, set_up, tear_down),
 		cmocka_unit_test(test_times_of_the_file),
 		cmocka_unit_test(test_servers),
 	};

@@ -339,6 +339,18 @@ static bool extend_tail(struct trials *t, struct trial_entry *entry)
 	return true;
 }
 
+/*
+ * A repetition might not lose data again. So if @entry was too short to judge the recovery, its
+ * result @r keeps only the violations of safety, and later trials judge the rest.
+ */
+static void postpone_recovery(struct trials *t, struct trial_entry entry, struct trial_result *r)
+{
+	if (!extend_tail(t, &entry))
+		return;
+	while (r->n_violations && r->violations[r->n_violations - 1].availability)
+		r->n_violations--;
+}
+
 int trials__wait(struct trials *t, struct error *err)
 {
 	_cleanup_free_ char *description = NULL;
@@ -382,8 +394,10 @@ int trials__wait(struct trials *t, struct error *err)
 			t->warmup_ns += WARMUP_STEP_NS;
 			retry = true;
 		}
-		if (result.unrecovered && t->log.v[res.id].attempts < ATTEMPTS &&
-		    (result.verdict != RESULT_FAIL || result.availability_only))
+		if (result.unrecovered && result.verdict == RESULT_FAIL &&
+		    !result.availability_only)
+			postpone_recovery(t, t->log.v[res.id], &result);
+		else if (result.unrecovered && t->log.v[res.id].attempts < ATTEMPTS)
 			retry |= extend_tail(t, &t->log.v[res.id]);
 		if (!retry || t->log.v[res.id].attempts >= ATTEMPTS)
 			break;
