@@ -11,7 +11,7 @@ from statistics import fmean as mean
 import chaos
 from areas.requests import downtime, last_requests_succeed, failed, has_backlog, is_down_for_good, failures_are_unambiguous, refusals, served
 from compare import ANY, NEVER, UNKNOWN, at_least, at_most, between, defect, finding, metric, near, one_of, prop
-from scenario import FOREVER, add_episode, add_fault, add_nodes, add_workload, emptied, family, isolate, nodes, uniform
+from scenario import FOREVER, add_episode, add_fault, add_nodes, add_workload, edges, emptied, family, isolate, nodes, uniform
 from truth import active, fact, fault_windows, merge, operations
 
 NONE_OR_ZERO = one_of(UNKNOWN, 0)
@@ -231,14 +231,17 @@ def longest(times):
     return tuple(map(max, zip(*filter(None, times)))) or None
 
 
-def time_without_success(t, variants):
-    """Each variant is (at least, at most) or None. The value is the latter, and an upper bound if they differ by over a quarter."""
+def time_without_success(t, variants, partial=False):
+    """
+    Each variant is (at least, at most) or None. The value is the latter, and an upper bound if they differ by over a quarter.
+    With `partial`, the truth may lie between the variants, and be an upper bound although neither is.
+    """
     known, m = list(filter(None, variants)), 2 * margin(t)
     if not known:
         return UNKNOWN
     value = between(min(high for _, high in known) - m, max(high for _, high in known) + m)
     excess = [high - low - max(IDLE, high / 4) for low, high in known]
-    return unless_stalled(t, one_of(*[value] * (min(excess) <= m), *[at_most(value)] * (max(excess) >= -m),
+    return unless_stalled(t, one_of(*[value] * (min(excess) <= m), *[at_most(value)] * (partial or max(excess) >= -m),
                                     *[UNKNOWN] * (None in variants)))
 
 
@@ -248,11 +251,24 @@ def gaps_in(t, ops, start, end, unsent, redirects=()):
 
 
 @fact
+def redirected(t):
+    """Returns the ids of the refusals whose client may have been able to go to the node of the last successful write."""
+    writes = sorted((o[-1].ended, o[0].node) for o in updates(t) if served(o))
+    found = set()
+    for o in refusals(t)[1]:
+        cut = {e for f in partitions(t) if any(a < o[-1].ended < b for a, b in f.windows) for e in edges(f.spec)}
+        last = bisect_right(writes, (o[-1].ended, ''))
+        if any((o[0].node, node) not in cut for _, node in writes[max(last - 1, 0):last + t.real]):
+            found.add(id(o))
+    return found
+
+
+@fact
 def gaps(t, most):
     """
     Returns the longest gap of each side, if all that may count against the service does (`most`), or only what certainly does.
-    A gap counts from the first request or partition. Clients that have only replicas have none. Outside of the cut, the clients
-    of a replica could go to a primary on another side.
+    A gap counts from the first request or partition. Clients that have only replicas have none. It ends when a replica
+    could have redirected them.
     """
     declined, found = set(map(id, refusals(t)[not most])), {}
     for name, all_ops in sides(t).items():
@@ -263,7 +279,7 @@ def gaps(t, most):
                 continue
             due = [o[0].due for o in ops if id(o) not in declined and (most or o[0].sent is not None and o[-1].cause != 'stalled')]
             start = min(due + [a for a, _ in partition_windows(t)], default=None)
-            redirects = [o[-1].ended for o in ops if not most and id(o) in declined and not any(a < o[-1].ended < b for a, b in partition_windows(t))]
+            redirects = [o[-1].ended for o in ops if id(o) in redirected(t)] * (not most)
             times += [gaps_in(t, ops, start, t.end, most, redirects)] if start is not None else []
         found[name] = longest(times)
     return found
@@ -271,13 +287,14 @@ def gaps(t, most):
 
 @metric('availability.sides[side].longest_gap_s')
 def _(t):
-    return {name: time_without_success(t, [gaps(t, most)[name] for most in (False, True)]) for name in sides(t)}
+    return {name: time_without_success(t, [gaps(t, most)[name] for most in (False, True)], bool(redirected(t))) for name in sides(t)}
 
 
 @metric('availability.gap_s')
 def _(t):
     outages = [x > 0 and (x, x) for x in outage(t) or (0, 0)]
-    return time_without_success(t, [longest([*gaps(t, most).values(), outages[most]]) for most in (False, True)])
+    return time_without_success(t, [longest([*gaps(t, most).values(), outages[most]]) for most in (False, True)],
+                                bool(redirected(t)))
 
 
 @finding('availability.gap')

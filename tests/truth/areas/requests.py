@@ -175,7 +175,8 @@ def refusals(t):
         return any(o[0].server in e['nodes'] and e['from'] - margin < o[-1].ended and o[0].sent < e['to'] + margin for e in terms)
 
     certain = [o for o in refused if o[0].op == 'add' and len(o) == 1 and o[0].node == o[0].server and not has_term(o, math.inf) and
-               any(a.workload == o[0].workload and o[0].ended - 1.9 < a.ended < o[0].ended for a in writes)]
+               any(a.workload == o[0].workload and o[0].ended - 1.9 < a.ended < o[0].ended and
+                   not any(r.node == a.node and a.ended <= r.ended <= o[0].ended for x in refused for r in x) for a in writes)]
     # A leader that rejects a write does not count as a replica. With real packets, its role may not have been sampled at that time.
     margin = -0.6 - 2 * t.s['roles'] if t.s['roles'] and not t.real and not any(w.get('routes') for w in t.workloads()) else -math.inf
     return certain * (not t.real), [o for o in refused if not has_term(o, margin)]

@@ -68,6 +68,40 @@ static void mark_separated(const struct history_fault *f, size_t n, bool *apart)
 	}
 }
 
+/* Returns whether @end of an edge, or a member of a side, is @node or its endpoint. */
+static bool stands_for(const struct history *h, int end, int node)
+{
+	return end == node || end == h->endpoint_of[node];
+}
+
+static bool separates(const struct history *h, const struct history_fault *f, int a, int b)
+{
+	const bool by_sides = has_real_sides(f);
+	size_t side_a = SIZE_MAX, side_b = SIZE_MAX;
+
+	for (size_t s = 0; by_sides && s < f->n_sides; s++)
+		for (size_t i = 0; i < f->sides[s].n; i++) {
+			side_a = stands_for(h, f->sides[s].v[i], a) ? s : side_a;
+			side_b = stands_for(h, f->sides[s].v[i], b) ? s : side_b;
+		}
+	for (const struct history_edge *e = f->edges; !by_sides && e < f->edges + f->n_edges; e++) {
+		const bool has_a = stands_for(h, e->from, a) || stands_for(h, e->to, a);
+		const bool has_b = stands_for(h, e->from, b) || stands_for(h, e->to, b);
+
+		if (e->from < 0 || e->to < 0 ? has_a || has_b : has_a && has_b)
+			return true;
+	}
+	return side_a != SIZE_MAX && side_b != SIZE_MAX && side_a != side_b;
+}
+
+bool connectivity__separated(const struct history *h, int a, int b, struct window w)
+{
+	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++)
+		if (f->partition && windows__overlap(&f->actual, w) && separates(h, f, a, b))
+			return true;
+	return false;
+}
+
 /* A pod is partitioned together with its endpoint. */
 static bool are_apart(const struct history *h, const bool *apart, size_t a, size_t b)
 {

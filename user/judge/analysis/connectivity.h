@@ -41,6 +41,9 @@ void connectivity__free(struct connectivity *c);
 int connectivity__component(const struct connectivity *c, const struct history_op *o,
 			    const struct components **ret);
 
+/* Returns whether a partition cut the direct path between the nodes @a and @b in some part of @w. */
+bool connectivity__separated(const struct history *h, int a, int b, struct window w);
+
 /*
  * Returns the node whose server a client of workload @w at @node sends to, or -1 if the client
  * chooses the server by itself. That server may be a proxy, or may forward to a leader.

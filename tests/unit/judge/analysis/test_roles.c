@@ -7,14 +7,20 @@
 #define WORKLOAD_OF(system) \
 	"{\"name\":\"set\",\"system\":\"" system "\",\"check\":\"set\",\"nodes\":[\"n1\",\"n2\"]}"
 
-static void refuse(struct ev_record *e, const char *op, int ms, const char *cause)
+static void refuse_at(struct ev_record *e, const char *node, const char *op, int ms,
+		      const char *cause)
 {
 	ev__line(
 		e,
-		"{\"t_ns\":%d000001,\"type\":\"op\",\"workload\":\"set\",\"client\":1,\"node\":\"n2\","
+		"{\"t_ns\":%d000001,\"type\":\"op\",\"workload\":\"set\",\"client\":1,\"node\":\"%s\","
 		"\"op\":\"%s\",\"value\":%d,\"intended_ns\":%d000000,\"invoke_ns\":%d000000,"
 		"\"return_ns\":%d000001,\"outcome\":\"fail\",\"cause\":\"%s\",\"error\":\"no\"}",
-		ms, op, ms, ms, ms, ms, cause);
+		ms, node, op, ms, ms, ms, ms, cause);
+}
+
+static void refuse(struct ev_record *e, const char *op, int ms, const char *cause)
+{
+	refuse_at(e, "n2", op, ms, cause);
 }
 
 /* n1 accepts 40 writes, and n2 refuses as many. */
@@ -159,6 +165,51 @@ static void the_gap_of_a_demoted_primary_ends_at_the_heal(void **state)
 
 	(void)state;
 	assert_float_equal(json_number_value(at(s, "availability.gap_s")), 10.1, 0.1);
+}
+
+/* n2 has been the primary for a moment. The partition is between it and n3, which is none either. */
+static void a_replica_that_reaches_the_primary_has_no_gap(void **state)
+{
+	_cleanup_json_ json_t *s = NULL;
+	struct ev_record e;
+
+	(void)state;
+	ev__run(&e,
+		(struct ev_run){
+			"{\"name\":\"cut\",\"parts\":[\"partition\"],"
+			"\"windows\":[[10000" MS_JSON ",20000" MS_JSON "]],"
+			"\"edges\":[[\"n2\",\"n3\"],[\"n3\",\"n2\"]],\"sides\":[[\"n2\"],[\"n3\"]]}",
+			"", WORKLOAD_OF("redis")});
+	ev__armed(&e, "cut", 10000);
+	ev__cleared(&e, "cut", 20000, 1);
+	for (int k = 1; k < 300; k++) {
+		ev__add(&e, k < 100 ? "n2" : "n1", k, 100 * k, 100 * k + 1, "ok");
+		if (k >= 100)
+			refuse(&e, "add", 100 * k + 10, "read_only");
+	}
+	s = ev__complete(&e, 30000);
+	assert_true(json_number_value(at(s, "availability.gap_s")) < 1);
+}
+
+/* n1 is the primary until the fault at 10 s. From then on, nobody is. */
+static void a_primary_that_refuses_excuses_nobody(void **state)
+{
+	_cleanup_json_ json_t *s = NULL;
+	struct ev_record e;
+
+	(void)state;
+	ev__run(&e, (struct ev_run){.resources = "", .workloads = WORKLOAD_OF("redis")});
+	ev__armed(&e, "cut", 10000);
+	ev__cleared(&e, "cut", 20000, 1);
+	for (int k = 1; k < 300; k++) {
+		if (k < 100)
+			ev__add(&e, "n1", k, 100 * k, 100 * k + 1, "ok");
+		else
+			refuse_at(&e, "n1", "add", 100 * k, "read_only");
+		refuse(&e, "add", 100 * k + 10, "read_only");
+	}
+	s = ev__complete(&e, 30000);
+	assert_number(s, "requests.failed", 400);
 }
 
 /* n1 takes 40 ms for a write and fails every fourth. n2 refuses twice as many at once. */
@@ -365,6 +416,8 @@ int main(void)
 		cmocka_unit_test(a_follower_that_served_reads_may_not_refuse_them),
 		cmocka_unit_test(an_indeterminate_write_is_no_refusal),
 		cmocka_unit_test(one_of_several_writers_is_no_replica),
+		cmocka_unit_test(a_primary_that_refuses_excuses_nobody),
+		cmocka_unit_test(a_replica_that_reaches_the_primary_has_no_gap),
 		cmocka_unit_test(a_short_election_is_not_zero),
 		cmocka_unit_test(the_gap_of_a_demoted_primary_ends_at_the_heal),
 		cmocka_unit_test(replicas_dilute_neither_errors_nor_latency),

@@ -6,8 +6,8 @@
  *                   workloads was served, during a fault or not. It is measured from when
  *                   the first request was due that no replica refused, or from the cut if that is
  *                   earlier. Idle time counts only after a failure, and until the last demand
- *                   (demand.h). Outside of the cut, a gap also ends when the side refuses a write
- *                   as a replica of another side, because its clients could go there
+ *                   (demand.h). A gap also ends when the side refuses a write as a replica of
+ *                   another side, unless a partition keeps its clients from going there
  *   heal tail       the longer of two times after the worst heal: until the possible end of the
  *                   claim that existed at the cut, and until the first acknowledgement on the
  *                   slowest side, or of a workload that certainly took longer there. A side that
@@ -16,6 +16,7 @@
  *                   (recovery.h)
  */
 #include "judge/analysis/workload/availability.h"
+#include "judge/analysis/connectivity.h"
 #include "judge/analysis/intervals.h"
 #include "judge/analysis/workload/recovery.h"
 #include "judge/analysis/workload/writes.h"
@@ -96,19 +97,20 @@ static void visit_results(const struct history *h, const struct timing *t, const
 			  const struct demands *d, struct window w, struct success_series *v,
 			  typeof(add_result) *visit)
 {
-	const struct success_series *primary = NULL;
+	int primary = -1;
 
 	for (size_t i = 0; i < h->n_ops; i++) {
 		const struct history_op o = history__op(h, i);
 		struct success_series *all = &v[(size_t)t->side_of[o.node] * (h->n_workloads + 1)];
 
 		if (o.kind != OP_READ && x->result[i] == REQUEST_SUCCEEDED)
-			primary = all;
+			primary = o.node;
 		if (o.return_ns < w.start_ns || !demands__side_has(d, &o))
 			continue;
 		if (x->result[i] == REQUEST_REPLICA_REFUSED &&
-		    (primary == all ||
-		     windows__overlap(&t->cut, (struct window){o.scheduled_ns, o.return_ns})))
+		    (primary < 0 || t->side_of[primary] == t->side_of[o.node] ||
+		     connectivity__separated(h, o.node, primary,
+					     (struct window){o.scheduled_ns, o.return_ns})))
 			continue;
 		visit(all, &o, x->result[i], w);
 		visit(&all[o.workload + 1], &o, x->result[i], w);

@@ -208,15 +208,20 @@ static void find_replicas(struct classifier *c)
 	}
 }
 
+static bool is_replica_at(const struct site *s, int64_t t_ns)
+{
+	const size_t i = windows__after(&s->replica, t_ns);
+
+	return i < s->replica.n && s->replica.v[i].start_ns <= t_ns;
+}
+
 static bool is_declined(const struct classifier *c, const struct history_op *o)
 {
-	const struct windows *replica = &site_of(c, o)->replica;
 	const struct writer *w = &c->writers[o->workload];
-	const size_t i = windows__after(replica, o->return_ns);
 	const int64_t last = w->node == o->node ? w->other_node_ns : w->last_ns;
 	const bool refused = is_refused(c, o, OP_ADD) || is_refused(c, o, OP_READ);
 
-	if (!refused || i == replica->n || replica->v[i].start_ns > o->return_ns)
+	if (!refused || !is_replica_at(site_of(c, o), o->return_ns))
 		return false;
 	if (o->cause != CAUSE_READ_ONLY && !may_be_replica(c, o))
 		return false;
@@ -238,6 +243,13 @@ static void note_write(struct writer *w, const struct history_op *o)
 		w->other_node_ns = w->last_ns;
 	w->node = o->node;
 	w->last_ns = o->return_ns;
+}
+
+/* Once the last writer refuses too, its earlier writes no longer excuse the other nodes. */
+static void note_step_down(struct writer *w, const struct history_op *o)
+{
+	if (w->node == o->node)
+		w->last_ns = w->other_node_ns;
 }
 
 /* Returns how long conflicts like @o may last without a winner; INT64_MAX if it is no conflict. */
@@ -279,6 +291,8 @@ static enum request_result classify(struct classifier *c, const struct history_o
 	if (o->invoke_ns == HISTORY_NONE)
 		return s->last_failure_ns >= o->scheduled_ns ? REQUEST_FAILED
 							     : REQUEST_NO_FREE_CLIENT;
+	if (is_refused(c, o, OP_ADD) && is_replica_at(s, o->return_ns))
+		note_step_down(&c->writers[o->workload], o);
 	if (is_declined(c, o))
 		return REQUEST_REPLICA_REFUSED;
 	s->last_failure_ns = o->return_ns;
