@@ -581,6 +581,8 @@ experiment spared <<-'END'
 	observe: {workloads: [{name: web, system: http, url: "http://db/"}]}
 END
 like "and an isolation that would spare the clients here" 'cannot reach the clients of workload .web' "$(chaos check "$d/spared.yaml")"
+sed -i 's|//db/|//10.77.0.1/|' "$d/spared.yaml"
+like "also by its address, and with --allow-host" 'cannot reach the clients' "$(chaos check --allow-host "$d/spared.yaml")"
 
 # ---- jump hosts ----
 

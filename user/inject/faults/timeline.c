@@ -482,13 +482,9 @@ static void change_role(struct timeline *tl, struct fault_state *fs, bool held)
 static void assume_role(const struct timeline *tl, struct fault_state *fs, bool held)
 {
 	const struct only_if *o = &fs->f->only_if;
+	const char *role = fs->role_is_last && held ? "last_leader" : fault_role_names[o->role];
 
-	/* The merger could only compare it with the present role. */
-	if (fs->role_is_last)
-		return record_assumption(tl, fs);
-	assume(tl, fs,
-	       (struct assumption){o->resource, o->endpoint, fault_role_names[o->role], o->follow,
-				   held},
+	assume(tl, fs, (struct assumption){o->resource, o->endpoint, role, o->follow, held},
 	       o->follow ? tolerance(&fs->windows->v[fs->undecided]) : TOLERANCE_MIN_NS);
 }
 

@@ -1042,7 +1042,9 @@ static int emit_stale_decision(struct merge *m, const struct merged_fault *f)
 				"%s: at %.1f s the fault was decided to be %s, although %s had %s a %s of %s since %.1f s: that news did not reach the deciding node in time",
 				f->name, SECONDS(d.wrong.end_ns), d.held ? "on" : "off", d.endpoint,
 				d.held ? "not been" : "been",
-				!strcmp(d.role, "predecessor") ? "former leader" : d.role,
+				!strcmp(d.role, "predecessor")	 ? "former leader"
+				: !strcmp(d.role, "last_leader") ? "leader"
+								 : d.role,
 				d.resource, SECONDS(d.wrong.start_ns))));
 }
 

@@ -201,6 +201,8 @@ static enum holding holding_of(const struct role_audit *a, const char *role, boo
 	}
 	if (!strcmp(role, "predecessor"))
 		return other_claims ? HOLDING_YES : HOLDING_NO;
+	if (!strcmp(role, "last_leader"))
+		return other_claims ? HOLDING_NO : HOLDING_YES;
 	if (!own)
 		return HOLDING_UNKNOWN;
 	/* A fault that follows a role stays on a silent server until another one claims it. */

@@ -158,6 +158,14 @@ static void fail(struct coordinator *c, struct error *why)
 	err__collect(c->err, why);
 }
 
+/* A machine has dropped out, whether we have noticed that or it has given up by itself. */
+static void fail_machine(struct coordinator *c, struct error *why)
+{
+	if (c->started && !c->loss)
+		c->loss = xstrdup(why->msg);
+	fail(c, why);
+}
+
 static void mark_lost(struct coordinator *c, struct machine *m, struct error *why)
 {
 	const int64_t since_ns = connection__last_received(m->connection) - journal__t0(c->journal);
@@ -174,9 +182,7 @@ static void mark_lost(struct coordinator *c, struct machine *m, struct error *wh
 			    (double)(since_ns > 0 ? since_ns : 0) / NS_PER_S);
 	else
 		err__prefix(why, "%s", m->name);
-	if (c->started && !c->loss)
-		c->loss = xstrdup(why->msg);
-	fail(c, why);
+	fail_machine(c, why);
 }
 
 static void check_interrupt(struct coordinator *c)
@@ -312,7 +318,7 @@ static void on_ended(struct coordinator *c, struct machine *m, json_t *message)
 		return;
 	c->rejected |= status == EXIT_USAGE && !c->started;
 	err__set(&why, -EIO, "%s: %s", m->name, *text ? text : "the run was stopped there");
-	fail(c, &why);
+	fail_machine(c, &why);
 }
 
 /* A message that does not fit the stage of its machine is ignored. */

@@ -289,7 +289,10 @@ static void a_missing_primary_is_no_failure(void **state)
 	assert_true(json_number_value(at(s, "availability.gap_s")) < 1);
 }
 
-/* Most values depend on the events of all machines, so none is trusted if one of them is lost. */
+/*
+ * Most values depend on the events of all machines, so none is trusted if one of them is lost. If that
+ * has made the run fail, its record does not help.
+ */
 static void a_lost_machine_fails_no_expectation(void **state)
 {
 	(void)state;
@@ -312,7 +315,7 @@ static void a_lost_machine_fails_no_expectation(void **state)
 			 ",\"type\":\"end\",\"status\":\"%s\",\"reason\":\"why\"}",
 			 i < 2 ? "failed" : "aborted");
 		s = ev__summary(&e);
-		assert_string_at(s, "verdict", lost ? "unknown" : "fail");
+		assert_string_at(s, "verdict", lost || i < 2 ? "unknown" : "fail");
 	}
 }
 

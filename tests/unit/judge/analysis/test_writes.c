@@ -345,25 +345,6 @@ static void stuck_until_the_end(void **state)
 	}
 }
 
-/* The record of the lost machine has been fetched, but does not say why its server was gone. */
-static void nothing_fails_after_the_loss_of_a_machine(void **state)
-{
-	(void)state;
-	for (int lost = 0; lost < 2; lost++) {
-		_cleanup_json_ json_t *s = NULL;
-		struct ev_record e;
-
-		ev__run(&e, (struct ev_run){.faults = "",
-					    .expect = "\"requests.failed == 0\"",
-					    .more = TWO_HOSTS});
-		ev__add(&e, "n1", 1, 100, 110, "ok");
-		ev__add(&e, "n1", 2, 200, 210, "fail");
-		ev__end(&e, 30000, lost ? "failed" : "complete", 0);
-		s = ev__summary(&e);
-		assert_string_at(s, "verdict", lost ? "unknown" : "fail");
-	}
-}
-
 /* By SSH, n2 lags by @lag_ms until the heal, and learns of the writes of n1 after @relay_ms. */
 static json_t *relayed(long long relay_ms, long long lag_ms)
 {
@@ -578,7 +559,6 @@ int main(void)
 		cmocka_unit_test(a_resend_excuses_only_its_own_duplicate),
 		cmocka_unit_test(staleness_and_convergence),
 		cmocka_unit_test(stuck_until_the_end),
-		cmocka_unit_test(nothing_fails_after_the_loss_of_a_machine),
 		cmocka_unit_test(relayed_writes),
 		cmocka_unit_test(one_node_did_not_respond),
 		cmocka_unit_test(stale_reads),

@@ -430,6 +430,9 @@ static void analyze_resource(const struct history *h, size_t resource, size_t *a
 	ret->leads = !system__only_monitors(r->system);
 	ret->gap_ns = 5 * r->every_ns + 50 * NS_PER_MS;
 	ret->every_ns = r->every_ns;
+	for (size_t i = 0; i < h->n_hosts; i++)
+		if (2 * history__clock_error(h, (int)i) > ret->skew_ns)
+			ret->skew_ns = 2 * history__clock_error(h, (int)i);
 	ret->tolerated_ns = GAP_TOLERATED_SAMPLES * r->every_ns;
 	if (ret->tolerated_ns < GAP_TOLERATED_NS)
 		ret->tolerated_ns = GAP_TOLERATED_NS;
@@ -519,7 +522,8 @@ bool claims__leaderless(const struct claims *c, int64_t start, int64_t end, stru
 				       : end;
 
 		if (next - covered > window__length(longest) &&
-		    (next - covered >= LEADERLESS_NS || steps_down_at(c, covered)))
+		    (next - covered >= LEADERLESS_NS ||
+		     (next - covered > c->skew_ns && steps_down_at(c, covered))))
 			longest = (struct window){covered, next};
 		if (i < with_leader.n && with_leader.v[i].end_ns > covered)
 			covered = with_leader.v[i].end_ns;

@@ -56,6 +56,7 @@ struct claims {
 	int64_t gap_ns;	      /* a longer time without a valid sample is a sampling gap */
 	int64_t every_ns;     /* between samples */
 	int64_t tolerated_ns; /* a longer gap makes the verdict unknown */
+	int64_t skew_ns;      /* by which the times of two hosts may disagree */
 	struct claim *v;      /* sorted by node, then time */
 	size_t n;
 	struct sampling_gap *gaps; /* sorted by node, then time */
