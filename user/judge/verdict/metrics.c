@@ -183,14 +183,15 @@ static struct metric_value resource_leaderless(const struct metric_at *at)
 {
 	const struct failovers *f = &at->a->failovers[at->i];
 
-	return seconds_at_least(f->leaderless_ns, f->leaderless_at_least);
+	return bounded_seconds(f->leaderless_ns, f->leaderless_at_least, f->leaderless_at_most);
 }
 
 static struct metric_value resource_leaderless_in_fault(const struct metric_at *at)
 {
 	const struct failovers *f = &at->a->failovers[at->i];
 
-	return seconds_at_least(f->leaderless_in_fault_ns, f->leaderless_in_fault_at_least);
+	return bounded_seconds(f->leaderless_in_fault_ns, f->leaderless_in_fault_at_least,
+			       f->leaderless_in_fault_at_most);
 }
 
 static struct metric_value resource_sampling_gap(const struct metric_at *at)
@@ -407,19 +408,19 @@ static struct metric_value lateness(const struct metric_at *at)
 
 static struct metric_value longest_leaderless(const struct metric_at *at)
 {
-	struct metric_value v;
 	int64_t ns = HISTORY_NONE;
-	bool at_least = false;
+	bool at_least = false, at_most = false;
 
 	for (size_t r = 0; r < at->a->h->n_resources; r++) {
-		if (at->a->failovers[r].leaderless_ns > ns)
-			ns = at->a->failovers[r].leaderless_ns;
-		at_least |= at->a->failovers[r].leaderless_at_least;
+		const struct failovers *f = &at->a->failovers[r];
+
+		if (f->leaderless_ns > ns) {
+			ns = f->leaderless_ns;
+			at_most = f->leaderless_at_most;
+		}
+		at_least |= f->leaderless_at_least;
 	}
-	v = metric_value__of(ns, UNIT_SECONDS);
-	if (at_least)
-		v.kind = VALUE_AT_LEAST;
-	return v;
+	return bounded_seconds(ns, at_least, at_most);
 }
 
 static struct metric_value servers_crashed(const struct metric_at *at)
@@ -1398,7 +1399,7 @@ const struct metric metric_table[] = {
 	{.path = "requests.declined",
 	 .performance = true,
 	 .field = OF(requests.all.declined),
-	 .help = "Requests that a replica refused while another node accepted writes. They do not count as failed, and have no latency.",
+	 .help = "Requests that a replica refused while another node accepted writes. They do not count as failed, and have the latency of the next request to the primary.",
 	 .needs = NEEDS_REQUESTS,
 	 .scope = SCOPE_SCHEDULED},
 	{.path = "requests.stalled",
@@ -1436,7 +1437,7 @@ const struct metric metric_table[] = {
 	 .if_at_least = PENDING,
 	 .samples = SAMPLES_FAILED_REQUESTS,
 	 .help = "Failed requests, including timeouts and unsent requests, divided by all that were due. "
-		 "One that a replica declined counts like the next that none declined, as if it had been redirected. "
+		 "One that a replica declined counts like the next one at the primary, as if it had been redirected. "
 		 "In a closed loop nothing is due while a client waits, so hanging gives a lower rate than failing fast. "
 		 "It is a lower bound if a fault held requests until the run ended.",
 	 .needs = NEEDS_REQUESTS,

@@ -420,6 +420,18 @@ static void scan_samples(struct claim_builder *b, const struct history_role *s, 
 		add_gap(b, last->node, known_ns, t->end_ns, false);
 }
 
+static void measure_skews(const struct history *h, struct claims *c)
+{
+	for (struct claim *x = c->v; h->n_hosts && x < c->v + c->n; x++)
+		for (const struct claim *y = c->v; y < c->v + c->n; y++) {
+			const int64_t ns =
+				history__clock_error(h, x->host) + history__clock_error(h, y->host);
+
+			if (x->host != y->host && ns > x->skew_ns)
+				x->skew_ns = ns;
+		}
+}
+
 static void analyze_resource(const struct history *h, size_t resource, size_t *at,
 			     const struct timing *t, struct claims *ret)
 {
@@ -430,9 +442,6 @@ static void analyze_resource(const struct history *h, size_t resource, size_t *a
 	ret->leads = !system__only_monitors(r->system);
 	ret->gap_ns = 5 * r->every_ns + 50 * NS_PER_MS;
 	ret->every_ns = r->every_ns;
-	for (size_t i = 0; i < h->n_hosts; i++)
-		if (2 * history__clock_error(h, (int)i) > ret->skew_ns)
-			ret->skew_ns = 2 * history__clock_error(h, (int)i);
 	ret->tolerated_ns = GAP_TOLERATED_SAMPLES * r->every_ns;
 	if (ret->tolerated_ns < GAP_TOLERATED_NS)
 		ret->tolerated_ns = GAP_TOLERATED_NS;
@@ -454,6 +463,7 @@ static void analyze_resource(const struct history *h, size_t resource, size_t *a
 	for (size_t i = 0; i < r->nodes.n && ret->leads; i++)
 		if (!responded[r->nodes.v[i]])
 			add_gap(&b, r->nodes.v[i], 0, t->end_ns, false);
+	measure_skews(h, ret);
 }
 
 void claims__compute(const struct history *h, const struct timing *t, struct claims **ret)
@@ -488,11 +498,23 @@ const struct sampling_gap *claims__longest_gap(const struct claims *c)
 	return longest;
 }
 
+/* Returns when @x may have ended, on the clock of the claim that follows it. */
+static int64_t possible_end(const struct claims *c, const struct claim *x)
+{
+	/* The run ended before the next sample was due. */
+	if (x->end == CLAIM_RECORD_ENDED)
+		return x->outer.end_ns + c->every_ns;
+	if (x->end != CLAIM_OTHER_ROLE)
+		return x->outer.end_ns;
+	return CLAMP(x->outer.end_ns + (c->ends_early ? -x->skew_ns : x->skew_ns),
+		     x->outer.start_ns, INT64_MAX);
+}
+
 /* Returns whether a leader was seen to step down at @t_ns. */
 static bool steps_down_at(const struct claims *c, int64_t t_ns)
 {
 	for (size_t i = 0; i < c->n; i++)
-		if (c->v[i].end == CLAIM_OTHER_ROLE && c->v[i].outer.end_ns == t_ns)
+		if (c->v[i].end == CLAIM_OTHER_ROLE && possible_end(c, &c->v[i]) == t_ns)
 			return true;
 	return false;
 }
@@ -501,32 +523,23 @@ bool claims__leaderless(const struct claims *c, int64_t start, int64_t end, stru
 {
 	_cleanup_(cleanup_windows) struct windows with_leader = {0};
 	struct window longest = {0, 0};
-	int64_t covered = start;
 
-	for (size_t i = 0; i < c->n; i++) {
-		struct window w = c->v[i].outer;
-
-		/* The run ended before the next sample was due. */
-		if (c->v[i].end == CLAIM_RECORD_ENDED)
-			w.end_ns += c->every_ns;
-		*ARRAY_ADD(with_leader.v, with_leader.n) = w;
-	}
+	for (size_t i = 0; i < c->n; i++)
+		*ARRAY_ADD(with_leader.v, with_leader.n) =
+			(struct window){c->v[i].outer.start_ns, possible_end(c, &c->v[i])};
 	/* A tolerated gap interrupts a time without a leader no more than it interrupts a claim. */
 	for (size_t i = 0; i < c->n_gaps; i++)
 		if (!c->gaps[i].unresponsive && window__length(c->gaps[i].w) > c->tolerated_ns)
 			*ARRAY_ADD(with_leader.v, with_leader.n) = c->gaps[i].w;
 	windows__merge(&with_leader);
-	for (size_t i = 0; i <= with_leader.n && covered < end; i++) {
-		int64_t next = i < with_leader.n && with_leader.v[i].start_ns < end
-				       ? with_leader.v[i].start_ns
-				       : end;
+	for (size_t i = 0; i <= with_leader.n; i++) {
+		const struct window whole = {i ? with_leader.v[i - 1].end_ns : start,
+					     i < with_leader.n ? with_leader.v[i].start_ns : end};
+		const struct window part = window__intersect(whole, (struct window){start, end});
 
-		if (next - covered > window__length(longest) &&
-		    (next - covered >= LEADERLESS_NS ||
-		     (next - covered > c->skew_ns && steps_down_at(c, covered))))
-			longest = (struct window){covered, next};
-		if (i < with_leader.n && with_leader.v[i].end_ns > covered)
-			covered = with_leader.v[i].end_ns;
+		if (window__length(part) > window__length(longest) &&
+		    (window__length(whole) >= LEADERLESS_NS || steps_down_at(c, whole.start_ns)))
+			longest = part;
 	}
 	*ret = longest;
 	return window__length(longest) > 0;

@@ -30,6 +30,7 @@ struct claim {
 	 */
 	struct window inner;
 	struct window outer; /* when it may have claimed */
+	int64_t skew_ns; /* by how much its clock may differ from that of another host's claim */
 	enum claim_end end;
 	bool renewed; /* it ends with CLAIM_EPOCH, but the node was seen to claim without a break */
 };
@@ -56,7 +57,7 @@ struct claims {
 	int64_t gap_ns;	      /* a longer time without a valid sample is a sampling gap */
 	int64_t every_ns;     /* between samples */
 	int64_t tolerated_ns; /* a longer gap makes the verdict unknown */
-	int64_t skew_ns;      /* by which the times of two hosts may disagree */
+	bool ends_early;      /* for claims__leaderless(): skews shorten the claims, not lengthen */
 	struct claim *v;      /* sorted by node, then time */
 	size_t n;
 	struct sampling_gap *gaps; /* sorted by node, then time */

@@ -439,6 +439,35 @@ static void bound_leaderless(const struct timing *t, const struct claims *c, str
 		most.leaderless_in_fault_ns > max_ns(ret->leaderless_in_fault_ns, 0);
 }
 
+/* Replaces *@ns by @most_ns, and returns true, if the errors of the clocks make a notable difference. */
+static bool take_upper_bound(int64_t *ns, int64_t most_ns, int64_t every_ns)
+{
+	if (*ns == HISTORY_NONE || most_ns - *ns <= max_ns(*ns / 10, every_ns))
+		return false;
+	*ns = most_ns;
+	return true;
+}
+
+static void allow_for_skews(const struct timing *t, const struct claims *c, struct failovers *ret)
+{
+	struct failovers most = {0};
+	struct claims early = *c;
+
+	early.ends_early = true;
+	find_leaderless(t, &early, &most);
+	ret->leaderless_at_most =
+		!ret->leaderless_at_least &&
+		take_upper_bound(&ret->leaderless_ns, most.leaderless_ns, c->every_ns);
+	ret->leaderless_in_fault_at_most =
+		!ret->leaderless_in_fault_at_least &&
+		take_upper_bound(&ret->leaderless_in_fault_ns, most.leaderless_in_fault_ns,
+				 c->every_ns);
+	if (ret->leaderless_at_most)
+		ret->leaderless_from_ns = most.leaderless_from_ns;
+	if (ret->leaderless_in_fault_at_most)
+		ret->leaderless_in_fault_from_ns = most.leaderless_in_fault_from_ns;
+}
+
 static void find_gaps(const struct claims *c, struct failovers *ret)
 {
 	const struct sampling_gap *longest = claims__longest_gap(c);
@@ -472,6 +501,7 @@ void failovers__compute(const struct history *h, const struct timing *t,
 		find_failovers(h, t, &claims[r], r, f);
 		find_leaderless(t, &claims[r], f);
 		bound_leaderless(t, &claims[r], f);
+		allow_for_skews(t, &claims[r], f);
 		find_gaps(&claims[r], f);
 	}
 }

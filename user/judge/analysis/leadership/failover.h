@@ -38,6 +38,7 @@ struct failovers {
 	int64_t leaderless_in_fault_ns, leaderless_ns;
 	/* They are lower bounds: a long sampling gap or the end of the record cuts them short. */
 	bool leaderless_in_fault_at_least, leaderless_at_least;
+	bool leaderless_in_fault_at_most, leaderless_at_most;
 	int64_t leaderless_in_fault_from_ns, leaderless_from_ns;
 	int64_t sampling_gap_ns; /* the longest in which a node may have been the leader */
 	struct unresponsive_node *unresponsive; /* for longer than a tolerated sampling gap */
