@@ -75,7 +75,8 @@ struct machine {
 	unsigned int samples_left;
 	int64_t ping_ns; /* when the unanswered ping was sent, or 0 */
 
-	json_t *view; /* the last one that was sent */
+	int64_t silent_ns; /* when its last long silence began, after which it may give up; or 0 */
+	json_t *view;	   /* the last one that was sent */
 	int64_t next_heartbeat_ns;
 };
 
@@ -158,6 +159,16 @@ static void fail(struct coordinator *c, struct error *why)
 	err__collect(c->err, why);
 }
 
+/* @since_ns is in CLOCK_MONOTONIC. */
+static void say_missing(const struct coordinator *c, const struct machine *m, int64_t since_ns,
+			struct error *why)
+{
+	const int64_t t_ns = since_ns - journal__t0(c->journal);
+
+	err__prefix(why, "%s is missing from %.1f s on", m->name,
+		    (double)(t_ns > 0 ? t_ns : 0) / NS_PER_S);
+}
+
 /* A machine has dropped out, whether we have noticed that or it has given up by itself. */
 static void fail_machine(struct coordinator *c, struct error *why)
 {
@@ -168,7 +179,7 @@ static void fail_machine(struct coordinator *c, struct error *why)
 
 static void mark_lost(struct coordinator *c, struct machine *m, struct error *why)
 {
-	const int64_t since_ns = connection__last_received(m->connection) - journal__t0(c->journal);
+	const int64_t since_ns = connection__last_received(m->connection);
 
 	connection__close(TAKE_PTR(m->connection), false);
 	m->samples_left = 0;
@@ -178,8 +189,7 @@ static void mark_lost(struct coordinator *c, struct machine *m, struct error *wh
 		return;
 	m->stage = MACHINE_ENDED;
 	if (c->started)
-		err__prefix(why, "%s is missing from %.1f s on", m->name,
-			    (double)(since_ns > 0 ? since_ns : 0) / NS_PER_S);
+		say_missing(c, m, since_ns, why);
 	else
 		err__prefix(why, "%s", m->name);
 	fail_machine(c, why);
@@ -317,7 +327,11 @@ static void on_ended(struct coordinator *c, struct machine *m, json_t *message)
 	if (is_ending(c) && (status == EXIT_INTERRUPTED || !*text))
 		return;
 	c->rejected |= status == EXIT_USAGE && !c->started;
-	err__set(&why, -EIO, "%s: %s", m->name, *text ? text : "the run was stopped there");
+	err__set(&why, -EIO, "%s", *text ? text : "the run was stopped there");
+	if (c->started && m->silent_ns && clock__now() - m->silent_ns < 3 * LEASE_S * NS_PER_S)
+		say_missing(c, m, m->silent_ns, &why);
+	else
+		err__prefix(&why, "%s", m->name);
 	fail_machine(c, &why);
 }
 
@@ -392,6 +406,8 @@ static void serve_machine(struct coordinator *c, struct machine *m)
 	}
 	if (r || check_silence(c, m, &why))
 		mark_lost(c, m, &why);
+	else if (clock__now() - connection__last_received(m->connection) > LEASE_S * NS_PER_S / 2)
+		m->silent_ns = connection__last_received(m->connection);
 }
 
 /* ---- the event loop ---- */

@@ -274,15 +274,24 @@ int schedule__edges(const struct experiment *e, size_t fault, struct edges *ret)
 
 /* --- sides ------------------------------------------------------------------------------------ */
 
-/* The side of lab node @name, which is that of the first endpoint with a side that selects it. */
-static int node_side(const struct experiment *e, const int *side, const char *name)
+/* True if @outer is the same lab node as @s, or the whole machine on which its processes run. */
+static bool contains(const struct selector *outer, const struct selector *s)
+{
+	if (s->kind == SELECTOR_NODE)
+		return outer->kind == SELECTOR_NODE && !strcmp(outer->value, s->value);
+	return outer->whole_machine && s->ssh && !strcmp(outer->ssh, s->ssh) &&
+	       (s->whole_machine || s->kind == SELECTOR_PROCESS || s->kind == SELECTOR_UNIT ||
+		s->kind == SELECTOR_CGROUP);
+}
+
+/* The side of @s, which is that of the first endpoint with a side that contains it. */
+static int side_of(const struct experiment *e, const int *side, const struct selector *s)
 {
 	for (size_t i = 0; i < e->n_endpoints; i++) {
 		const struct endpoint *ep = &e->endpoints[i];
 
 		for (size_t j = 0; side[i] >= 0 && j < ep->n_selectors; j++) {
-			if (ep->selectors[j].kind == SELECTOR_NODE &&
-			    !strcmp(ep->selectors[j].value, name))
+			if (contains(&ep->selectors[j], s))
 				return side[i];
 		}
 	}
@@ -303,9 +312,7 @@ static void propagate_sides(const struct experiment *e, const int *named, int *s
 		if (side[i] >= 0)
 			continue;
 		for (size_t j = 0; j < ep->n_selectors; j++) {
-			const struct selector *s = &ep->selectors[j];
-			int selector_side =
-				s->kind == SELECTOR_NODE ? node_side(e, named, s->value) : -1;
+			const int selector_side = side_of(e, named, &ep->selectors[j]);
 
 			common = !j || selector_side == common ? selector_side : -1;
 			if (common < 0)

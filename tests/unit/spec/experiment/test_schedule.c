@@ -323,6 +323,24 @@ static void test_ring(void **state)
 	}
 }
 
+static void test_processes_are_on_the_side_of_their_machine(void **state)
+{
+	static const char text[] =
+		"apiVersion: netchaos.dev/v1alpha1\nkind: Experiment\nspec:\n  duration: 9s\n"
+		"  endpoints: {m: {ssh: m1}, own: {ssh: m1, unit: db}, far: {ssh: m2, unit: db}}\n"
+		"  faults: [{at: 1s, partition: {isolate: m}}]\n";
+	struct experiment *e = NULL;
+	struct error err = {0};
+	int side[3];
+
+	(void)state;
+	if (experiment__parse("t", text, strlen(text), 1, &e, &err))
+		fail_msg("%s", err.msg);
+	assert_int_equal(schedule__sides(e, 0, side), 2);
+	assert_memory_equal(side, ((int[]){0, 0, 1}), sizeof(side));
+	experiment__free(e);
+}
+
 /* A partition of many endpoints has no edge twice and misses none. */
 static void test_size(void **state)
 {
@@ -399,6 +417,7 @@ int main(void)
 		cmocka_unit_test(test_partitions),
 		cmocka_unit_test(test_sides_of_names),
 		cmocka_unit_test(test_ring),
+		cmocka_unit_test(test_processes_are_on_the_side_of_their_machine),
 		cmocka_unit_test(test_size),
 		cmocka_unit_test(test_random_is_drawn_for_each_occurrence),
 	};
