@@ -253,9 +253,11 @@ def gaps_in(t, ops, start, end, unsent, redirects=()):
 @fact
 def redirected(t):
     """Returns the ids of the refusals whose client may have been able to go to the node of the last successful write."""
-    writes = sorted((o[-1].ended, o[0].node) for o in updates(t) if served(o))
     found = set()
+    by_workload = {w['name']: sorted((o[-1].ended, o[0].node) for o in updates(t) if served(o) and o[0].workload == w['name'])
+                   for w in t.workloads()}
     for o in refusals(t)[1]:
+        writes = by_workload[o[0].workload]
         cut = {e for f in partitions(t) if any(a < o[-1].ended < b for a, b in f.windows) for e in edges(f.spec)}
         last = bisect_right(writes, (o[-1].ended, ''))
         if any((o[0].node, node) not in cut for _, node in writes[max(last - 1, 0):last + t.real]):

@@ -243,15 +243,13 @@ def rank_of(name, n):
 
 def percentile(t, name, samples):
     """Requests without a response are censored. The value is a lower bound if counting them as infinite raises it by over 1 %."""
-    certain, possible = (set(map(id, some)) for some in refusals(t))
-    samples = [(seconds, o) for seconds, o in samples if id(o) not in certain]
     if not samples:
         return UNKNOWN
     if t.real or any(len(o) > 1 for o in failed(t)):
         return ANY
     rank = rank_of(name, len(samples))
-    if possible - certain:  # a request that a replica has refused has no latency
-        value = between(*(1000 * sorted(x if id(o) in possible else seconds for seconds, o in samples)[rank] + error
+    if refused := set(map(id, refusals(t)[1])):  # such a request may have the latency of any other
+        value = between(*(1000 * sorted(x if id(o) in refused else seconds for seconds, o in samples)[rank] + error
                           for x, error in ((0, -1e-3), (max(seconds for seconds, _ in samples), 1e-3))))
         return one_of(value, at_least(value), at_most(value))
     low = sorted(seconds for seconds, _ in samples)[rank]
@@ -593,7 +591,7 @@ defect('latency: a timeout is an exact duration', WORKLOAD + 'latency.c', 'censo
 defect('recovery: two thirds of the goodput are enough', WORKLOAD + 'recovery.c', '#define RECOVERED 0.9',
        '#define RECOVERED 0.5', family='comeback', caught_by='recovery.time_s')
 defect('requests: a leader that refuses all writes is a replica', WORKLOAD + 'outcomes.c',
-       'if (o->cause != CAUSE_READ_ONLY && !may_be_replica(c, o))', 'if (false && !may_be_replica(c, o))',
+       '(o->cause == CAUSE_READ_ONLY || may_be_replica(c, o))', '(true || may_be_replica(c, o))',
        family='failover', caught_by='requests.declined')
 defect('requests: errors during a fault count against the service', WORKLOAD + 'requests.c',
        '|| is_explained(t, x, recovery, &o) ||', '|| (is_explained(t, x, recovery, &o) && o.cause != CAUSE_ERROR_RESPONSE) ||',

@@ -68,36 +68,56 @@ static void mark_separated(const struct history_fault *f, size_t n, bool *apart)
 	}
 }
 
-/* Returns whether @end of an edge, or a member of a side, is @node or its endpoint. */
-static bool stands_for(const struct history *h, int end, int node)
+static bool is_node(const struct history *h, int end, int node)
 {
 	return end == node || end == h->endpoint_of[node];
 }
 
-static bool separates(const struct history *h, const struct history_fault *f, int a, int b)
+/*
+ * Returns whether @end, of an edge or in a side, may include @node. The record does not say what an
+ * endpoint without clients includes, which may be a whole network.
+ */
+static bool may_include(const struct history *h, int end, int node)
 {
-	const bool by_sides = has_real_sides(f);
-	size_t side_a = SIZE_MAX, side_b = SIZE_MAX;
+	for (const struct history_workload *w = h->workloads; w < h->workloads + h->n_workloads;
+	     w++)
+		for (size_t i = 0; i < w->nodes.n; i++)
+			if (is_node(h, end, w->nodes.v[i]))
+				return is_node(h, end, node);
+	return true;
+}
 
-	for (size_t s = 0; by_sides && s < f->n_sides; s++)
-		for (size_t i = 0; i < f->sides[s].n; i++) {
-			side_a = stands_for(h, f->sides[s].v[i], a) ? s : side_a;
-			side_b = stands_for(h, f->sides[s].v[i], b) ? s : side_b;
-		}
-	for (const struct history_edge *e = f->edges; !by_sides && e < f->edges + f->n_edges; e++) {
-		const bool has_a = stands_for(h, e->from, a) || stands_for(h, e->to, a);
-		const bool has_b = stands_for(h, e->from, b) || stands_for(h, e->to, b);
+static size_t find_side(const struct history *h, const struct history_fault *f, int node,
+			size_t except, typeof(is_node) *has)
+{
+	for (size_t s = 0; s < f->n_sides; s++)
+		for (size_t i = 0; i < f->sides[s].n && s != except; i++)
+			if (has(h, f->sides[s].v[i], node))
+				return s;
+	return SIZE_MAX;
+}
 
-		if (e->from < 0 || e->to < 0 ? has_a || has_b : has_a && has_b)
-			return true;
+/* Returns whether @f names @a, and may have cut it off from @b. */
+static bool cuts_off(const struct history *h, const struct history_fault *f, int a, int b)
+{
+	if (has_real_sides(f)) {
+		const size_t own = find_side(h, f, a, SIZE_MAX, is_node);
+
+		return own != SIZE_MAX && own != find_side(h, f, b, SIZE_MAX, is_node) &&
+		       find_side(h, f, b, own, may_include) != SIZE_MAX;
 	}
-	return side_a != SIZE_MAX && side_b != SIZE_MAX && side_a != side_b;
+	for (const struct history_edge *e = f->edges; e < f->edges + f->n_edges; e++)
+		if ((is_node(h, e->from, a) && may_include(h, e->to, b)) ||
+		    (is_node(h, e->to, a) && may_include(h, e->from, b)))
+			return true;
+	return false;
 }
 
 bool connectivity__separated(const struct history *h, int a, int b, struct window w)
 {
 	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++)
-		if (f->partition && windows__overlap(&f->actual, w) && separates(h, f, a, b))
+		if (f->partition && windows__overlap(&f->actual, w) &&
+		    (cuts_off(h, f, a, b) || cuts_off(h, f, b, a)))
 			return true;
 	return false;
 }

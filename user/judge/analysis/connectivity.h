@@ -41,7 +41,7 @@ void connectivity__free(struct connectivity *c);
 int connectivity__component(const struct connectivity *c, const struct history_op *o,
 			    const struct components **ret);
 
-/* Returns whether a partition cut the direct path between the nodes @a and @b in some part of @w. */
+/* Returns whether a partition may have cut the direct path between the nodes @a and @b in some part of @w. */
 bool connectivity__separated(const struct history *h, int a, int b, struct window w);
 
 /*

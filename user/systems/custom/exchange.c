@@ -471,7 +471,8 @@ static void exchange_http(struct custom_store *s, const struct custom_exchange *
 	keep_response(match, (int)h->status, h->body, h->len);
 	expected = x->has_statuses ? statuses__has(&x->statuses, h->status) : h->status / 100 == 2;
 	matcher__match_http(matcher, (int)h->status, expected, h->body, h->len, match);
-	if ((expected || !x->has_statuses) && classify(match, resp))
+	if ((expected || !x->has_statuses || (match->decided && match->by == CUSTOM_FAIL)) &&
+	    classify(match, resp))
 		return;
 	if (matcher->v[CUSTOM_OK] || !expected)
 		set_http_error(h, expected ? CAUSE_WRONG_RESPONSE : CAUSE_ERROR_RESPONSE, resp);

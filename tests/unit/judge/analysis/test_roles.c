@@ -167,19 +167,18 @@ static void the_gap_of_a_demoted_primary_ends_at_the_heal(void **state)
 	assert_float_equal(json_number_value(at(s, "availability.gap_s")), 10.1, 0.1);
 }
 
-/* n2 has been the primary for a moment. The partition is between it and n3, which is none either. */
-static void a_replica_that_reaches_the_primary_has_no_gap(void **state)
+/* n2 is the primary until it is cut off from n3. That has @clients, or may be a network with n1 in it. */
+static double gap_of_former_primary(const char *clients)
 {
 	_cleanup_json_ json_t *s = NULL;
 	struct ev_record e;
 
-	(void)state;
 	ev__run(&e,
 		(struct ev_run){
 			"{\"name\":\"cut\",\"parts\":[\"partition\"],"
 			"\"windows\":[[10000" MS_JSON ",20000" MS_JSON "]],"
 			"\"edges\":[[\"n2\",\"n3\"],[\"n3\",\"n2\"]],\"sides\":[[\"n2\"],[\"n3\"]]}",
-			"", WORKLOAD_OF("redis")});
+			"", clients});
 	ev__armed(&e, "cut", 10000);
 	ev__cleared(&e, "cut", 20000, 1);
 	for (int k = 1; k < 300; k++) {
@@ -188,7 +187,16 @@ static void a_replica_that_reaches_the_primary_has_no_gap(void **state)
 			refuse(&e, "add", 100 * k + 10, "read_only");
 	}
 	s = ev__complete(&e, 30000);
-	assert_true(json_number_value(at(s, "availability.gap_s")) < 1);
+	return json_number_value(at(s, "availability.gap_s"));
+}
+
+static void a_replica_that_reaches_the_primary_has_no_gap(void **state)
+{
+	(void)state;
+	assert_true(
+		gap_of_former_primary("{\"name\":\"set\",\"system\":\"redis\",\"check\":\"set\","
+				      "\"nodes\":[\"n1\",\"n2\",\"n3\"]}") < 1);
+	assert_true(gap_of_former_primary(WORKLOAD_OF("redis")) > 10);
 }
 
 /* n1 is the primary until the fault at 10 s. From then on, nobody is. */
@@ -230,7 +238,25 @@ static void replicas_dilute_neither_errors_nor_latency(void **state)
 	s = ev__complete(&e, 30000);
 	assert_number(s, "requests.failed", 50);
 	assert_float_equal(json_number_value(at(s, "requests.error_rate")), 0.25, 0.001);
+	assert_float_equal(json_number_value(at(s, "requests.baseline_error_rate")), 0.25, 0.001);
 	assert_number(s, "latency.intended_ms.p50", 40);
+}
+
+/* The primary n1 is healthy. The replica n3 dies, and its failures follow the refusals of n2. */
+static void a_dead_replica_is_not_where_requests_are_redirected(void **state)
+{
+	_cleanup_json_ json_t *s = NULL;
+	struct ev_record e;
+
+	(void)state;
+	ev__run(&e, (struct ev_run){"", "", WORKLOAD_OF("redis")});
+	for (int k = 1; k <= 200; k++) {
+		ev__add(&e, "n1", k, 100 * k, 100 * k + 1, "ok");
+		refuse(&e, "add", 100 * k + 10, "read_only");
+		refuse_at(&e, "n3", "add", 100 * k + 20, k > 50 ? "connection" : "read_only");
+	}
+	s = ev__complete(&e, 30000);
+	assert_number(s, "requests.error_rate", 0.25);
 }
 
 /* The last write of n1 is just before the heal, and excuses the refusals of the next 2 s. */
@@ -271,13 +297,18 @@ static void a_short_election_is_not_zero(void **state)
 	struct ev_record e;
 
 	(void)state;
-	ev__run(&e, (struct ev_run){.faults = "", .workloads = ""});
+	ev__run(&e, (struct ev_run){.workloads = ""});
+	ev__armed(&e, "cut", 1000);
+	ev__cleared(&e, "cut", 2100, 1);
 	ev__roles(&e, "n1", 0, 2000, 1, 1);
 	ev__roles(&e, "n1", 2000, 5000, 0, 1);
 	ev__roles(&e, "n2", 0, 2300, 0, 1);
 	ev__roles(&e, "n2", 2300, 5000, 1, 2);
 	s = ev__complete(&e, 5000);
-	assert_float_equal(json_number_value(at(s, "availability.leaderless_s")), 0.3, 0.05);
+	assert_float_equal(json_number_value(at(s, "availability.leaderless_s")), 0.2, 0.05);
+	assert_float_equal(
+		json_number_value(at(s, "split_brain.resources.0.leaderless_in_fault_s")), 0.1,
+		0.05);
 }
 
 /* Both leaders outlive the heal at 4 s, and n3, through which a write goes, follows neither. */
@@ -416,6 +447,7 @@ int main(void)
 		cmocka_unit_test(a_follower_that_served_reads_may_not_refuse_them),
 		cmocka_unit_test(an_indeterminate_write_is_no_refusal),
 		cmocka_unit_test(one_of_several_writers_is_no_replica),
+		cmocka_unit_test(a_dead_replica_is_not_where_requests_are_redirected),
 		cmocka_unit_test(a_primary_that_refuses_excuses_nobody),
 		cmocka_unit_test(a_replica_that_reaches_the_primary_has_no_gap),
 		cmocka_unit_test(a_short_election_is_not_zero),

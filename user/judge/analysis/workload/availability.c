@@ -97,14 +97,16 @@ static void visit_results(const struct history *h, const struct timing *t, const
 			  const struct demands *d, struct window w, struct success_series *v,
 			  typeof(add_result) *visit)
 {
-	int primary = -1;
+	/* By workload: the node of its last successful write, plus 1. */
+	_cleanup_free_ int *writer = xcalloc(h->n_workloads + 1, sizeof(*writer));
 
 	for (size_t i = 0; i < h->n_ops; i++) {
 		const struct history_op o = history__op(h, i);
 		struct success_series *all = &v[(size_t)t->side_of[o.node] * (h->n_workloads + 1)];
+		const int primary = writer[o.workload] - 1;
 
 		if (o.kind != OP_READ && x->result[i] == REQUEST_SUCCEEDED)
-			primary = o.node;
+			writer[o.workload] = o.node + 1;
 		if (o.return_ns < w.start_ns || !demands__side_has(d, &o))
 			continue;
 		if (x->result[i] == REQUEST_REPLICA_REFUSED &&

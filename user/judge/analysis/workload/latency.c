@@ -2,8 +2,8 @@
 /*
  * latency.c: the response time ("intended" in summary.json) runs from when a request was due to its
  * last response, so it includes retries and the wait for a client, and avoids coordinated omission.
- * Every request that was due has one, unless a replica refused it: that says nothing about how long
- * the service takes. The service time covers only the attempt that gave the
+ * Every request that was due has one; if a replica refused it, that of a request to the primary
+ * (outcomes.h). The service time covers only the attempt that gave the
  * result, so a request that was never sent has none.
  *
  * An error counts with its duration. A request that timed out or was never sent counts with its
@@ -91,14 +91,20 @@ static void count_stalls(const struct history *h, struct latency *l)
 
 void latency__compute(const struct history *h, const struct outcomes *x, struct latency *ret)
 {
-	count_stalls(h, ret);
-	for (size_t i = 0; i < h->n_ops; i++) {
-		const struct history_op o = history__op(h, i);
-		const bool censored = o.cause == CAUSE_TIMEOUT || o.cause == CAUSE_NOT_SENT ||
-				      o.cause == CAUSE_STALLED;
+	_cleanup_free_ size_t *next = xcalloc(2 * h->n_workloads + 1, sizeof(*next));
 
-		if (x->result[i] == REQUEST_REPLICA_REFUSED)
+	count_stalls(h, ret);
+	for (size_t i = h->n_ops; i--;) {
+		struct history_op o = history__op(h, i);
+		const size_t k = outcomes__redirect(x, &o, i, next);
+		bool censored;
+
+		if (k == SIZE_MAX)
 			continue;
+		if (k != i)
+			o = history__op(h, k);
+		censored = o.cause == CAUSE_TIMEOUT || o.cause == CAUSE_NOT_SENT ||
+			   o.cause == CAUSE_STALLED;
 		latencies__add(&ret->response, o.return_ns - o.scheduled_ns, censored, h->n_ops);
 		if (o.service_ns != HISTORY_NONE)
 			latencies__add(&ret->service, o.service_ns, censored, h->n_ops);

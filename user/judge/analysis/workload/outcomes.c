@@ -215,16 +215,26 @@ static bool is_replica_at(const struct site *s, int64_t t_ns)
 	return i < s->replica.n && s->replica.v[i].start_ns <= t_ns;
 }
 
-static bool is_declined(const struct classifier *c, const struct history_op *o)
+static bool is_refused_by_replica(const struct classifier *c, const struct history_op *o)
+{
+	return (is_refused(c, o, OP_ADD) || is_refused(c, o, OP_READ)) &&
+	       is_replica_at(site_of(c, o), o->return_ns) &&
+	       (o->cause == CAUSE_READ_ONLY || may_be_replica(c, o));
+}
+
+/* A leader whose last writes have failed looks like a replica too, but for its role or its errors. */
+static bool is_at_replica(const struct classifier *c, const struct history_op *o)
+{
+	return !request__is_served(o) && is_replica_at(site_of(c, o), o->return_ns) &&
+	       (!is_refused(c, o, o->kind) || is_refused_by_replica(c, o));
+}
+
+/* Returns whether another node accepted writes when a replica refused @o. */
+static bool has_primary(const struct classifier *c, const struct history_op *o)
 {
 	const struct writer *w = &c->writers[o->workload];
 	const int64_t last = w->node == o->node ? w->other_node_ns : w->last_ns;
-	const bool refused = is_refused(c, o, OP_ADD) || is_refused(c, o, OP_READ);
 
-	if (!refused || !is_replica_at(site_of(c, o), o->return_ns))
-		return false;
-	if (o->cause != CAUSE_READ_ONLY && !may_be_replica(c, o))
-		return false;
 	/* All clients of this workload use replicas, and another workload uses the primary. */
 	if (!w->acks)
 		return c->acks > 0;
@@ -291,10 +301,12 @@ static enum request_result classify(struct classifier *c, const struct history_o
 	if (o->invoke_ns == HISTORY_NONE)
 		return s->last_failure_ns >= o->scheduled_ns ? REQUEST_FAILED
 							     : REQUEST_NO_FREE_CLIENT;
-	if (is_refused(c, o, OP_ADD) && is_replica_at(s, o->return_ns))
-		note_step_down(&c->writers[o->workload], o);
-	if (is_declined(c, o))
-		return REQUEST_REPLICA_REFUSED;
+	if (is_refused_by_replica(c, o)) {
+		if (o->kind == OP_ADD)
+			note_step_down(&c->writers[o->workload], o);
+		if (has_primary(c, o))
+			return REQUEST_REPLICA_REFUSED;
+	}
 	s->last_failure_ns = o->return_ns;
 	return REQUEST_FAILED;
 }
@@ -439,6 +451,7 @@ void outcomes__compute(const struct history *h, const struct timing *t, struct o
 	c.sites = xcalloc(h->n_workloads * h->nodes.n + 1, sizeof(*c.sites));
 	c.writers = xcalloc(h->n_workloads + 1, sizeof(*c.writers));
 	ret->result = xcalloc(h->n_ops + 1, sizeof(*ret->result));
+	ret->at_replica = xcalloc(h->n_ops + 1, sizeof(*ret->at_replica));
 	ret->series = xcalloc(2 * h->n_workloads + 1, sizeof(*ret->series));
 	c.last_write_ns = xcalloc(h->n_workloads + 1, sizeof(*c.last_write_ns));
 	c.typed = xcalloc(h->n_workloads + 1, sizeof(*c.typed));
@@ -449,6 +462,7 @@ void outcomes__compute(const struct history *h, const struct timing *t, struct o
 		const struct history_op o = history__op(h, i);
 
 		ret->result[i] = (uint8_t)classify(&c, &o);
+		ret->at_replica[i] = is_at_replica(&c, &o);
 	}
 	fail_conflict_runs(h, ret);
 	measure_series(h, t, ret);
@@ -457,15 +471,31 @@ void outcomes__compute(const struct history *h, const struct timing *t, struct o
 void outcomes__slice(const struct outcomes *whole, const struct history *h, struct outcomes *ret)
 {
 	ret->result = xcalloc(h->n_ops + 1, sizeof(*ret->result));
+	ret->at_replica = xcalloc(h->n_ops + 1, sizeof(*ret->at_replica));
 	ret->series = xcalloc(2 * h->n_workloads + 1, sizeof(*ret->series));
 	memcpy(ret->series, whole->series, 2 * h->n_workloads * sizeof(*ret->series));
-	for (size_t i = 0; i < h->n_ops; i++)
+	for (size_t i = 0; i < h->n_ops; i++) {
 		ret->result[i] = whole->result[h->ops_in[i]];
+		ret->at_replica[i] = whole->at_replica[h->ops_in[i]];
+	}
+}
+
+size_t outcomes__redirect(const struct outcomes *x, const struct history_op *o, size_t i,
+			  size_t *next)
+{
+	size_t *primary = &next[request__series(o)];
+
+	if (x->result[i] == REQUEST_REPLICA_REFUSED)
+		return *primary - 1;
+	if (!x->at_replica[i])
+		*primary = i + 1;
+	return i;
 }
 
 void outcomes__free(struct outcomes *x)
 {
 	free(x->result);
+	free(x->at_replica);
 	free(x->series);
 }
 

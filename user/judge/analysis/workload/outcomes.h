@@ -64,7 +64,8 @@ struct request_series {
 };
 
 struct outcomes {
-	uint8_t *result; /* enum request_result, by operation */
+	uint8_t *result;  /* enum request_result, by operation */
+	bool *at_replica; /* by operation: it was not served, and its server was a replica */
 	struct request_series *series;
 };
 
@@ -72,6 +73,15 @@ void outcomes__compute(const struct history *h, const struct timing *t, struct o
 /* Gives the operations of the slice @h, whose ops_in is set, the outcomes that they have in @whole. */
 void outcomes__slice(const struct outcomes *whole, const struct history *h, struct outcomes *ret);
 void outcomes__free(struct outcomes *x);
+
+/*
+ * A real client would take a request that a replica refuses to the primary. So in rates and
+ * percentiles, the next request of its series that did not fail at a replica counts in its place.
+ * Returns the index of that one, or SIZE_MAX if there is none, or @i if operation @i (@o) was not
+ * refused. Call it for all operations from the last to the first, with one zeroed @next per series.
+ */
+size_t outcomes__redirect(const struct outcomes *x, const struct history_op *o, size_t i,
+			  size_t *next);
 
 /* Returns the time within which the responses in the baseline of @o usually came. */
 int64_t outcomes__usual_time(const struct outcomes *x, const struct history_op *o);

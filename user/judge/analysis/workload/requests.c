@@ -3,8 +3,7 @@
  * requests.c: every request that was due counts once, whatever its attempts.
  *
  *   error rate  failed / due. Errors, timeouts and requests that were never sent have failed. A
- *               request that a replica refused counts like the next one of its series that none
- *               refused, as if it had been redirected, so that replicas do not dilute the rate
+ *               request that a replica refused counts as if it had been redirected (outcomes.h)
  *   pending     requests that a fault held until the run ended, and that then succeeded. They might
  *               have failed in a longer run, so the error rate is only a lower bound
  *   excess      the error rate that no fault explains. A fault explains the failure of a request
@@ -70,22 +69,22 @@ static bool has_wrong_body(const struct history_op *o)
 static void count_all(const struct history *h, const struct timing *t, const struct outcomes *x,
 		      struct requests *r)
 {
-	_cleanup_free_ bool *next_failed = xcalloc(2 * h->n_workloads + 1, sizeof(*next_failed));
+	_cleanup_free_ size_t *next = xcalloc(2 * h->n_workloads + 1, sizeof(*next));
 
 	for (size_t i = h->n_ops; i--;) {
 		const struct history_op o = history__op(h, i);
 		const int target = h->workloads[o.workload].target;
-		const bool declined = x->result[i] == REQUEST_REPLICA_REFUSED;
-		const bool would_fail = declined && next_failed[request__series(&o)];
+		const size_t k = outcomes__redirect(x, &o, i, next);
+		const bool would_fail = k != i && k != SIZE_MAX && x->result[k] == REQUEST_FAILED;
 
-		if (!declined)
-			next_failed[request__series(&o)] = x->result[i] == REQUEST_FAILED;
 		count(&r->all, &o, x->result[i]);
 		r->all.would_fail += would_fail;
 		count(&r->by_endpoint[target < 0 ? o.node : target], &o, x->result[i]);
 		if (!t->faults.n || (outcomes__time(x, t, &o) < t->first_fault_ns &&
-				     !h->workloads[o.workload].command.junit))
+				     !h->workloads[o.workload].command.junit)) {
 			count(&r->baseline, &o, x->result[i]);
+			r->baseline.would_fail += would_fail;
+		}
 		r->all.has_unknown_causes |=
 			request__has_failed(x->result[i]) && h->workloads[o.workload].command.junit;
 		r->failed_by[o.status] += request__has_failed(x->result[i]);
