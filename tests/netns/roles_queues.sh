@@ -71,7 +71,7 @@ check "before the cluster exists, no node serves the slot" wait_until 60 role_is
 inside redis-cli --cluster create 127.0.0.11:7000 127.0.0.12:7000 127.0.0.13:7000 --cluster-yes >/dev/null
 check "the owner of the slot is the leader" wait_until 60 role_is r1 leader
 check "and the only one" wait_until 60 one_claim r1 r2 r3 r4
-eventually "another master is a follower, and names the leader" role_is r2 "follower 127.0.0.11:7000" role leader
+eventually "another master has no role, and names the leader" role_is r2 "none 127.0.0.11:7000" role leader
 for n in 1 2 3; do cli 4 cluster meet "127.0.0.1$n" 7000 >/dev/null; done
 wait_until 60 cli 4 cluster replicate "$(cli 1 cluster myid)"
 replicates()
@@ -79,6 +79,7 @@ replicates()
 	cli 4 role | head -n 4 | tr '\n' ' ' | grep -q 'slave 127.0.0.11 7000 connected'
 }
 check "a replica joins" wait_until 60 replicates
+eventually "and is a follower" role_is r4 follower
 # The replication may start before the replica has learnt the slots of its master, and it then never takes over.
 all_know_the_replica()
 {
