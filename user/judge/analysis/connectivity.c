@@ -73,18 +73,23 @@ static bool is_node(const struct history *h, int end, int node)
 	return end == node || end == h->endpoint_of[node];
 }
 
+static const char *address_of(const struct history *h, int node)
+{
+	for (size_t i = 0; i < h->n_addresses; i++)
+		if (h->addresses[i].node == node)
+			return h->addresses[i].ip;
+	return NULL;
+}
+
 /*
- * Returns whether @end, of an edge or in a side, may include @node. The record does not say what an
- * endpoint without clients includes, which may be a whole network.
+ * Returns whether @end, of an edge or in a side, may include @node. One without an address of its
+ * own may be a whole network.
  */
 static bool may_include(const struct history *h, int end, int node)
 {
-	for (const struct history_workload *w = h->workloads; w < h->workloads + h->n_workloads;
-	     w++)
-		for (size_t i = 0; i < w->nodes.n; i++)
-			if (is_node(h, end, w->nodes.v[i]))
-				return is_node(h, end, node);
-	return true;
+	const char *ip = address_of(h, end);
+
+	return !ip || is_node(h, end, node) || !strcmp(ip, address_of(h, node) ?: "");
 }
 
 static size_t find_side(const struct history *h, const struct history_fault *f, int node,

@@ -167,8 +167,8 @@ static void the_gap_of_a_demoted_primary_ends_at_the_heal(void **state)
 	assert_float_equal(json_number_value(at(s, "availability.gap_s")), 10.1, 0.1);
 }
 
-/* n2 is the primary until it is cut off from n3. That has @clients, or may be a network with n1 in it. */
-static double gap_of_former_primary(const char *clients)
+/* n2 is the primary until it is cut off from n3. Without @places, that may be a network with n1 in it. */
+static double gap_of_former_primary(const char *places)
 {
 	_cleanup_json_ json_t *s = NULL;
 	struct ev_record e;
@@ -178,7 +178,7 @@ static double gap_of_former_primary(const char *clients)
 			"{\"name\":\"cut\",\"parts\":[\"partition\"],"
 			"\"windows\":[[10000" MS_JSON ",20000" MS_JSON "]],"
 			"\"edges\":[[\"n2\",\"n3\"],[\"n3\",\"n2\"]],\"sides\":[[\"n2\"],[\"n3\"]]}",
-			"", clients});
+			"", WORKLOAD_OF("redis"), .more = places});
 	ev__armed(&e, "cut", 10000);
 	ev__cleared(&e, "cut", 20000, 1);
 	for (int k = 1; k < 300; k++) {
@@ -194,9 +194,10 @@ static void a_replica_that_reaches_the_primary_has_no_gap(void **state)
 {
 	(void)state;
 	assert_true(
-		gap_of_former_primary("{\"name\":\"set\",\"system\":\"redis\",\"check\":\"set\","
-				      "\"nodes\":[\"n1\",\"n2\",\"n3\"]}") < 1);
-	assert_true(gap_of_former_primary(WORKLOAD_OF("redis")) > 10);
+		gap_of_former_primary(
+			",\"places\":[{\"place\":\"n3\",\"endpoint\":\"n3\",\"here\":true,\"ip\":\"10.0.0.3\"}]") <
+		1);
+	assert_true(gap_of_former_primary(NULL) > 10);
 }
 
 /* n1 is the primary until the fault at 10 s. From then on, nobody is. */
@@ -242,8 +243,8 @@ static void replicas_dilute_neither_errors_nor_latency(void **state)
 	assert_number(s, "latency.intended_ms.p50", 40);
 }
 
-/* The primary n1 is healthy. The replica n3 dies, and its failures follow the refusals of n2. */
-static void a_dead_replica_is_not_where_requests_are_redirected(void **state)
+/* The primary n1 is healthy. n3 was one before, and its failures follow the refusals of n2. */
+static void a_dead_node_is_not_where_requests_are_redirected(void **state)
 {
 	_cleanup_json_ json_t *s = NULL;
 	struct ev_record e;
@@ -251,9 +252,10 @@ static void a_dead_replica_is_not_where_requests_are_redirected(void **state)
 	(void)state;
 	ev__run(&e, (struct ev_run){"", "", WORKLOAD_OF("redis")});
 	for (int k = 1; k <= 200; k++) {
-		ev__add(&e, "n1", k, 100 * k, 100 * k + 1, "ok");
+		ev__add(&e, k > 50 ? "n1" : "n3", k, 100 * k, 100 * k + 1, "ok");
 		refuse(&e, "add", 100 * k + 10, "read_only");
-		refuse_at(&e, "n3", "add", 100 * k + 20, k > 50 ? "connection" : "read_only");
+		refuse_at(&e, k > 50 ? "n3" : "n1", "add", 100 * k + 20,
+			  k > 50 ? "connection" : "read_only");
 	}
 	s = ev__complete(&e, 30000);
 	assert_number(s, "requests.error_rate", 0.25);
@@ -447,7 +449,7 @@ int main(void)
 		cmocka_unit_test(a_follower_that_served_reads_may_not_refuse_them),
 		cmocka_unit_test(an_indeterminate_write_is_no_refusal),
 		cmocka_unit_test(one_of_several_writers_is_no_replica),
-		cmocka_unit_test(a_dead_replica_is_not_where_requests_are_redirected),
+		cmocka_unit_test(a_dead_node_is_not_where_requests_are_redirected),
 		cmocka_unit_test(a_primary_that_refuses_excuses_nobody),
 		cmocka_unit_test(a_replica_that_reaches_the_primary_has_no_gap),
 		cmocka_unit_test(a_short_election_is_not_zero),

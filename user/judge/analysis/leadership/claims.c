@@ -498,16 +498,15 @@ const struct sampling_gap *claims__longest_gap(const struct claims *c)
 	return longest;
 }
 
-/* Returns when @x may have ended, on the clock of the claim that follows it. */
+/* Returns when @x may have ended. */
 static int64_t possible_end(const struct claims *c, const struct claim *x)
 {
 	/* The run ended before the next sample was due. */
 	if (x->end == CLAIM_RECORD_ENDED)
 		return x->outer.end_ns + c->every_ns;
-	if (x->end != CLAIM_OTHER_ROLE)
+	if (x->end != CLAIM_OTHER_ROLE || !c->ends_early)
 		return x->outer.end_ns;
-	return CLAMP(x->outer.end_ns + (c->ends_early ? -x->skew_ns : x->skew_ns),
-		     x->outer.start_ns, INT64_MAX);
+	return CLAMP(x->outer.end_ns - x->skew_ns, x->outer.start_ns, INT64_MAX);
 }
 
 /* Returns whether a leader was seen to step down at @t_ns. */

@@ -57,7 +57,7 @@ struct claims {
 	int64_t gap_ns;	      /* a longer time without a valid sample is a sampling gap */
 	int64_t every_ns;     /* between samples */
 	int64_t tolerated_ns; /* a longer gap makes the verdict unknown */
-	bool ends_early;      /* for claims__leaderless(): skews shorten the claims, not lengthen */
+	bool ends_early;      /* for claims__leaderless(): each claim is shorter by its skew */
 	struct claim *v;      /* sorted by node, then time */
 	size_t n;
 	struct sampling_gap *gaps; /* sorted by node, then time */

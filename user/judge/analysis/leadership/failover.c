@@ -439,10 +439,11 @@ static void bound_leaderless(const struct timing *t, const struct claims *c, str
 		most.leaderless_in_fault_ns > max_ns(ret->leaderless_in_fault_ns, 0);
 }
 
-/* Replaces *@ns by @most_ns, and returns true, if the errors of the clocks make a notable difference. */
+/* Replaces *@ns by @most_ns, and returns true, if it is short and the clock errors matter. */
 static bool take_upper_bound(int64_t *ns, int64_t most_ns, int64_t every_ns)
 {
-	if (*ns == HISTORY_NONE || most_ns - *ns <= max_ns(*ns / 10, every_ns))
+	if (*ns == HISTORY_NONE || *ns >= LEADERLESS_NS ||
+	    most_ns - *ns <= max_ns(*ns / 10, every_ns))
 		return false;
 	*ns = most_ns;
 	return true;

@@ -222,13 +222,6 @@ static bool is_refused_by_replica(const struct classifier *c, const struct histo
 	       (o->cause == CAUSE_READ_ONLY || may_be_replica(c, o));
 }
 
-/* A leader whose last writes have failed looks like a replica too, but for its role or its errors. */
-static bool is_at_replica(const struct classifier *c, const struct history_op *o)
-{
-	return !request__is_served(o) && is_replica_at(site_of(c, o), o->return_ns) &&
-	       (!is_refused(c, o, o->kind) || is_refused_by_replica(c, o));
-}
-
 /* Returns whether another node accepted writes when a replica refused @o. */
 static bool has_primary(const struct classifier *c, const struct history_op *o)
 {
@@ -451,7 +444,7 @@ void outcomes__compute(const struct history *h, const struct timing *t, struct o
 	c.sites = xcalloc(h->n_workloads * h->nodes.n + 1, sizeof(*c.sites));
 	c.writers = xcalloc(h->n_workloads + 1, sizeof(*c.writers));
 	ret->result = xcalloc(h->n_ops + 1, sizeof(*ret->result));
-	ret->at_replica = xcalloc(h->n_ops + 1, sizeof(*ret->at_replica));
+	ret->at_primary = xcalloc(h->n_ops + 1, sizeof(*ret->at_primary));
 	ret->series = xcalloc(2 * h->n_workloads + 1, sizeof(*ret->series));
 	c.last_write_ns = xcalloc(h->n_workloads + 1, sizeof(*c.last_write_ns));
 	c.typed = xcalloc(h->n_workloads + 1, sizeof(*c.typed));
@@ -462,7 +455,7 @@ void outcomes__compute(const struct history *h, const struct timing *t, struct o
 		const struct history_op o = history__op(h, i);
 
 		ret->result[i] = (uint8_t)classify(&c, &o);
-		ret->at_replica[i] = is_at_replica(&c, &o);
+		ret->at_primary[i] = request__is_served(&o) || o.node == c.writers[o.workload].node;
 	}
 	fail_conflict_runs(h, ret);
 	measure_series(h, t, ret);
@@ -471,12 +464,12 @@ void outcomes__compute(const struct history *h, const struct timing *t, struct o
 void outcomes__slice(const struct outcomes *whole, const struct history *h, struct outcomes *ret)
 {
 	ret->result = xcalloc(h->n_ops + 1, sizeof(*ret->result));
-	ret->at_replica = xcalloc(h->n_ops + 1, sizeof(*ret->at_replica));
+	ret->at_primary = xcalloc(h->n_ops + 1, sizeof(*ret->at_primary));
 	ret->series = xcalloc(2 * h->n_workloads + 1, sizeof(*ret->series));
 	memcpy(ret->series, whole->series, 2 * h->n_workloads * sizeof(*ret->series));
 	for (size_t i = 0; i < h->n_ops; i++) {
 		ret->result[i] = whole->result[h->ops_in[i]];
-		ret->at_replica[i] = whole->at_replica[h->ops_in[i]];
+		ret->at_primary[i] = whole->at_primary[h->ops_in[i]];
 	}
 }
 
@@ -487,7 +480,7 @@ size_t outcomes__redirect(const struct outcomes *x, const struct history_op *o, 
 
 	if (x->result[i] == REQUEST_REPLICA_REFUSED)
 		return *primary - 1;
-	if (!x->at_replica[i])
+	if (x->at_primary[i])
 		*primary = i + 1;
 	return i;
 }
@@ -495,7 +488,7 @@ size_t outcomes__redirect(const struct outcomes *x, const struct history_op *o, 
 void outcomes__free(struct outcomes *x)
 {
 	free(x->result);
-	free(x->at_replica);
+	free(x->at_primary);
 	free(x->series);
 }
 

@@ -65,7 +65,7 @@ struct request_series {
 
 struct outcomes {
 	uint8_t *result;  /* enum request_result, by operation */
-	bool *at_replica; /* by operation: it was not served, and its server was a replica */
+	bool *at_primary; /* by operation: it was served, or sent where the last write was */
 	struct request_series *series;
 };
 
@@ -76,7 +76,7 @@ void outcomes__free(struct outcomes *x);
 
 /*
  * A real client would take a request that a replica refuses to the primary. So in rates and
- * percentiles, the next request of its series that did not fail at a replica counts in its place.
+ * percentiles, the next request of its series that was at the primary counts in its place.
  * Returns the index of that one, or SIZE_MAX if there is none, or @i if operation @i (@o) was not
  * refused. Call it for all operations from the last to the first, with one zeroed @next per series.
  */
