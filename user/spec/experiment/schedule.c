@@ -279,7 +279,8 @@ static bool contains(const struct selector *outer, const struct selector *s)
 {
 	if (s->kind == SELECTOR_NODE)
 		return outer->kind == SELECTOR_NODE && !strcmp(outer->value, s->value);
-	return outer->whole_machine && s->ssh && !strcmp(outer->ssh, s->ssh) &&
+	return outer->whole_machine && !outer->proto && !outer->ports.n && s->ssh &&
+	       !strcmp(outer->ssh, s->ssh) &&
 	       (s->whole_machine || s->kind == SELECTOR_PROCESS || s->kind == SELECTOR_UNIT ||
 		s->kind == SELECTOR_CGROUP);
 }

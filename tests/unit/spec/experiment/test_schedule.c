@@ -327,17 +327,18 @@ static void test_processes_are_on_the_side_of_their_machine(void **state)
 {
 	static const char text[] =
 		"apiVersion: netchaos.dev/v1alpha1\nkind: Experiment\nspec:\n  duration: 9s\n"
-		"  endpoints: {m: {ssh: m1}, own: {ssh: m1, unit: db}, far: {ssh: m2, unit: db}}\n"
-		"  faults: [{at: 1s, partition: {isolate: m}}]\n";
+		"  endpoints: {m: {ssh: m1}, own: {ssh: m1, unit: db}, far: {ssh: m2, unit: db},"
+		" port: {ssh: m2, ports: [80]}}\n"
+		"  faults: [{at: 1s, partition: {isolate: [m, port]}}]\n";
 	struct experiment *e = NULL;
 	struct error err = {0};
-	int side[3];
+	int side[4];
 
 	(void)state;
 	if (experiment__parse("t", text, strlen(text), 1, &e, &err))
 		fail_msg("%s", err.msg);
 	assert_int_equal(schedule__sides(e, 0, side), 2);
-	assert_memory_equal(side, ((int[]){0, 0, 1}), sizeof(side));
+	assert_memory_equal(side, ((int[]){0, 0, 1, 0}), sizeof(side));
 	experiment__free(e);
 }
 
