@@ -426,8 +426,8 @@ static bool acts_only_elsewhere(const struct experiment *e)
 	bool any = false;
 
 	for (const struct endpoint *ep = e->endpoints; ep < e->endpoints + e->n_endpoints; ep++)
-		for (const struct selector *s = ep->selectors; s < ep->selectors + ep->n_selectors;
-		     s++) {
+		for (const struct selector *s = ep->selectors;
+		     s && s < ep->selectors + ep->n_selectors; s++) {
 			if (!s->ssh && (s->kind == SELECTOR_INTERFACE ||
 					(s->kind == SELECTOR_NETNS &&
 					 (e->allow_host || strstr(s->value, "/self/")))))

@@ -154,7 +154,7 @@ static bool is_service_port(const struct history *h, uint16_t port)
 
 	if (port < EPHEMERAL_PORT_MIN)
 		return true;
-	for (const struct history_bins *b = h->bins; b < h->bins + h->n_bins; b++) {
+	for (const struct history_bins *b = h->bins; b && b < h->bins + h->n_bins; b++) {
 		if (b->port != port)
 			continue;
 		if (b->counts[BINS_SYN] || (first && first->start_ns != b->start_ns))

@@ -111,7 +111,7 @@ static bool cuts_off(const struct history *h, const struct history_fault *f, int
 		return own != SIZE_MAX && own != find_side(h, f, b, SIZE_MAX, is_node) &&
 		       find_side(h, f, b, own, may_include) != SIZE_MAX;
 	}
-	for (const struct history_edge *e = f->edges; e < f->edges + f->n_edges; e++)
+	for (const struct history_edge *e = f->edges; e && e < f->edges + f->n_edges; e++)
 		if ((is_node(h, e->from, a) && may_include(h, e->to, b)) ||
 		    (is_node(h, e->to, a) && may_include(h, e->from, b)))
 			return true;
@@ -120,7 +120,7 @@ static bool cuts_off(const struct history *h, const struct history_fault *f, int
 
 bool connectivity__separated(const struct history *h, int a, int b, struct window w)
 {
-	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++)
+	for (const struct history_fault *f = h->faults; f && f < h->faults + h->n_faults; f++)
 		if (f->partition && windows__overlap(&f->actual, w) &&
 		    (cuts_off(h, f, a, b) || cuts_off(h, f, b, a)))
 			return true;

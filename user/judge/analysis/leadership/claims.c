@@ -422,7 +422,7 @@ static void scan_samples(struct claim_builder *b, const struct history_role *s, 
 
 static void measure_skews(const struct history *h, struct claims *c)
 {
-	for (struct claim *x = c->v; h->n_hosts && x < c->v + c->n; x++)
+	for (struct claim *x = c->v; h->n_hosts && x && x < c->v + c->n; x++)
 		for (const struct claim *y = c->v; y < c->v + c->n; y++) {
 			const int64_t ns =
 				history__clock_error(h, x->host) + history__clock_error(h, y->host);
