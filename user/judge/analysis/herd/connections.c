@@ -259,7 +259,7 @@ static struct window find_calm(const struct history *h, const struct herd *x,
 {
 	struct window calm = {0, x->run.end.end_ns};
 
-	for (const struct episode *e = x->episodes.v; e < x->episodes.v + x->episodes.n; e++)
+	for (const struct episode *e = x->episodes.v; e && e < x->episodes.v + x->episodes.n; e++)
 		if (failed_in_fault(h, x, m, e) && !herd_metric__is_bystander(h, x, m, e)) {
 			calm.end_ns = e->active.v[0].start_ns;
 			break;
