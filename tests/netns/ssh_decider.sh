@@ -151,7 +151,7 @@ for when in 'at: 0s' 'after: {writes: 1}'; do
 	END
 	rm -rf "$d/late"
 	"${controller[@]}" env CHAOS_SSH_COMMAND="bash $d/late_ssh" timeout 200 "$CHAOS" run "$d/late.yaml" --out "$d/late" >"$d/out" 2>&1
-	like "a late start is an impairment: $when" 'the news of the start arrived late' "$(cat "$d/out")"
+	like "a late start is an impairment: $when" 'the start time arrived late' "$(cat "$d/out")"
 done
 # The fault acts where its packets arrive or leave, and either is the late machine for one of the directions.
 out=$("${controller[@]}" env CHAOS_SSH_COMMAND="bash $d/late_ssh" timeout 200 "$CHAOS" inject delay 300ms --from ssh:far --to ssh:m1 \

@@ -1073,7 +1073,7 @@ static void check_late_start(struct timeline *tl, const struct fault_state *fs)
 		tl->ctx->journal,
 		&(struct impairment){
 			.kind = IMPAIRMENT_WINDOW_MISSED, .from_ns = w->start_ns, .to_ns = joined},
-		"the faults were off from %.1f s to %.1f s: the news of the start arrived late, or chaos was stalled",
+		"the faults were off from %.1f s to %.1f s: the start time arrived late, or chaos was stalled",
 		SECONDS(w->start_ns), SECONDS(joined));
 }
 

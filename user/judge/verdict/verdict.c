@@ -560,7 +560,8 @@ static bool is_exempt(const struct judgement *x, const struct evaluation *j)
 /*
  * The rest of a run that was cut short could have changed a ratio, a rate or a percentile of all its
  * requests, or raised a count. If it has also lost a machine, what happened there could explain any
- * value, also once its record has been fetched: it does not say what befell the machine. A guard ends a run on purpose.
+ * value, also once its record has been fetched: it does not say why the machine was lost.
+ * A guard ends a run on purpose.
  */
 static bool is_premature(const struct judgement *x, const struct evaluation *j)
 {

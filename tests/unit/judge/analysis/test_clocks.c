@@ -319,6 +319,25 @@ static void a_lost_machine_fails_no_expectation(void **state)
 	}
 }
 
+/* n1 steps down 200 ms before n2 leads. Only two clocks can disagree about that. */
+static void a_short_election_includes_the_clock_errors(void **state)
+{
+	(void)state;
+	for (int host = 0; host < HOSTS; host++) {
+		_cleanup_json_ json_t *s = NULL;
+		struct ev_record e;
+
+		begin(&e, (int[]){30, 100});
+		for (int t = 20; t < 5000; t += 20) {
+			sample(&e, 0, 0, t, t < 2000 ? 1 : -1);
+			sample(&e, host, 1, t, t > 2200 ? 2 : -1);
+		}
+		s = ev__complete(&e, 5000);
+		assert_float_equal(json_number_value(at(s, "availability.leaderless_s")),
+				   host ? 0.33 : 0.2, 0.001);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -327,6 +346,7 @@ int main(void)
 		cmocka_unit_test(a_claim_ends_at_another_host),
 		cmocka_unit_test(a_missing_record_is_no_gap),
 		cmocka_unit_test(a_lost_machine_fails_no_expectation),
+		cmocka_unit_test(a_short_election_includes_the_clock_errors),
 		cmocka_unit_test(a_missing_primary_is_no_failure),
 		cmocka_unit_test(a_missing_record_is_no_loss_of_goodput),
 	};

@@ -420,16 +420,24 @@ static void scan_samples(struct claim_builder *b, const struct history_role *s, 
 		add_gap(b, last->node, known_ns, t->end_ns, false);
 }
 
+/* Of the hosts that have claims, only the two with the largest errors matter. */
 static void measure_skews(const struct history *h, struct claims *c)
 {
-	for (struct claim *x = c->v; h->n_hosts && x && x < c->v + c->n; x++)
-		for (const struct claim *y = c->v; y < c->v + c->n; y++) {
-			const int64_t ns =
-				history__clock_error(h, x->host) + history__clock_error(h, y->host);
+	int worst = HISTORY_NO_HOST;
+	int64_t worst_ns = -1, second_ns = -1;
 
-			if (x->host != y->host && ns > x->skew_ns)
-				x->skew_ns = ns;
+	for (size_t i = 0; i < c->n; i++)
+		if (history__clock_error(h, c->v[i].host) > worst_ns) {
+			worst = c->v[i].host;
+			worst_ns = history__clock_error(h, worst);
 		}
+	for (size_t i = 0; i < c->n; i++)
+		if (c->v[i].host != worst && history__clock_error(h, c->v[i].host) > second_ns)
+			second_ns = history__clock_error(h, c->v[i].host);
+	for (size_t i = 0; i < c->n && second_ns >= 0; i++)
+		c->v[i].skew_ns =
+			worst_ns +
+			(c->v[i].host == worst ? second_ns : history__clock_error(h, c->v[i].host));
 }
 
 static void analyze_resource(const struct history *h, size_t resource, size_t *at,
