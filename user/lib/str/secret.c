@@ -13,8 +13,12 @@
 #include <string.h>
 #include <sys/stat.h>
 
+/* Test frameworks such as pytest replace the middle of a long value with it. */
+#define ELLIPSIS "..."
+
 enum {
 	SECRET_MIN = 4,
+	ABBREVIATED_MIN = 6,
 	PART_MIN = 10,
 	SECRET_MAX = 16384,
 	PEM_MAX = 4 << 20,
@@ -206,6 +210,28 @@ int secret__read(const char *ref, char **ret, struct error *err)
 	return pem ? read_pem(pem, ret, err) : read_line(ref, ret, err);
 }
 
+/* Overwrites the start of @secret before the ellipsis at @dots, and its end after that. */
+static bool overwrite_abbreviated(char *s, size_t n, size_t dots, const char *secret)
+{
+	const size_t whole = strlen(secret), rest = dots + strlen(ELLIPSIS);
+	bool found = false;
+
+	/* A line of dots, as for passed tests, would cost the length of the secret for each. */
+	if (dots && s[dots - 1] == '.' && rest < n && s[rest] == '.')
+		return false;
+	for (size_t len = whole - 1; len >= ABBREVIATED_MIN; len--) {
+		if (len <= dots && !memcmp(s + dots - len, secret, len)) {
+			memset(s + dots - len, '*', len);
+			found = true;
+		}
+		if (len <= n - rest && !memcmp(s + rest, secret + whole - len, len)) {
+			memset(s + rest, '*', len);
+			found = true;
+		}
+	}
+	return found;
+}
+
 /*
  * Overwrites the secrets that start in the first @starts of the @n bytes. Returns whether any did.
  */
@@ -225,6 +251,11 @@ static bool overwrite(char *s, size_t starts, size_t n)
 			at += len - 1;
 			found = true;
 		}
+	for (char *p = s;
+	     known.n && n && (p = memmem(p, n - (size_t)(p - s), ELLIPSIS, strlen(ELLIPSIS)));
+	     p += strlen(ELLIPSIS))
+		for (size_t i = 0; i < known.n; i++)
+			found |= overwrite_abbreviated(s, n, (size_t)(p - s), known.v[i]);
 	return found;
 }
 

@@ -23,8 +23,9 @@ void secret__register(const char *value);
 bool secret__any(void);
 
 /*
- * Overwrite each secret in @s with asterisks, also if it is escaped (unescape.h) or in base64.
- * Secrets of fewer than four characters are left alone, because they would match everywhere.
+ * Overwrite each secret in @s with asterisks, also if it is escaped (unescape.h), in base64,
+ * or abbreviated with three dots. Secrets of fewer than four characters are left alone, because
+ * they would match everywhere.
  */
 void secret__redact(char *s, size_t n);
 

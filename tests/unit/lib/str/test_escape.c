@@ -83,6 +83,16 @@ static void test_part_of_a_header(void **state)
 		text, "****************** or ************, sessionid ************, lang en, ****");
 }
 
+static void test_abbreviated_secret(void **state)
+{
+	char text[] = "assert 'tok_Zq81xW...7Lp0Rr4e' == 'tok...4e', token... ...";
+
+	(void)state;
+	secret__register("tok_Zq81xWm3Kd95Hh7Lp0Rr4e");
+	secret__redact(text, strlen(text));
+	assert_string_equal(text, "assert '**********...********' == 'tok...4e', token... ...");
+}
+
 /* What is between the brackets must be overwritten. */
 static void test_encoded_secret(void **state)
 {
@@ -136,7 +146,8 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_escape), cmocka_unit_test(test_secret),
-		cmocka_unit_test(test_part_of_a_header), cmocka_unit_test(test_encoded_secret)};
+		cmocka_unit_test(test_part_of_a_header), cmocka_unit_test(test_abbreviated_secret),
+		cmocka_unit_test(test_encoded_secret)};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }
