@@ -176,9 +176,9 @@ static int add_faults(struct text *t, const struct survey *v, const struct app_s
 		return at;
 	text__add(
 		t,
-		"%s{name: %s-idle, at: %ds, for: 1s, from: [%s], to: %s, match: {connections: existing}, reset: true}\n",
-		prefix, x->name, at, callers.v, x->name);
-	return at + 1 + pause_s(v);
+		"%s{name: %s-idle, at: %ds, for: %ds, from: [%s], to: %s, match: {connections: existing}, reset: true}\n",
+		prefix, x->name, at, RESET_S, callers.v, x->name);
+	return at + RESET_S + pause_s(v);
 }
 
 static bool is_dependency(const struct survey *v, const struct app_service *x)

@@ -105,7 +105,8 @@ static bool is_taken(const struct app_services *all, const char *name)
 	for (size_t i = 0; i < all->n; i++)
 		if (!strcmp(all->v[i].name, name))
 			return true;
-	return system__has("all other localhost", name);
+	/* The last three are not strings in YAML. */
+	return system__has("all other localhost null Null NULL", name);
 }
 
 static void set_unique_name(const struct app_services *all, struct app_service *x)

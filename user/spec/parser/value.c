@@ -197,7 +197,12 @@ bool parse_match_as_value(const struct yaml_node *n, char **pattern)
 
 void parse_check_url(struct reader *r, struct pos pos, const char *url, const char *example)
 {
-	if (strncmp(url, "http://", 7) != 0 && strncmp(url, "https://", 8) != 0)
+	if (!strncmp(url, "grpc://", 7) || !strncmp(url, "grpcs://", 8))
+		reader__error(
+			r, pos,
+			"a gRPC server has the URL of HTTP; expected `http%.64s` with `system: grpc`",
+			url + strlen("grpc"));
+	else if (strncmp(url, "http://", 7) != 0 && strncmp(url, "https://", 8) != 0)
 		reader__error(r, pos, "`%.64s` is not a valid URL; expected e.g. %s", url, example);
 	else if (strchr(url, ' '))
 		reader__error(r, pos, "a URL cannot contain a space; expected %%20 in its place");

@@ -68,6 +68,8 @@ static const struct error_case cases[] = {
 	 "f.yaml:7:64: `99` is not a valid status; expected 100 to 599, e.g. 200 or 200..299"},
 	{LAB "  observe: {probes: [{name: a, promql: {url: x, query: up}}]}\n",
 	 "f.yaml:7:46: `x` is not a valid URL; expected e.g. http://prometheus:9090"},
+	{LAB "  observe: {workloads: [{name: a, system: grpc, url: 'grpcs://x:1'}]}\n",
+	 "f.yaml:7:54: a gRPC server has the URL of HTTP; expected `https://x:1` with `system: grpc`"},
 	{LAB "  invariants: [{name: a, promql: {url: 'http://x', query: balance >= 0}}]\n",
 	 "f.yaml:7:16: an invariant with `promql` needs `expect`, which each series must satisfy; expected e.g. `query: min(balance)` and `expect: \">= 0\"`"},
 	{LAB "  observe: {probes: [{name: a, promql: {url: 'http://x', query: '${y}'}}]}\n",
