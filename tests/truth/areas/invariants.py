@@ -240,6 +240,21 @@ def the_next_fault_does_not_erase_the_time(t, run):
 
 
 @prop
+def the_next_fault_does_not_restart_within(t, run):
+    """Faults end at 4, 7 and 10 s, and each of the first two is followed by 2 s without one."""
+    if t.s['family'] != 'rules' or t.s['seed'] % 2 or not t.s['faults'] or not t.s['invariants']:
+        return
+    s = copy.deepcopy(t.s)
+    s.update(duration=16, expect=[], allow=[], impairments=[], busy_host=None)
+    for at in 6, 9:
+        add_fault(s, 'partition', at, 1, sides=isolate(s, 'n1'))
+    for true_from, right in (7.2, 'pass'), (10.2, UNKNOWN):
+        s['invariants'] = [{'name': 'within', 'within': 3, 'state': 'false', 'from': 2, 'to': true_from, 'since': 4}]
+        if (found := chaos.run_virtual(s)[1].summary['invariants'][0])['verdict'] != right:
+            yield f'true from {true_from} s on: {found}'
+
+
+@prop
 def partial_workload(t, run):
     """A healthy service has no outage while nobody sends to it, and the rate of its workload as its goodput."""
     if t.s['family'] != 'rules' or not t.s['faults'] or not t.s['workloads'] or not t.s['invariants']:

@@ -16,7 +16,8 @@
  *           during a fault or in the second after it, and the time without a result is at most
  *           half of that of the faults, and at most 1 s or half of each one. A query that hangs
  *           for over 1 s of a fault, until that has ended, has no result for it
- *   within  after each heal it was seen to be true in time, unless the next fault came first
+ *   within  after each heal it was seen to be true in time. If the next fault comes first, the
+ *           count continues at its heal
  *
  * Its time is the longest from a heal to the end of the first evaluation that found it true, and
  * that no wrong result followed. A query may block, so its start proves nothing about a true result.
@@ -220,6 +221,47 @@ static bool held_at_end(struct evaluations e, struct window w)
 	return end && e.v[end - 1].send_ns >= w.start_ns && !e.v[end - 1].error;
 }
 
+/* Returns the time after fault @i, until the next one. */
+static struct window after_fault(const struct windows *faults, size_t i)
+{
+	return (struct window){faults->v[i].end_ns,
+			       i + 1 < faults->n ? faults->v[i + 1].start_ns : INT64_MAX};
+}
+
+/* Each of these faults may have made the invariant false again, so the result is unknown. */
+static void check_close_faults(const struct windows *faults, struct invariant *inv,
+			       struct evaluations e)
+{
+	int64_t waited_ns = 0; /* without a fault, and without a true result */
+	size_t first = 0, at = 0;
+
+	for (size_t i = 0; i < faults->n; i++) {
+		const struct window w = after_fault(faults, i);
+		int64_t until_ns = w.end_ns;
+
+		for (; at < e.n && e.v[at].t_ns < w.start_ns; at++)
+			if (!e.v[at].error)
+				waited_ns = 0;
+		if (!waited_ns)
+			first = i;
+		while (at < e.n && e.v[at].error && e.v[at].t_ns < w.end_ns)
+			at++;
+		if (at < e.n && e.v[at].t_ns < w.end_ns)
+			until_ns = e.v[at].t_ns;
+		if (until_ns == INT64_MAX)
+			return;
+		waited_ns += until_ns - w.start_ns;
+		if (first < i && waited_ns > inv->probe->within_ns)
+			return set_unknown(
+				inv,
+				xasprintf(
+					"invariant `%s` was not true in the %s without a fault after the heal at %s, but further faults came in between; keep them more than %s apart",
+					inv->probe->name, as_seconds(waited_ns).v,
+					as_time(faults->v[first].end_ns).v,
+					as_seconds(inv->probe->within_ns).v));
+	}
+}
+
 static void judge_within(const struct history *h, const struct timing *t, struct invariant *inv,
 			 struct evaluations e)
 {
@@ -234,10 +276,8 @@ static void judge_within(const struct history *h, const struct timing *t, struct
 		if (!t->inner_heals[i].outage || held_at_end(e, t->inner_heals[i].before))
 			judge_inner_heal(h, t, inv, e, t->inner_heals[i].after);
 	for (size_t i = 0; i < faults->n; i++)
-		judge_heal(h, t, inv, e, &at,
-			   (struct window){faults->v[i].end_ns, i + 1 < faults->n
-									? faults->v[i + 1].start_ns
-									: INT64_MAX});
+		judge_heal(h, t, inv, e, &at, after_fault(faults, i));
+	check_close_faults(faults, inv, e);
 }
 
 /* Settling can time out. If the result still alternates then, the last one is arbitrary. */
