@@ -65,4 +65,22 @@ is "clients that may call another server are an impairment, and those of its own
 	"bound:cut health:cut port:cut query:cut remote:lossy suite:cut" \
 	"$(jq -rs 'map(select(.kind == "unfaulted_packets") | (.text | split("`")[3]) + ":" + .fault) | sort | join(" ")' \
 		"$tmp/other/events.jsonl")" || diag "$(cat "$tmp/out")"
+
+nsenter -t "$server" -n timeout 60 python3 -m http.server -b 127.0.0.1 -d "$tmp" 8090 >/dev/null 2>&1 &
+web=$!
+check "an HTTP server is up" wait_until 60 nsenter -t "$server" -n curl -sf http://127.0.0.1:8090/
+cat >"$tmp/name.yaml" <<END
+apiVersion: netchaos.dev/v1alpha1
+kind: Experiment
+spec:
+  duration: 5s
+  endpoints: {web: tree:$web}
+  faults: [{name: cut, at: 2s, partition: {isolate: web}}]
+  observe: {workloads: [{name: own, system: http, endpoints: [web], url: "http://localhost:8090/", rate: 20/s, timeout: 1s}]}
+END
+"$CHAOS" run --out "$tmp/name" "$tmp/name.yaml" >"$tmp/out" 2>&1 </dev/null
+kill "$web"
+check "requests to a name with both families time out" jq -e '.requests.timed_out >= 30' "$tmp/name/summary.json" || diag "$(cat "$tmp/out")"
+check "and do not connect by the other family too, as if they were retried" \
+	test "$(awk '$1 == "Ip6OutRequests" { print $2 }' "/proc/$server/net/snmp6")" -lt 30
 finish

@@ -329,7 +329,8 @@ static curl_socket_t on_open_socket(void *arg, curlsocktype purpose, struct curl
 	(void)purpose;
 	/* libcurl would connect again to resend a request, which the server would see as a reconnect. */
 	lc->needs_connection = lc->reuse_only || lc->tries;
-	if (lc->needs_connection)
+	/* With CURLOPT_IPRESOLVE instead, libcurl would not reuse the first connection. */
+	if (lc->needs_connection || (lc->loop->family && a->family != lc->loop->family))
 		return CURL_SOCKET_BAD;
 	lc->fd = socket(a->family, a->socktype, a->protocol);
 	return lc->fd;
@@ -406,7 +407,9 @@ static int on_request(void *arg, char *ip, char *local_ip, int port, int local_p
 {
 	struct loop_client *lc = arg;
 
-	(void)ip, (void)local_ip, (void)port, (void)local_port;
+	(void)local_ip, (void)port, (void)local_port;
+	if (!lc->loop->family && *ip)
+		lc->loop->family = strchr(ip, ':') ? AF_INET6 : AF_INET;
 	if (lc->tries++)
 		return CURL_PREREQFUNC_ABORT;
 	if (lc->loop->repeats_preface && lc->body.n)

@@ -56,6 +56,11 @@ struct http_loop {
 	 * works on an existing connection, and starts again with it if libcurl asks for a socket.
 	 */
 	bool repeats_preface;
+	/*
+	 * The family of the first connection, or 0. For a name with both, such as localhost, libcurl
+	 * would open a second connection whenever the first fails or is slow, which looks like a retry.
+	 */
+	int family;
 	bool has_received; /* libcurl has delivered a part of a body since this was cleared */
 	struct loop_client *corked; /* a list of those whose request is held back by TCP_CORK */
 	struct pattern *ok;	    /* for the body, unless it depends on the request; or NULL */
