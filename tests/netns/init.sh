@@ -72,6 +72,24 @@ like "it is an endpoint by its address" '^    redis: "cidr:198.51.100.9#6379" +#
 like "its call is cut" '^    - .*halves: \[\[python3\], \[redis\]\]' "$out"
 kill "$far"
 
+# Many TLS clients end their connections with a reset too, which leaves no socket at either end.
+ip netns exec "$A" python3 -c 'import http.server, socket, struct
+class Handler(http.server.BaseHTTPRequestHandler):
+    def do_GET(self):
+        with socket.create_connection(("192.0.2.2", 6379)) as redis:
+            redis.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))
+            redis.send(b"PING\r\n")
+            redis.recv(16)
+        self.send_response_only(200)
+        self.end_headers()
+http.server.HTTPServer(("", 8088), Handler).serve_forever()' &
+abrupt=$!
+bg+=("$abrupt")
+check "a service that resets its connections listens" wait_until 120 listens 8088
+init "connections that are reset" "pid:$abrupt" "netns:$B" --url http://localhost:8088/
+like "their server is a dependency" "^    - .name: $B-down" "$out"
+kill "$abrupt"
+
 # The proxy reaches the service through a Unix socket, so no TCP connection leads there.
 ip netns exec "$A" python3 -c 'import http.server, socket, socketserver, sys
 redis = socket.create_connection(("192.0.2.2", 6379))
@@ -124,7 +142,7 @@ init "a URL that looks like a template" "pid:$web" "netns:$B" --url 'http://loca
 init "without a URL" "pid:$web" "netns:$B"
 like "the service is found" "url: http://127.0.0.1:8080/ " "$out"
 like "its idle connection is reset" "^    - .*to: $B, match: .connections: existing., reset" "$out"
-like "the call is reset" "^    - .*from: \[python3\], to: $B, direction: from, match: .state: established., reset" "$out"
+like "the call is reset" "^    - .*from: \[python3\], to: $B, direction: from, match: .tcp_flags: psh., reset" "$out"
 
 ip netns exec "$A" socat TCP-LISTEN:7002,fork,reuseaddr SYSTEM:'read -r _; sleep 2; echo HTTP/1.0 200 OK; echo' &
 slow=$!

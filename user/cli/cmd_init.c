@@ -131,6 +131,28 @@ static bool is_proxied(const struct survey *v, const struct app_service *x)
 	return false;
 }
 
+/*
+ * Appends a reset in place of the responses of @x, and returns when it ends. The request must have
+ * arrived by then, so only segments with data count. On a new connection, the first of them belong
+ * to TLS or to a login. Unless a pool has connections beyond that, each is therefore hit by chance,
+ * if there are enough requests for some to be hit.
+ */
+static int add_reset(struct text *t, const struct survey *v, const struct app_service *x,
+		     const char *prefix, int at, const char *callers)
+{
+	const bool called = callers || is_used(v, x);
+	const bool by_chance = called && !has_pool(v, x) && 2 * rate_per_s(v) >= RATE_PER_S;
+	const int length = by_chance ? 2 * RESET_S : RESET_S;
+
+	text__add(t, "%s{name: %s-reset, at: %ds, for: %ds, ", prefix, x->name, at, length);
+	if (callers)
+		text__add(t, "from: [%s], ", callers);
+	text__add(t, "to: %s, %sreset: %s}\n", x->name,
+		  called ? "direction: from, match: {tcp_flags: psh}, " : "",
+		  by_chance ? "{probability: 30%, per: packet}" : "true");
+	return at + length;
+}
+
 /* Appends the faults on @x from time @at on, as comments unless @active. Returns when they end. */
 static int add_faults(struct text *t, const struct survey *v, const struct app_service *x, int at,
 		      bool active)
@@ -164,21 +186,15 @@ static int add_faults(struct text *t, const struct survey *v, const struct app_s
 	else
 		text__add(t, "{isolate: %s}}\n", x->name);
 	at += partition_s(v) + pause_s(v);
-	text__add(t, "%s{name: %s-reset, at: %ds, for: %ds, ", prefix, x->name, at, RESET_S);
-	if (has_callers)
-		text__add(t, "from: [%s], ", callers.v);
-	/* The handshake must succeed, or the request of a new connection would never take effect. */
-	text__add(t, "to: %s, %sreset: true}\n", x->name,
-		  has_callers || is_used(v, x) ? "direction: from, match: {state: established}, "
-					       : "");
-	at += RESET_S + pause_s(v);
+	at = add_reset(t, v, x, prefix, at, has_callers ? callers.v : NULL) + pause_s(v);
 	if (!has_callers || !has_pool(v, x))
 		return at;
+	/* A single reset may find the connection busy. */
 	text__add(
 		t,
-		"%s{name: %s-idle, at: %ds, for: %ds, from: [%s], to: %s, match: {connections: existing}, reset: true}\n",
-		prefix, x->name, at, RESET_S, callers.v, x->name);
-	return at + RESET_S + pause_s(v);
+		"%s{name: %s-idle, at: %ds, for: %ds, every: %ds, times: 2, from: [%s], to: %s, match: {connections: existing}, reset: true}\n",
+		prefix, x->name, at, RESET_S, RESET_S + 1, callers.v, x->name);
+	return at + 2 * RESET_S + 1 + pause_s(v);
 }
 
 static bool is_dependency(const struct survey *v, const struct app_service *x)

@@ -471,7 +471,7 @@ static void add_called_servers(struct survey *v, const struct snapshot *before, 
 	}
 }
 
-/* The socket at either end reveals a call. After a close, only the one in TIME_WAIT remains. */
+/* The socket at either end reveals a call. After a close, it has no owner. */
 static void find_calls(struct survey *v, const struct snapshot *before)
 {
 	const struct app_services *all = &v->services;
@@ -587,14 +587,18 @@ static bool is_doubtful(const struct survey *v, const struct service_call *c)
 
 /* ---- the survey ---- */
 
-static int discover_services(struct survey *v, const char *const *selectors, size_t n,
-			     struct error *err)
+/* Its sockets include those that were closed since @earlier, which may be NULL. */
+static int discover_services(struct survey *v, const struct survey *earlier,
+			     const char *const *selectors, size_t n, struct error *err)
 {
 	int r = snapshot__take("", &v->snapshot, err);
 
 	if (r)
 		return r;
 	snapshot__load(&v->snapshot, SNAPSHOT_TRAFFIC);
+	if (earlier)
+		snapshot__add_closed(&v->snapshot, &earlier->snapshot);
+	snapshot__watch_closed(&v->snapshot);
 	snapshot__load_nat(&v->snapshot);
 	return app_services__find(&v->snapshot, selectors, n, &v->services, err);
 }
@@ -614,7 +618,7 @@ static bool survey_again(const struct survey *v, const char *const *selectors, s
 {
 	struct error ignored = {0};
 
-	if (discover_services(ret, selectors, n, &ignored))
+	if (discover_services(ret, v, selectors, n, &ignored))
 		return false;
 	add_called_servers(ret, &v->snapshot, 0);
 	find_calls(ret, &v->snapshot);
@@ -698,7 +702,7 @@ int survey__run(const char *const *selectors, size_t n, const char *url, struct 
 {
 	_cleanup_(survey__reset) struct survey before = {0}, warm = {0}, idle = {0};
 	_cleanup_free_ char *guess = NULL, *written = NULL;
-	int r = discover_services(&before, selectors, n, err);
+	int r = discover_services(&before, NULL, selectors, n, err);
 	int64_t start_ns;
 
 	if (r)
@@ -710,18 +714,18 @@ int survey__run(const char *const *selectors, size_t n, const char *url, struct 
 		url = guess = guess_url(&before);
 	/* The first request may fill a cache, and so call a server that no later one does. */
 	send_requests(&before, url, 1);
-	r = discover_services(&warm, selectors, n, err);
+	r = discover_services(&warm, NULL, selectors, n, err);
 	if (r)
 		return r;
 	/* The pause shows what happens without requests, and lets a short-lived cache expire. */
 	if (url && before.response.status >= 0)
 		clock__sleep_until(clock__now() + PAUSE_NS);
-	r = discover_services(&idle, selectors, n, err);
+	r = discover_services(&idle, &warm, selectors, n, err);
 	if (r)
 		return r;
 	start_ns = clock__now();
 	send_burst(&before, url);
-	r = discover_services(ret, selectors, n, err);
+	r = discover_services(ret, &idle, selectors, n, err);
 	if (r)
 		return r;
 	if (url) {

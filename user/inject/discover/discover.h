@@ -142,6 +142,8 @@ struct discover_netns {
 
 	struct discover_nat *nat; /* after snapshot__load_nat() */
 	size_t n_nat;
+
+	struct mnl_socket *closed; /* after snapshot__watch_closed(); may be NULL */
 };
 
 /* Process @process has socket @socket of namespace @netns open. The list is sorted by process. */
@@ -227,6 +229,15 @@ enum snapshot_detail {
  * entered. The calling thread enters each namespace for a moment.
  */
 void snapshot__load(struct snapshot *s, enum snapshot_detail detail);
+
+/*
+ * A connection that ends with a reset leaves no socket in TIME_WAIT, so two snapshots miss it. The
+ * first function subscribes to the TCP sockets that the kernel destroys from now on. The second adds
+ * those that have received data to a later snapshot, which was loaded with SNAPSHOT_TRAFFIC. They
+ * have no owner. Both skip a namespace in which they fail, and all after the first hundred.
+ */
+void snapshot__watch_closed(struct snapshot *s);
+void snapshot__add_closed(struct snapshot *s, const struct snapshot *watched);
 
 /* Is connection tracking loaded? Without it there is no NAT. */
 bool snapshot__has_conntrack(void);

@@ -134,6 +134,7 @@ int socket_dump__add(const struct nlmsghdr *h, void *data)
 	struct socket_dump *l = data;
 	struct discover_netns *n = l->netns;
 	size_t n_traffic = n->n_sockets;
+	struct discover_traffic traffic = {0};
 	struct discover_socket *v;
 
 	if (mnl_nlmsg_get_payload_len(h) < sizeof(*m) ||
@@ -143,19 +144,24 @@ int socket_dump__add(const struct nlmsghdr *h, void *data)
 	if (!m->idiag_inode && !l->traffic)
 		return MNL_CB_OK;
 	/* A TCP socket that neither listens nor has a peer does nothing. */
-	if (l->proto == DISCOVER_TCP && m->idiag_state == BPF_TCP_CLOSE)
+	if (l->proto == DISCOVER_TCP && m->idiag_state == BPF_TCP_CLOSE && !l->closed)
+		return MNL_CB_OK;
+	if (l->traffic)
+		read_traffic(h, &traffic);
+	if (l->closed && !traffic.bytes_received)
 		return MNL_CB_OK;
 	if (n->n_sockets == MAX_SOCKETS) {
 		n->sockets_truncated = true;
 		return MNL_CB_OK;
 	}
 	if (l->traffic)
-		read_traffic(h, ARRAY_ADD(n->traffic, n_traffic));
+		*ARRAY_ADD(n->traffic, n_traffic) = traffic;
 	v = ARRAY_ADD(n->sockets, n->n_sockets);
 	*v = (struct discover_socket){
 		.family = m->idiag_family,
 		.proto = (uint8_t)l->proto,
-		.listening = m->idiag_state == BPF_TCP_LISTEN || m->idiag_state == BPF_TCP_CLOSE,
+		.listening = !l->closed &&
+			     (m->idiag_state == BPF_TCP_LISTEN || m->idiag_state == BPF_TCP_CLOSE),
 		.v6only = is_v6only(h),
 		.local_port = ntohs(m->id.idiag_sport),
 		.remote_port = ntohs(m->id.idiag_dport),
@@ -369,6 +375,63 @@ void snapshot__load(struct snapshot *s, enum snapshot_detail detail)
 	netns__visit(load_all, &(struct load_request){s, detail});
 	if (detail != SNAPSHOT_LINKS)
 		find_owners(s);
+}
+
+/* Each subscription takes a file descriptor, and each destroyed socket about 1 KiB of its buffer. */
+enum { WATCHED_MAX = 100, CLOSED_BUFFER = 8 << 20 };
+
+static void watch_netns(const struct snapshot *s, struct discover_netns *n)
+{
+	_cleanup_close_ int fd = snapshot__open_netns(s, n);
+	_cleanup_(netns__leave) int old = -1;
+	int groups[] = {SKNLGRP_INET_TCP_DESTROY, SKNLGRP_INET6_TCP_DESTROY}, size = CLOSED_BUFFER;
+
+	if (fd < 0 || netns__enter(fd, &old) || netlink__open(NETLINK_SOCK_DIAG, &n->closed))
+		return;
+	setsockopt(mnl_socket_get_fd(n->closed), SOL_SOCKET, SO_RCVBUFFORCE, &size, sizeof(size));
+	fcntl(mnl_socket_get_fd(n->closed), F_SETFL, O_NONBLOCK);
+	for (size_t i = 0; i < ARRAY_SIZE(groups); i++)
+		mnl_socket_setsockopt(n->closed, NETLINK_ADD_MEMBERSHIP, &groups[i],
+				      sizeof(*groups));
+}
+
+static void *watch_all(void *arg)
+{
+	struct snapshot *s = arg;
+
+	for (size_t i = 0; i < s->n_netns && i < WATCHED_MAX; i++)
+		watch_netns(s, &s->netns[i]);
+	return NULL;
+}
+
+void snapshot__watch_closed(struct snapshot *s)
+{
+	netns__visit(watch_all, s);
+}
+
+static void add_closed(struct discover_netns *n, struct mnl_socket *nl)
+{
+	struct socket_dump l = {.netns = n, .proto = DISCOVER_TCP, .traffic = true, .closed = true};
+	_Alignas(struct nlmsghdr) char buf[8192];
+
+	/* A busy namespace may close sockets as fast as they are read. */
+	for (size_t i = 0; i < CLOSED_BUFFER / 256; i++) {
+		const ssize_t len = netlink__receive(nl, buf, sizeof(buf));
+
+		if (len < 0 && len != -ENOBUFS)
+			break;
+		if (len > 0)
+			netlink__run(buf, (size_t)len, 0, 0, socket_dump__add, &l);
+	}
+	mark_accepted(n);
+}
+
+void snapshot__add_closed(struct snapshot *s, const struct snapshot *watched)
+{
+	for (size_t i = 0; i < watched->n_netns; i++)
+		for (size_t k = 0; watched->netns[i].closed && k < s->n_netns; k++)
+			if (netns_id__equal(&s->netns[k].id, &watched->netns[i].id))
+				add_closed(&s->netns[k], watched->netns[i].closed);
 }
 
 /* For an IPv4-mapped address, the kernel also searches the IPv4 sockets. */

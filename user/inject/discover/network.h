@@ -14,6 +14,7 @@ struct socket_dump {
 	struct discover_netns *netns;
 	enum discover_proto proto;
 	bool traffic; /* also read the counters */
+	bool closed;  /* the messages are about destroyed sockets; needs @traffic */
 };
 
 /*

@@ -9,6 +9,7 @@
 #include "lib/cleanup.h"
 #include "lib/compare.h"
 #include "lib/file.h"
+#include "lib/os/netlink.h"
 
 #include <dirent.h>
 #include <fcntl.h>
@@ -260,6 +261,7 @@ void snapshot__reset(struct snapshot *s)
 		free(s->netns[i].sockets);
 		free(s->netns[i].nat);
 		free(s->netns[i].traffic);
+		cleanup_mnl(&s->netns[i].closed);
 	}
 	free(s->processes);
 	free(s->workers);
