@@ -130,6 +130,21 @@ bool inject_spec__lacks_sender(const struct inject_spec *spec)
 	return spec->to.n && !spec->from.n;
 }
 
+const char *inject_spec__spared_address(const struct inject_spec *spec)
+{
+	const struct inject_side *side = spec->to.n ? &spec->to : &spec->from;
+	const char *address = NULL;
+	bool other = false;
+
+	for (size_t i = 0; i < side->n && !(spec->from.n && spec->to.n); i++) {
+		if (is_address(side->v[i].text))
+			address = side->v[i].text;
+		else
+			other = true;
+	}
+	return other ? address : NULL;
+}
+
 /* Find the side with an address selector, since only addresses can be virtual. */
 static struct inject_side *side_with_address(struct inject_spec *spec)
 {

@@ -48,6 +48,11 @@ struct inject_spec {
 int inject_spec__assign_excludes(struct inject_spec *spec, struct error *err);
 /* True if --to has only addresses, and no other side is given. */
 bool inject_spec__lacks_sender(const struct inject_spec *spec);
+/*
+ * Returns an address that is listed with other selectors while there is no other side, or NULL. The
+ * fault would act only at those others, and so miss all other peers of the address.
+ */
+const char *inject_spec__spared_address(const struct inject_spec *spec);
 /* The duration of the whole run in ns; 0: until it is stopped. */
 int64_t inject_spec__duration(const struct inject_spec *spec);
 /*
