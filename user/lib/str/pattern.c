@@ -131,7 +131,9 @@ int pattern__compile(const char *text, struct pattern **ret, struct error *err)
 	r = tre_regwncomp(&p->re, chars, n_chars, REG_EXTENDED | REG_NEWLINE);
 	if (r) {
 		tre_regerror(r, &p->re, why, sizeof(why));
-		return err__set(err, -EINVAL, "is not a pattern: %s", why);
+		return err__set(err, -EINVAL, "is not a pattern: %s%s", why,
+				r == REG_BADBR || r == REG_EBRACE ? "; use \\{ for the character"
+								  : "");
 	}
 	if (tre_have_backrefs(&p->re)) {
 		tre_regfree(&p->re);

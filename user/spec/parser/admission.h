@@ -48,7 +48,7 @@ json_t *admission__for_chaosmesh(void);
 #define URL_RULES(key) URL_RULE(key), TEMPLATE_RULE("'" key "'", "`" key "`")
 /* The rule of parse_credential(). */
 #define CREDENTIALS_RULE \
-	{CEL_EACH("'user', 'password', 'token', 'database'", "!v.matches('[$][{]|^[$][A-Z][A-Z0-9_]*$')"), \
+	{CEL_EACH("'user', 'password', 'token', 'database'", "!v.matches('[$][{]|^[{](env|file):|^[$][A-Z][A-Z0-9_]*$')"), \
 	 "variables are not expanded in a credential; expected its value, or `secretKeyRef`"}
 /* The rule of parse_headers(). */
 #define HEADERS_RULE \

@@ -350,9 +350,15 @@ void parse_credential(struct reader *r, const struct yaml_node *n, void *text)
 {
 	const char *s = n->text;
 
-	if (reader__string(r, n, "a string", text) &&
-	    (strstr(s, "${") || (*s == '$' && isupper((unsigned char)s[1]) &&
-				 !s[1 + strspn(s + 1, "ABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_")])))
+	if (!reader__string(r, n, "a string", text))
+		return;
+	if (!strncmp(s, "{env:", strlen("{env:")) || !strncmp(s, "{file:", strlen("{file:")))
+		reader__error(
+			r, n->pos,
+			"a reference in quotes would be sent as it stands; use `{env: NAME}` or `{file: PATH}` without them");
+	else if (strstr(s, "${") ||
+		 (*s == '$' && isupper((unsigned char)s[1]) &&
+		  !s[1 + strspn(s + 1, "ABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_")]))
 		reader__error(
 			r, n->pos,
 			"only `vars` are expanded in a credential; use `{env: NAME}` or `{file: PATH}` for a password or a token, and `headers` for a value that differs between requests");

@@ -446,7 +446,8 @@ static void read_topic_config(struct reader *r, const struct yaml_node *n, void 
 static void read_command(struct reader *r, const struct yaml_node *n, void *text)
 {
 	r->ctx->in_command = true;
-	if (reader__string(r, n, "a string", text))
+	if (reader__string(r, n, "the command with its arguments as one string, e.g. `pytest -q`",
+			   text))
 		request_template(r, n);
 	r->ctx->in_command = false;
 }
