@@ -574,15 +574,31 @@ like "so is one pair of them in a larger fault" '.a. and .b. are both known only
 sed -i 's/host: \([0-9.]*\)/cidr: \1/g; s/{halves: .*]}/{isolate: a}/' "$d/pair.yaml"
 like "and the isolation of one of them" '.a. and .b. are both known only by address' "$(chaos check "$d/pair.yaml")"
 
-experiment spared <<-'END'
-	duration: 1s
-	endpoints: {app: {ssh: m3}, db: {host: 10.77.0.1}}
-	faults: [{name: cut, at: 0s, partition: {isolate: db}}]
-	observe: {workloads: [{name: web, system: http, url: "http://db/"}]}
-END
-like "and an isolation that would spare the clients here" 'cannot reach the clients of workload .web' "$(chaos check "$d/spared.yaml")"
-sed -i 's|//db/|//10.77.0.1/|' "$d/spared.yaml"
-like "also by its address, and with --allow-host" 'cannot reach the clients' "$(chaos check --allow-host "$d/spared.yaml")"
+# spared FAULT OBSERVE [ENDPOINT]: checks a fault on a server at an address.
+spared()
+{
+	experiment spared <<-END
+		duration: 1s
+		allowHost: true
+		endpoints: {db: {cidr: 10.77.0.1/32}, ${3:-app: ssh:m3}}
+		faults: [{name: cut, at: 0s, $1}]
+		observe: {$2}
+	END
+	chaos check "$d/spared.yaml"
+}
+isolate='partition: {isolate: db}'
+ping="probes: [{name: own, command: 'redis-cli -h 10.77.0.1 ping'}]"
+refused='would spare .own., which runs on this machine'
+like "so is an isolation that would spare the clients here" "$refused" \
+	"$(spared "$isolate" "workloads: [{name: own, system: http, url: 'http://10.77.0.1/'}]")"
+like "or a command" "$refused" "$(spared "$isolate" "workloads: [{name: own, command: 'redis-cli -h 10.77.0.1 ping'}]")"
+like "or a probe" "$refused" "$(spared 'to: db, delay: 1ms' "$ping")"
+like "or the clients of the address itself" "$refused" \
+	"$(spared "$isolate" 'workloads: [{name: own, system: redis, check: set, endpoints: [db]}]')"
+like "also without ssh" "$refused" "$(spared "$isolate" "$ping" "app: {netns: /proc/${machine_pid[m3]}/ns/net}")"
+check "both sides of the fault are accepted" spared 'from: app, to: db, delay: 1ms' "$ping"
+check "and this machine as an endpoint" spared "$isolate" "$ping" 'app: ssh:m3, here: {netns: /proc/self/ns/net}'
+check "and clients on each side" spared "$isolate" 'workloads: [{name: own, system: redis, check: set, endpoints: [db, app]}]'
 
 # ---- jump hosts ----
 

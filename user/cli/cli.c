@@ -13,7 +13,6 @@
 #include "systems/system.h"
 #include "inject/selection/plan.h"
 #include "run/registry.h"
-#include "spec/experiment/schedule.h"
 
 #include <string.h>
 #include <sys/eventfd.h>
@@ -397,81 +396,6 @@ static size_t count_netns(const struct dp_plan *dp)
 	return n;
 }
 
-/* True if @text has the name of @ep, or what its selectors say. */
-static bool mentions(const char *text, const struct endpoint *ep)
-{
-	bool any = text && endpoint__is_named_in(ep->name, text);
-
-	for (size_t i = 0; text && i < ep->n_selectors; i++)
-		any |= endpoint__is_named_in(ep->selectors[i].value, text);
-	return any;
-}
-
-/* Returns a workload whose clients run on this machine and use the address @ep, or NULL. */
-static const struct workload *local_clients_of(const struct experiment *e,
-					       const struct endpoint *ep)
-{
-	for (const struct workload *w = e->workloads; w < e->workloads + e->n_workloads; w++)
-		if (endpoint__is_address(ep) && w->n_endpoints == 1 &&
-		    !experiment__endpoint(e, w->endpoints[0])->n_selectors &&
-		    (!strcmp(w->target ?: "", ep->name) || !strcmp(w->read_from ?: "", ep->name) ||
-		     mentions(w->http.url, ep) || mentions(w->command.line, ep)))
-			return w;
-	return NULL;
-}
-
-/* True if faults act at some endpoints, and none of these is the whole of this machine. */
-static bool acts_only_elsewhere(const struct experiment *e)
-{
-	bool any = false;
-
-	for (const struct endpoint *ep = e->endpoints; ep < e->endpoints + e->n_endpoints; ep++)
-		for (const struct selector *s = ep->selectors;
-		     s && s < ep->selectors + ep->n_selectors; s++) {
-			if (!s->ssh && (s->kind == SELECTOR_INTERFACE ||
-					(s->kind == SELECTOR_NETNS &&
-					 (e->allow_host || strstr(s->value, "/self/")))))
-				return false;
-			any |= !endpoint__is_address(ep);
-		}
-	return any;
-}
-
-/*
- * A fault on all peers of a server at an address acts only at the other endpoints. Unless this
- * machine is one, its clients would go on unharmed, and the run would pass.
- */
-static int refuse_spared_clients(const struct experiment *e, struct error *err)
-{
-	const bool applies = e->n_workloads && acts_only_elsewhere(e);
-	int r = 0;
-
-	for (size_t i = 0; i < e->n_faults && applies && !r; i++) {
-		const struct fault *f = &e->faults[i];
-		struct edges edges = {0};
-
-		if (fault__is_process(f) || schedule__edges(e, i, &edges))
-			continue;
-		for (size_t k = 0; k < edges.n && !r; k++) {
-			const size_t from = edges.v[k].from, to = edges.v[k].to;
-			const struct endpoint *ep;
-			const struct workload *w;
-
-			if ((from == EDGE_ANY) == (to == EDGE_ANY))
-				continue;
-			ep = &e->endpoints[from == EDGE_ANY ? to : from];
-			w = local_clients_of(e, ep);
-			if (w)
-				r = err__set(
-					err, -EINVAL,
-					"%s:%d:%d: `%s` is known only by address, so this fault cannot reach the clients of workload `%s` on this machine; expected both sides of the fault, or the clients in another endpoint",
-					e->file, f->pos.line, f->pos.col, ep->name, w->name);
-		}
-		free(edges.v);
-	}
-	return r;
-}
-
 int cli__precheck(const struct experiment *e, const char *members, json_t **ret_no_match,
 		  struct error *err)
 {
@@ -479,7 +403,7 @@ int cli__precheck(const struct experiment *e, const char *members, json_t **ret_
 
 	if (expressions__check(e, false, err) < 0)
 		return EXIT_USAGE;
-	if (!members && (cli__refuse_loopback(e, err) || refuse_spared_clients(e, err)))
+	if (!members && cli__refuse_loopback(e, err))
 		return EXIT_USAGE;
 	warn_ineffective_guards(e);
 	if (e->fraction_pos.line)

@@ -531,6 +531,93 @@ static int check_exceptions(const struct plan *p, size_t i, struct error *err)
 	return 0;
 }
 
+/* True if faults act on all devices of the namespace that chaos runs in. */
+static bool hooks_own_netns(const struct plan *p)
+{
+	_cleanup_close_ int self = netns__open_self();
+
+	for (const struct dp_member *m = p->dp.members; m < p->dp.members + p->dp.n_members; m++)
+		for (size_t i = 0; i < m->n_instances && !m->ifname; i++)
+			if (netns__same(m->instances[i].netns_fd, self))
+				return true;
+	return false;
+}
+
+static bool has_address_selector(const struct endpoint *ep)
+{
+	for (size_t i = 0; i < ep->n_selectors; i++)
+		if (ep->selectors[i].kind == SELECTOR_CIDR ||
+		    ep->selectors[i].kind == SELECTOR_HOST)
+			return true;
+	return false;
+}
+
+/*
+ * True if some clients of the @n endpoints @names run in the namespace of chaos. If they observe
+ * several sides of a partition, those of the @isolated server are on its side, and rightly reach it.
+ */
+static bool runs_in_own_netns(const struct experiment *e, char *const *names, size_t n,
+			      const struct endpoint *isolated)
+{
+	for (size_t i = 0; i < n; i++) {
+		const struct endpoint *ep = experiment__endpoint(e, names[i]);
+
+		if (!ep->n_selectors || (endpoint__is_address(ep) && (ep != isolated || n == 1)))
+			return true;
+	}
+	return !n;
+}
+
+/*
+ * Returns the name of such a workload or probe, or NULL. Role probes and final invariants read the
+ * state of a server, which is no less true if they are spared.
+ */
+static const char *own_netns_client(const struct experiment *e, const struct endpoint *isolated)
+{
+	for (const struct workload *w = e->workloads; w && w < e->workloads + e->n_workloads; w++)
+		if (runs_in_own_netns(e, w->endpoints, w->n_endpoints, isolated))
+			return w->name;
+	for (const struct probe_spec *w = e->probes; w && w < e->probes + e->n_probes; w++)
+		if (w->config.purpose != PURPOSE_END &&
+		    runs_in_own_netns(e, w->endpoints, w->n_endpoints, isolated))
+			return w->resource;
+	return NULL;
+}
+
+/*
+ * A fault between an address and everyone else acts only in the namespaces of the other endpoints.
+ * Clients outside them would go on unharmed, and the run would pass. Where a client connects cannot
+ * be told from the file, so any of them is a reason to refuse.
+ */
+static int check_own_clients(const struct plan *p, size_t i, struct error *err)
+{
+	const struct experiment *e = p->e;
+	const struct fault *f = &e->faults[i];
+	const struct edges *edges = &p->edges[i];
+
+	if (fault__is_process(f) || selection__lists_pods(p->selection) ||
+	    experiment__is_coordinated(e) || !experiment__is_local(e))
+		return 0;
+	for (size_t k = 0; k < edges->n; k++) {
+		const struct edge *x = &edges->v[k];
+		const struct endpoint *ep;
+		const char *client;
+
+		if ((x->from == EDGE_ANY) == (x->to == EDGE_ANY))
+			continue;
+		ep = &e->endpoints[x->from == EDGE_ANY ? x->to : x->from];
+		if (!has_address_selector(ep))
+			continue;
+		client = own_netns_client(e, f->types & CHAOS_BIT_PARTITION ? ep : NULL);
+		if (client && !hooks_own_netns(p))
+			return err__set(
+				err, -EINVAL,
+				"%s:%d:%d: fault `%s`: `%s` is known only by address, so the fault acts at the other endpoints and would spare `%s`, which runs on this machine; expected both sides of the fault, as in `from: app, to: %s` or `halves`, or this machine as an endpoint: `netns:/proc/self/ns/net`, with `allowHost: true`",
+				at(p, f), f->name, ep->name, client, ep->name);
+	}
+	return 0;
+}
+
 /* Adds an edge for each pair of port classes of its two ends. */
 static int add_edge(const struct plan *p, struct dp_fault *f, struct edge_end from,
 		    struct edge_end to)
@@ -697,6 +784,9 @@ static int build_fault(struct plan *p, size_t i, struct error *err)
 	if (r)
 		return r;
 	r = check_applied_once(p, i, err);
+	if (r)
+		return r;
+	r = check_own_clients(p, i, err);
 	if (r)
 		return r;
 	return check_exceptions(p, i, err);
