@@ -158,6 +158,35 @@ out=$("${controller[@]}" env CHAOS_SSH_COMMAND="bash $d/late_ssh" timeout 200 "$
 	--direction both -- ssh -F "$d/ssh_config" m1 ping -qc1 -W30 10.77.0.2 2>&1)
 like "inject starts its command when all machines have the fault" 'mdev = ([6-9][0-9]{2}|[0-9]{4,})\.' "$out"
 
+# ---- a fault that is shorter than a tick ----
+
+# Prints the output and the exit status. The report of the far machine arrives well after that of m1.
+short()
+{
+	"${controller[@]}" timeout 200 "$CHAOS" inject delay 1ms --from ssh:m1 --to ssh:far --for 90ms --allow-idle -- echo started 2>&1
+	echo "status $?"
+}
+starts_command()
+{
+	short | grep -x started
+}
+# On a busy host, the reports may take longer than the fault.
+set_delay 0.02
+check "a short fault starts its command" wait_until 60 starts_command
+set_delay 0.1
+like "one that is over before its start is known says so" 'the command was not run.*status 3' "$(short | tr '\n' ' ')"
+set_delay 0.02
+
+# ---- a machine whose clock is shifted ----
+
+mkdir "$d/shifted"
+printf '#!/bin/sh\nexec unshare --time --monotonic 3 --fork %s "$@"\n' "$CHAOS" >"$d/shifted/chaos"
+chmod +x "$d/shifted/chaos"
+on m1 ln -sf "$d/shifted/chaos" /run/bin/chaos
+experiment shifted <<<'{duration: 1s, endpoints: {a: ssh:m1}, faults: [{name: slow, at: 0s, from: a, delay: 1ms}]}'
+like "check refuses it, as a run does" 'm1: .*time namespace' "$("${controller[@]}" "$CHAOS" check "$d/shifted.yaml" 2>&1)"
+on m1 ln -sf "$CHAOS" /run/bin/chaos
+
 # ---- the decider is lost ----
 
 start lost <<-'END'

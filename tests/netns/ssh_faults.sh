@@ -72,6 +72,7 @@ shows_fault()
 	chaos status --ssh m2 | grep ACTIVE
 }
 check "status shows the part of a machine" wait_until 60 shows_fault
+like "and says so" 'only the counts of m2' "$(chaos status --ssh m2)"
 is "status has a document for each machine" '[1,0]' "$(chaos status --json --ssh m1 --ssh m3 | jq -c '[.m1, .m3 | arrays | length]')"
 kill -TERM $pid
 wait $pid

@@ -79,6 +79,10 @@ void status__print(FILE *out, const struct registry_entry *s, const json_t *stat
 		fprintf(out, " of %.0f s", json_number_value(duration));
 	fprintf(out, "\n");
 	print_faults(out, status);
+	if (json__text(s->info, "node", NULL) && json_array_size(json_object_get(status, "faults")))
+		fprintf(out,
+			"  these are only the counts of %s; each machine of the run has its own\n",
+			escaped_field(s->info, "node", id, sizeof(id)));
 }
 
 /*

@@ -131,6 +131,10 @@ static int execute(const struct experiment *e, struct run_options *opts,
 		fprintf(stderr, "chaos: the fault was stopped before the command had ended\n");
 	else if (status == EXIT_INTERRUPTED && (run->endless || run->command))
 		status = EXIT_PASS;
+	else if (status <= EXIT_EXPECTATION && run->command && run->command->gate >= 0)
+		status = cli__error(
+			EXIT_RUNTIME,
+			"the command was not run: the fault had ended before it could start; give a longer --for, or leave it out");
 	else if (status <= EXIT_EXPECTATION && run->command &&
 		 !inject_command__has_exited(run->command))
 		fprintf(stderr,

@@ -5,8 +5,10 @@
 #include "inject/datapath/netns_table.h"
 
 #include "lib/cleanup.h"
+#include "lib/file.h"
 
 #include <arpa/inet.h>
+#include <fcntl.h>
 #include <string.h>
 
 static void cleanup_netns_table(struct netns_table *p)
@@ -27,6 +29,23 @@ static bool awaits_netns(const struct dp_member *m)
 	return !m->n_instances && !m->n_prefixes;
 }
 
+/* The programs compare our deadlines with the kernel's clock, which no namespace shifts. */
+int dataplane__check_clock(struct error *err)
+{
+	_cleanup_free_ char *text = NULL;
+	char *rest;
+	size_t n;
+
+	if (file__read_at(AT_FDCWD, "/proc/self/timens_offsets", 4096, true, &text, &n))
+		return 0;
+	/* The first line is "monotonic SECONDS NANOSECONDS". */
+	if (!strtoll(text + strcspn(text, " "), &rest, 10) && !strtoll(rest, NULL, 10))
+		return 0;
+	return err__set(
+		err, -EOPNOTSUPP,
+		"the monotonic clock of this time namespace has an offset, so faults would act at the wrong time; run chaos outside it, as with `nsenter -t 1 -T`");
+}
+
 int dataplane__check(const struct dp_plan *plan, struct error *err)
 {
 	_cleanup_(cleanup_numbers) struct compile_numbers numbers = {0};
@@ -40,8 +59,11 @@ int dataplane__check(const struct dp_plan *plan, struct error *err)
 	struct link_info link = {.ifindex = 2, .name = "eth0", .kind = "veth", .up = true};
 	struct compile_input in = {.plan = plan};
 	size_t at = 0;
-	int r = netns_table__open(plan, &p, err);
+	int r = dataplane__check_clock(err);
 
+	if (r)
+		return r;
+	r = netns_table__open(plan, &p, err);
 	if (r == -EPERM || r == -EACCES)
 		*err = (struct error){0};
 	if (r)

@@ -16,7 +16,6 @@
 #include "lib/array.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
-#include "lib/file.h"
 #include "lib/algo/hash.h"
 #include "lib/memory.h"
 
@@ -257,28 +256,11 @@ static int open_hooks(struct dataplane *dp, struct error *err)
 	return hooks__sync(dp->hooks, true, err);
 }
 
-/* The programs compare our deadlines with the kernel's clock, which no namespace shifts. */
-static int check_clock(struct error *err)
-{
-	_cleanup_free_ char *text = NULL;
-	char *rest;
-	size_t n;
-
-	if (file__read_at(AT_FDCWD, "/proc/self/timens_offsets", 4096, true, &text, &n))
-		return 0;
-	/* The first line is "monotonic SECONDS NANOSECONDS". */
-	if (!strtoll(text + strcspn(text, " "), &rest, 10) && !strtoll(rest, NULL, 10))
-		return 0;
-	return err__set(
-		err, -EOPNOTSUPP,
-		"the monotonic clock of this time namespace has an offset, so faults would act at the wrong time; run chaos outside it, as with `nsenter -t 1 -T`");
-}
-
 static int start(struct dataplane *dp, struct error *err)
 {
 	int r;
 
-	r = check_clock(err);
+	r = dataplane__check_clock(err);
 	if (r)
 		return r;
 	r = netns_table__open(dp->plan, &dp->netns, err);

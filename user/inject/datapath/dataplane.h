@@ -212,10 +212,12 @@ bool dataplane__has_deferred_rules(const struct dataplane *dp);
 /*
  * Checks whether dataplane__open() would accept the plan, without loading or changing anything. A
  * member without an instance, such as the node of a lab that does not exist yet, is assumed to get
- * its own namespace. Returns -EINVAL with @err. Also returns 0 if the caller may not enter the
- * namespaces.
+ * its own namespace. Returns -EINVAL with @err, or fails as dataplane__check_clock(). Also returns
+ * 0 if the caller may not enter the namespaces.
  */
 int dataplane__check(const struct dp_plan *plan, struct error *err);
+/* Returns -EOPNOTSUPP with @err if a time namespace shifts the monotonic clock of the caller. */
+int dataplane__check_clock(struct error *err);
 
 /* Creates @dir if needed. -ENOTSUP: it is not on a bpffs. -EPERM: other users can write to it. */
 int dataplane__prepare_pin_dir(const char *dir);

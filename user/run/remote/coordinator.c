@@ -871,9 +871,11 @@ static void monitor(struct coordinator *c)
 			next_tick = INT64_MAX;
 			continue;
 		}
-		next_tick = now + TICK_MS * NS_PER_MS;
+		/* The first tick that is shown must not wait, because a fault may be shorter. */
+		if (have_all_started(c))
+			next_tick = now + TICK_MS * NS_PER_MS;
 		update_status(c, now);
-		if (ui->tick && have_all_started(c))
+		if (ui->tick && next_tick)
 			ui->tick(ui->arg, c->status);
 		decide_steps(c, now);
 		check_guards(c, now);
