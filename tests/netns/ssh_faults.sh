@@ -517,6 +517,19 @@ END
 expect "a replica is sampled for the writes of other machines" lag '.reads.max_staleness_s > 1' true
 check "and until when it knows them" jq -se 'map(select(.type == "replica")) |
 	any(.node == "b" and .has_until_ns > 0 and .known_until_ns > 0 and .known_until_ns < .t_ns)' "$d/lag/events.jsonl"
+run healthy <<-'END'
+	duration: 8s
+	endpoints: {a: ssh:m1, b: ssh:m2}
+	observe: {workloads: [{name: set, system: redis, check: set, endpoints: [a, b], reads: 0, rate: 20/s, timeout: 30s}]}
+END
+like "progress does not show a replica as failing" ' b 0 ok/s [0-9]+ refused/s' "$out"
+# The clients of one machine pop what those of the other have pushed.
+run popped <<-'END'
+	duration: 3s
+	endpoints: {a: ssh:m1, b: ssh:m2}
+	observe: {workloads: [{name: queue, system: redis, check: queue, endpoints: [a, b], target: a, rate: 50/s, timeout: 30s}]}
+END
+is "nor popped messages as missing" "0 0" "$status $(grep -c 'settling.*missing' <<<"$out")" || diag "$out"
 on m2 redis-cli replicaof no one >/dev/null
 
 # ---- servers at an address ----

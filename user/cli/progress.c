@@ -195,18 +195,32 @@ static void draw_role(struct progress *p, const json_t *r)
 		  text, OFF);
 }
 
+/* A refusal, as by a replica, may or may not be a failure, so "0 failed/s" is not shown beside it. */
+static void add_errors(struct progress *p, const json_t *node, int width)
+{
+	const double refusals = json__number(node, "refusals_per_s", 0),
+		     fails = json__number(node, "fails_per_s", 0);
+
+	if (fails > 0 || refusals <= 0)
+		text__add(&p->out, " %s%*.0f failed/s%s", fails > 0 ? YELLOW : DIM, width, fails,
+			  OFF);
+	if (refusals > 0)
+		text__add(&p->out, " %*.0f refused/s", width, refusals);
+}
+
 static void draw_node(struct progress *p, const json_t *n)
 {
-	double acks = json__number(n, "acks_per_s", -1), fails = json__number(n, "fails_per_s", -1);
+	double acks = json__number(n, "acks_per_s", -1);
 	const json_t *role;
 	size_t i;
 
 	text__add(&p->out, "  %-12.12s", json__text(n, "node", ""));
 	json_array_foreach(json_object_get(n, "roles"), i, role)
 		draw_role(p, role);
-	if (acks >= 0)
-		text__add(&p->out, "  %s%6.0f ok/s%s %s%6.0f failed/s%s", acks > 0 ? GREEN : DIM,
-			  acks, OFF, fails > 0 ? YELLOW : DIM, fails, OFF);
+	if (acks >= 0) {
+		text__add(&p->out, "  %s%6.0f ok/s%s", acks > 0 ? GREEN : DIM, acks, OFF);
+		add_errors(p, n, 6);
+	}
 	if (json_is_true(json_object_get(n, "exited")))
 		text__add(&p->out, "  %sa command has exited%s", RED, OFF);
 	end_line(p);
@@ -259,10 +273,11 @@ static void plain_status(struct progress *p, const json_t *status)
 			if (json_is_true(json_object_get(r, "claim")))
 				text__add(&p->out, " %s leads %s;", name,
 					  json__text(r, "resource", ""));
-		if (json_is_number(json_object_get(n, "acks_per_s")))
-			text__add(&p->out, " %s %.0f ok/s %.0f failed/s;", name,
-				  json__number(n, "acks_per_s", 0),
-				  json__number(n, "fails_per_s", 0));
+		if (!json_is_number(json_object_get(n, "acks_per_s")))
+			continue;
+		text__add(&p->out, " %s %.0f ok/s", name, json__number(n, "acks_per_s", 0));
+		add_errors(p, n, 0);
+		text__add(&p->out, ";");
 	}
 	json_array_foreach(json_object_get(status, "commands"), i, n)
 		text__add(&p->out, " %s %lld ok %lld failed so far;", json__text(n, "workload", ""),

@@ -19,7 +19,7 @@ enum { RATE_SLOTS = 11 }; /* samples 100 ms apart, which span one second */
 
 /* A ring of cumulative operation counts. */
 struct rate_samples {
-	uint64_t acked[RATE_SLOTS], failed[RATE_SLOTS];
+	uint64_t acked[RATE_SLOTS], refused[RATE_SLOTS], failed[RATE_SLOTS];
 };
 
 struct instances;

@@ -369,9 +369,10 @@ bool observer__probes_step(const struct observer *o, const char *step)
 
 static json_t *instance_status(const struct observer *o, const struct instance *p)
 {
-	return json_pack("{s:s,s:o,s:o,s:o,s:b}", "node", p->name, "roles",
+	return json_pack("{s:s,s:o,s:o,s:o,s:o,s:b}", "node", p->name, "roles",
 			 probe_set__roles(o->probes, p), "acks_per_s",
-			 workload_set__rate(o->workloads, p, p->rate.acked), "fails_per_s",
+			 workload_set__rate(o->workloads, p, p->rate.acked), "refusals_per_s",
+			 workload_set__rate(o->workloads, p, p->rate.refused), "fails_per_s",
 			 workload_set__rate(o->workloads, p, p->rate.failed), "exited", p->exited);
 }
 

@@ -386,13 +386,14 @@ static void sample_rates(struct workload_set *ws)
 
 	ws->rate_ns[slot] = clock__now();
 	for (size_t i = 0; (p = instances__at(ws->instances, i)); i++)
-		p->rate.acked[slot] = p->rate.failed[slot] = 0;
+		p->rate.acked[slot] = p->rate.refused[slot] = p->rate.failed[slot] = 0;
 	for (size_t i = 0; i < ws->n; i++)
 		for (size_t j = 0; j < ws->v[i].n_instances; j++) {
 			struct rate_samples *rate = &ws->v[i].clients[j].instance->rate;
 
 			load__counts(ws->v[i].load, j, &c);
 			rate->acked[slot] += c.acked;
+			rate->refused[slot] += c.refused;
 			rate->failed[slot] += c.failed + c.unknown;
 		}
 }

@@ -40,7 +40,7 @@ enum {
  *   faults      [{name, active, start_s, end_s, until_ns, matched, dropped, effects,
  *                 hits {counter: n}, mechanism, first_hit_at_s, cleared_at_s}]
  *   nodes       [{node, roles [{resource, responded, role, claim, epoch}], acks_per_s,
- *                 fails_per_s, exited}]
+ *                 refusals_per_s, fails_per_s, exited}]
  *   decisions   only on the decider of several nodes; see coordination.h
  *   writes      the successful writes and requests so far
  *   workloads   [{workload, intended_ms {p50, p99}, service_ms {p50, p99}}]

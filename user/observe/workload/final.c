@@ -521,6 +521,12 @@ static int64_t quiet_time(const struct settling *s)
 	       2;
 }
 
+/* A queue also lacks the messages that other nodes have popped, which is not known here. */
+static bool is_missing_certain(const struct settling *s)
+{
+	return s->load->object != OBJECT_QUEUE || !s->state.remote;
+}
+
 /* Return what the run still waits for after the attempt that began at @ns, or NULL. */
 static const char *waits_for(const struct settling *s, int64_t ns, int64_t settle_ns)
 {
@@ -537,7 +543,8 @@ static const char *waits_for(const struct settling *s, int64_t ns, int64_t settl
 	if (x->peers == REMOTE_AWAITED)
 		return "another machine has not been read yet";
 	if (x->missing && (!quiet || lacks_remote_reads(x)))
-		return "acknowledged writes are missing";
+		return is_missing_certain(s) ? "acknowledged writes are missing"
+					     : "writes from other nodes may still arrive";
 	if (x->missing && x->held_back)
 		return "the server may still hold messages back";
 	if ((x->unresponsive || !x->responded) && waited < SETTLE_UNRESPONSIVE_NS)
@@ -558,7 +565,7 @@ static void show_progress(struct settling *s, const char *why, int64_t limit_ns)
 	if (!j || now - s->shown_ns < PROGRESS_EVERY_NS)
 		return;
 	s->shown_ns = now;
-	if (s->state.missing)
+	if (s->state.missing && is_missing_certain(s))
 		snprintf(missing, sizeof(missing), " (writes missing on a replica: %" PRId64 ")",
 			 s->state.missing);
 	journal__log(j, journal__now(j), "workload %s: settling for at most %.0f s more: %s%s",

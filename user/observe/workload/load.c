@@ -342,6 +342,7 @@ void load__counts(const struct load *l, size_t index, struct load_counts *ret)
 
 	*ret = (struct load_counts){.attempted = p->attempted,
 				    .acked = p->acked,
+				    .refused = p->refused,
 				    .failed = p->failed,
 				    .unknown = p->unknown,
 				    .reads = p->reads,

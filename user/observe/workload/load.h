@@ -114,6 +114,8 @@ struct load_config {
 struct load_counts {
 	/* writes and requests, and their results */
 	uint64_t attempted, acked, failed, unknown;
+	uint64_t
+		refused; /* instead of failed or unknown, if the judge may not count it as a failure */
 	uint64_t reads;
 	bool at_limit; /* an operation had to wait, because there were max_clients clients */
 };

@@ -52,7 +52,18 @@ static void record(const struct load_client *c, const struct operation *op)
 	journal__append(journal, EVENT_OP, op->return_ns, o);
 }
 
-static void count(struct instance_counts *p, const struct operation *op)
+/*
+ * True for the refusal of a replica, which in a custom system is any error, and for a conflict.
+ * Whether these are failures depends on the other nodes, and only the judge knows (outcomes.c).
+ */
+static bool is_refusal(const struct load *l, enum cause cause)
+{
+	if (cause == CAUSE_READ_ONLY || cause == CAUSE_CONFLICT)
+		return true;
+	return l->cfg.custom && (!cause || cause == CAUSE_OTHER || cause == CAUSE_ERROR_RESPONSE);
+}
+
+static void count(const struct load *l, struct instance_counts *p, const struct operation *op)
 {
 	if (op->is_read) {
 		p->reads++;
@@ -61,6 +72,8 @@ static void count(struct instance_counts *p, const struct operation *op)
 	p->attempted++;
 	if (op->response.outcome == OUTCOME_OK)
 		p->acked++;
+	else if (is_refusal(l, op->response.cause))
+		p->refused++;
 	else if (op->response.outcome == OUTCOME_FAIL)
 		p->failed++;
 	else
@@ -110,7 +123,7 @@ static void measure(struct load *l, const struct operation *op, int64_t due_ns)
 
 void operation__done(struct load_client *c, struct operation *op, int64_t due_ns)
 {
-	count(c->owner->counts, op);
+	count(c->load, c->owner->counts, op);
 	measure(c->load, op, due_ns);
 	record(c, op);
 	json_decref(op->extra_fields);

@@ -20,7 +20,7 @@
 #include <stdatomic.h>
 
 struct instance_counts {
-	_Atomic uint64_t attempted, acked, failed, unknown, reads;
+	_Atomic uint64_t attempted, acked, refused, failed, unknown, reads;
 	_Atomic bool at_limit; /* an operation had to wait, because no client could be added */
 	_Atomic bool ended;    /* the clients have recorded all their operations */
 	struct login_token login_token; /* the controller does not read it */
