@@ -207,4 +207,29 @@ is "without the decider the run has no verdict" "3 unknown" "$? $(jq -r .verdict
 like "the reason has the machine, the time and the cause" 'm1 is missing from [0-9.]+ s on: it has not responded for 5 s' \
 	"$(jq -r '.verdict_reasons[]' "$d/lost/summary.json")"
 check "the other machine has healed" on m2 ping -qc1 -W30 10.77.0.254
+
+# ---- the decider is lost before a fault that it may have begun ----
+
+machine_start m1 || exit
+rm -rf "$d"/m1/chaos-record-*
+lead m1 1
+experiment unknown <<-'END'
+	duration: 900s
+	endpoints: {a: ssh:m1, b: ssh:far}
+	faults: [{name: cut, at: 800s, partition: {isolate: {role: leader}}}]
+	systems:
+	  - {name: db, command: cat /var/tmp/role, leader: ^leader, follower: ^follower}
+	  - {name: own, workload: {request: {command: ping -qc1 -W0.2 10.77.0.1}}}
+	observe:
+	  roles: [{resource: db, system: db, endpoints: [a, b]}]
+	  workloads: [{name: load, system: own, check: none, endpoints: [b], rate: 10/s, timeout: 10s}]
+END
+"${controller[@]}" timeout 200 "$CHAOS" run "$d/unknown.yaml" --out "$d/unknown" >"$d/out" 2>&1 &
+pid=$!
+wait_until 60 jq -se 'any(.type == "role" and .t_ns > 2e9)' "$d/unknown/machines/0.jsonl" >/dev/null
+machine_kill m1
+wait $pid
+findings=$(jq -r '.findings[]' "$d/unknown/summary.json")
+like "the requests that failed after the loss are reported" 'requests failed' "$findings"
+is "but not that no fault was active" "" "$(grep -E 'no fault|without faults|never armed' <<<"$findings")"
 finish

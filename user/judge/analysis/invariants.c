@@ -270,8 +270,10 @@ static void judge_within(const struct history *h, const struct timing *t, struct
 
 	if (!faults->n)
 		set_unknown(inv,
-			    xasprintf("invariant `%s` counts from a heal, but no fault was active",
-				      inv->probe->name));
+			    xasprintf("invariant `%s` counts from a heal, but %s", inv->probe->name,
+				      timing__knows_faults(h, t->end_ns)
+					      ? "no fault was active"
+					      : "the records that have arrived have none"));
 	for (size_t i = 0; i < t->n_inner_heals; i++)
 		if (!t->inner_heals[i].outage || held_at_end(e, t->inner_heals[i].before))
 			judge_inner_heal(h, t, inv, e, t->inner_heals[i].after);

@@ -225,6 +225,18 @@ int64_t timing__host_end(const struct history *h, int host)
 	return last->status && !strcmp(last->status, "complete") ? INT64_MAX : last->to_ns;
 }
 
+bool timing__knows_faults(const struct history *h, int64_t until_ns)
+{
+	for (size_t i = 0; i < h->n_hosts; i++) {
+		const struct history_host *x = &h->hosts[i];
+
+		if (x->n_segments && !x->segments[x->n_segments - 1].status &&
+		    x->segments[x->n_segments - 1].to_ns < until_ns)
+			return false;
+	}
+	return !h->n_missing;
+}
+
 static void find_recorded(const struct history *h, struct timing *t)
 {
 	if (!h->n_hosts)

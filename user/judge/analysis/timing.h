@@ -58,6 +58,11 @@ static inline int64_t timing__record_end(const struct timing *t, size_t workload
 void timing__compute(const struct history *h, struct timing *ret);
 /* Returns when the record of @host breaks off, or INT64_MAX if it is complete. */
 int64_t timing__host_end(const struct history *h, int host);
+/*
+ * Returns whether all faults up to @until_ns are known. A host whose record breaks off may have kept
+ * its faults, or have begun others, so their absence from the record means nothing from then on.
+ */
+bool timing__knows_faults(const struct history *h, int64_t until_ns);
 /* Returns until when the record has the clients of all hosts; INT64_MAX if it lacks none. */
 int64_t timing__all_recorded(const struct history *h, const struct timing *t);
 /* Returns the part of the timeline in which @workload generates load. Its length may be 0. */

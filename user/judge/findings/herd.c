@@ -48,7 +48,7 @@ static void metastable(struct finding *f)
 {
 	const struct herd_metric *m = &f->a->herd.v[f->index];
 
-	if (!finding__is_true(f, ".metastable"))
+	if (!finding__is_true(f, ".metastable") || !timing__knows_faults(f->h, f->a->timing.end_ns))
 		return;
 	finding__add(f, "Metastable failure: no fault of this run was active at its end, but ");
 	if (m->service)

@@ -335,7 +335,7 @@ static void leaderless(struct finding *f)
 	int64_t ns = finding__ns(f, ".leaderless_s");
 	int64_t from = f->a->failovers[f->index].leaderless_from_ns;
 
-	if (!ns)
+	if (!ns || !timing__knows_faults(f->h, from + ns))
 		return;
 	describe_no_leader(f, ".leaderless_s", from);
 	finding__add(f, " from %s%s, while no fault of this run was active", as_time(from).v,

@@ -327,7 +327,8 @@ static void outage(struct finding *f)
 	const struct clients *s = &f->a->clients;
 
 	if (s->stalled || demand__is_coarse(s->outage_ns, s->max_outage_ns) ||
-	    !finding__misses_default(f, "availability.outage_s"))
+	    !finding__misses_default(f, "availability.outage_s") ||
+	    !timing__knows_faults(f->h, s->outage_from_ns + s->outage_ns))
 		return;
 	finding__add(
 		f,
@@ -400,7 +401,8 @@ static void stalled(struct finding *f)
 
 static void repeated_outages(struct finding *f)
 {
-	if (f->a->clients.stalled || !finding__misses_default(f, "availability.interrupted"))
+	if (f->a->clients.stalled || !finding__misses_default(f, "availability.interrupted") ||
+	    !timing__knows_faults(f->h, f->a->timing.end_ns))
 		return;
 	finding__add(
 		f,
@@ -414,7 +416,8 @@ static void slowdown(struct finding *f)
 {
 	const struct clients *s = &f->a->clients;
 
-	if (finding__misses_default(f, "availability.slow_s") || s->still_slow)
+	if ((finding__misses_default(f, "availability.slow_s") || s->still_slow) &&
+	    timing__knows_faults(f->h, s->slow_from_ns + s->slow_ns))
 		finding__add(
 			f,
 			"The median service time of %s rose from %s to %s%s for %s from %s, although no fault of this run was active",
@@ -441,7 +444,8 @@ static void missing_at_end(struct finding *f)
 	const int workload = f->a->clients.missing_workload;
 	const char *name;
 
-	if (!finding__misses_default(f, "availability.missing_at_end"))
+	if (!finding__misses_default(f, "availability.missing_at_end") ||
+	    !timing__knows_faults(f->h, f->a->timing.end_ns))
 		return;
 	name = f->h->workloads[workload].name;
 	if (missing < 1)
@@ -618,7 +622,8 @@ static void failed_outside_faults(struct finding *f)
 	const struct error_excess *e = &f->a->requests.excess;
 	const struct timing *t = &f->a->timing;
 
-	if (!finding__misses_default(f, "requests.failed_excess"))
+	if (!finding__misses_default(f, "requests.failed_excess") ||
+	    !timing__knows_faults(f->h, e->when.end_ns))
 		return;
 	finding__add(f, "Workload %s had an error rate of %.1f %%%s between %s and %s, %s",
 		     f->h->workloads[e->workload].name,
@@ -627,8 +632,9 @@ static void failed_outside_faults(struct finding *f)
 		     : has_reads(&f->h->workloads[e->workload]) ? " for writes"
 								: "",
 		     as_time(e->when.start_ns).v, as_time(e->when.end_ns).v,
-		     !t->faults.n ? "in a run without faults"
-		     : e->when.end_ns <= t->first_fault_ns
+		     !t->faults.n && timing__knows_faults(f->h, t->end_ns)
+			     ? "in a run without faults"
+		     : !t->faults.n || e->when.end_ns <= t->first_fault_ns
 			     ? "before the first fault"
 			     : "not counting the failures that a fault of this run explains");
 	if (f->h->workloads[e->workload].closed)

@@ -137,6 +137,8 @@ static char *why_not_applied(const struct history *h, size_t fault)
 {
 	const struct history_fault *f = &h->faults[fault];
 
+	if (!f->actual.n && !timing__knows_faults(h, INT64_MAX))
+		return xstrdup("was not armed in the records that have arrived");
 	if (!f->actual.n)
 		return xasprintf("was never armed%s%s",
 				 f->waits_for ? ": its trigger did not occur, " : "",
@@ -370,7 +372,8 @@ static void check_commands(const struct history *h, const struct timing *t, stru
 			continue;
 		}
 		if (!t->faults.n || !w->command.exists || w->command.status == HISTORY_NONE ||
-		    overlaps_faults(t, load) || avoids_faults(t, w) || (!reported && any_overlaps))
+		    overlaps_faults(t, load) || avoids_faults(t, w) ||
+		    (!reported && any_overlaps) || !timing__knows_faults(h, load.end_ns))
 			continue;
 		add_reason(
 			d->workloads, "",
