@@ -4081,6 +4081,12 @@ spec:
                             type: string
                             enum: [classic, quorum]
                             description: "With rabbitmq: the type of the queue. Defaults to that of the virtual host."
+                          heartbeat:
+                            pattern: "^ *(0|[0-9]+(\\.[0-9]+)?(ns|us|ms|s|m|h)) *$"
+                            minimum: 0
+                            maximum: 0
+                            x-kubernetes-int-or-string: true
+                            description: "With rabbitmq: the heartbeat timeout that the clients request, in whole seconds; a lower one of the server wins. 0s turns heartbeats off. Defaults to that of the server."
                           session_settings:
                             additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
                             maxProperties: 4096
@@ -4114,6 +4120,11 @@ spec:
                             maxProperties: 4096
                             type: object
                             description: "With kafka and nats: settings of the topic or stream, as the server's API spells them. All others are those of the server."
+                          client_config:
+                            additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
+                            maxProperties: 4096
+                            type: object
+                            description: "With kafka: properties of librdkafka for the producers and their consumers. These can be set: reconnect.backoff.ms reconnect.backoff.max.ms socket.connection.setup.timeout.ms topic.metadata.refresh.interval.ms topic.metadata.refresh.fast.interval.ms topic.metadata.refresh.sparse topic.metadata.propagation.max.ms metadata.max.age.ms retry.backoff.ms retry.backoff.max.ms connections.max.idle.ms socket.keepalive.enable socket.nagle.disable socket.max.fails socket.send.buffer.bytes socket.receive.buffer.bytes broker.address.ttl broker.address.family client.dns.lookup client.id client.rack metadata.recovery.strategy api.version.request.timeout.ms linger.ms compression.type compression.codec compression.level fetch.wait.max.ms fetch.min.bytes fetch.max.bytes max.partition.fetch.bytes fetch.error.backoff.ms heartbeat.interval.ms max.poll.interval.ms coordinator.query.interval.ms."
                           deduplicate:
                             type: boolean
                             description: "With a log of nats: each message has a Nats-Msg-Id, so the stream stores a retried one only once. Default: false."

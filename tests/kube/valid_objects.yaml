@@ -138,7 +138,9 @@ Experiment:
       allow: [split_brain]
     - observe:
         workloads:
-          - {name: log, system: kafka, check: log, endpoints: [a], topic: orders, partitions: 3, topic_config: {min.insync.replicas: 2}}
+          - {name: log, system: kafka, check: log, endpoints: [a], topic: orders, partitions: 3, topic_config: {min.insync.replicas: 2},
+             client_config: {reconnect.backoff.max.ms: 10000}}
+          - {name: jobs, system: rabbitmq, check: queue, endpoints: [a], heartbeat: 5s}
           - {name: znodes, system: zookeeper, check: set, endpoints: [a], session_timeout: 6s}
           - {name: sessions, system: consul, check: lock, endpoints: [a], lock_delay: 1s, health_checks: false}
           - {name: readers, consumes: log, endpoints: [a], group: true, session_timeout: 6s}

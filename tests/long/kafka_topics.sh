@@ -72,6 +72,18 @@ check "all its partitions are read" all_are_read
 run "$own"
 check "the same file runs again" all_are_read
 
+run "topic: plain, client_config: {linger.ms: 400, reconnect.backoff.max.ms: 10000}"
+is "the properties of the file replace those of the driver" "400/file 10000/file 50/driver" \
+	"$(settings linger.ms reconnect.backoff.max.ms reconnect.backoff.ms)"
+check "and the producer has them" jq -e -s \
+	'map(select(.type == "op" and .op == "add" and .outcome == "ok") | .t_ns - .invoke_ns) | length > 0 and min > 390e6' run/events.jsonl
+run "client_config: {client.id: a, linger.ms: soon}"
+like "a value that the library refuses has its position" '^2 .*:[0-9]+:[0-9]+: workload w: librdkafka refuses .*Invalid value' \
+	"$status $(paste -sd ' ' <<<"$out")"
+run "client_config: {reconnect.backoff.ms: 600}"
+like "and so has one that contradicts another" '^2 .*:[0-9]+:[0-9]+: workload w: librdkafka refuses .*reconnect.backoff.max.ms' \
+	"$status $(paste -sd ' ' <<<"$out")"
+
 run "topic_config: {retention.ms: 7200000}"
 like "a topic with another setting is refused" '^[1-9] .*topic chaos-w exists with retention.ms=3600000, not 7200000' \
 	"$status $(paste -sd ' ' <<<"$out")"

@@ -396,6 +396,20 @@ static size_t count_netns(const struct dp_plan *dp)
 	return n;
 }
 
+/* Loads the client library of @w, which alone knows the valid values of its properties. */
+static int check_driver(const struct experiment *e, const struct workload *w, struct error *err)
+{
+	const struct system *s = system__find(w->system);
+	struct pos pos = w->pos;
+	int r = system__load(w->system, err);
+
+	if (!r && s && s->store && s->store->check_client)
+		r = s->store->check_client(&w->topic, w->timeout_ns, &pos, err);
+	if (r < 0)
+		err__prefix(err, "%s:%d:%d: workload %s", e->file, pos.line, pos.col, w->name);
+	return r;
+}
+
 int cli__precheck(const struct experiment *e, const char *members, json_t **ret_no_match,
 		  struct error *err)
 {
@@ -418,11 +432,8 @@ int cli__precheck(const struct experiment *e, const char *members, json_t **ret_
 	if (experiment__is_coordinated(e))
 		return 0;
 	for (size_t i = 0; i < e->n_workloads; i++)
-		if (system__load(e->workloads[i].system, err) < 0)
-			return err__prefix(err, "%s:%d:%d: workload %s", e->file,
-					   e->workloads[i].pos.line, e->workloads[i].pos.col,
-					   e->workloads[i].name),
-			       EXIT_USAGE;
+		if (check_driver(e, &e->workloads[i], err) < 0)
+			return EXIT_USAGE;
 	for (const struct probe_spec *p = e->probes; p < e->probes + e->n_probes; p++)
 		if (system__load(p->health.exchange.sql.system, err) < 0)
 			return err__prefix(err, "%s:%d:%d: %s", e->file, p->pos.line, p->pos.col,

@@ -196,7 +196,13 @@ struct store_ops {
 	/* Load the client library; this is idempotent. NULL if the driver needs none. */
 	int (*load)(struct error *err);
 	enum library_id client_library; /* the one that load() loads */
-	size_t size;			/* of the driver's store */
+	/*
+	 * After load(), check @t->client_config with the library, without any I/O. Returns -EINVAL
+	 * with the position of the property in @ret_pos. May be NULL.
+	 */
+	int (*check_client)(const struct topic_options *t, int64_t timeout_ns, struct pos *ret_pos,
+			    struct error *err);
+	size_t size; /* of the driver's store */
 	/* Initialize the zeroed members after struct store, without any I/O. May be NULL. */
 	void (*open)(void *store);
 	void (*close)(void *store); /* close the connection; the caller frees @store */

@@ -3,6 +3,8 @@
 #ifndef CHAOS_SYSTEMS_TOPIC_H
 #define CHAOS_SYSTEMS_TOPIC_H
 
+#include "lib/error.h"
+
 #include <stdbool.h>
 #include <stddef.h>
 
@@ -14,8 +16,11 @@ struct topic_options {
 	unsigned int partitions, replicas;
 	struct topic_setting {
 		char *name, *value;
+		struct pos pos; /* of the value */
 	} * config;
 	size_t n_config;
+	struct topic_setting *client_config; /* properties of librdkafka */
+	size_t n_client_config;
 	bool deduplicate; /* each message has an id, by which the server drops a duplicate */
 	char *acks;	  /* all | 1 */
 };

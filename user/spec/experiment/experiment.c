@@ -278,13 +278,19 @@ static void free_probe(struct probe_spec *w)
 	custom_exchange__reset(&w->health.exchange);
 }
 
+static void free_topic_settings(struct topic_setting *v, size_t n)
+{
+	for (size_t i = 0; i < n; i++) {
+		free(v[i].name);
+		free(v[i].value);
+	}
+	free(v);
+}
+
 static void free_topic(struct topic_options *t)
 {
-	for (size_t i = 0; i < t->n_config; i++) {
-		free(t->config[i].name);
-		free(t->config[i].value);
-	}
-	free(t->config);
+	free_topic_settings(t->config, t->n_config);
+	free_topic_settings(t->client_config, t->n_client_config);
 	free(t->name);
 	free(t->acks);
 }

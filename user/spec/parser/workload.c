@@ -32,7 +32,7 @@
 #define CONSUMER_KEYS "name consumes endpoints target clients at timeout ordered"
 /* The keys that a system has only if its driver lists them. */
 #define DRIVER_KEYS \
-	"user password database queue_type topic partitions replicas topic_config deduplicate acks isolation consistency lock_delay health_checks session_timeout"
+	"user password database queue_type heartbeat topic partitions replicas topic_config client_config deduplicate acks isolation consistency lock_delay health_checks session_timeout"
 #define CONNECTION_KEYS \
 	"tls ca_file cert_file key_file insecure token sasl_mechanism session_settings wait_replicas"
 
@@ -422,10 +422,29 @@ static void read_health_checks(struct reader *r, const struct yaml_node *n, void
 		*(bool *)no_health_checks = !on;
 }
 
+static void read_heartbeat(struct reader *r, const struct yaml_node *n, void *heartbeat_ns)
+{
+	int64_t ns;
+
+	if (!reader__duration(r, n, 0, 3600 * NS_PER_S, &ns))
+		return;
+	if (ns % NS_PER_S)
+		reader__invalid(r, n, "is not a whole number of seconds; expected e.g. 10s");
+	*(int64_t *)heartbeat_ns = ns ?: HEARTBEAT_OFF;
+}
+
 /* --- a topic ---------------------------------------------------------------------------------- */
 
 /* Without an acknowledgement (acks=0), the outcome of every write would be unknown. */
 static const char *const acks_values[] = {"all", "1", NULL};
+
+static void read_setting(struct reader *r, const struct yaml_node *map, size_t i,
+			 struct topic_setting *ret)
+{
+	ret->name = xstrdup(map->items[2 * i]->text);
+	ret->pos = map->items[2 * i + 1]->pos;
+	reader__string(r, map->items[2 * i + 1], "the value of the setting", &ret->value);
+}
 
 static void read_topic_config(struct reader *r, const struct yaml_node *n, void *topic)
 {
@@ -433,11 +452,63 @@ static void read_topic_config(struct reader *r, const struct yaml_node *n, void 
 		reader__pairs(r, n, "settings with their values, e.g. `{min.insync.replicas: 2}`");
 	struct topic_options *t = topic;
 
-	for (size_t i = 0; i < n_pairs; i++) {
-		struct topic_setting *s = ARRAY_ADD(t->config, t->n_config);
+	for (size_t i = 0; i < n_pairs; i++)
+		read_setting(r, n, i, ARRAY_ADD(t->config, t->n_config));
+}
 
-		s->name = xstrdup(n->items[2 * i]->text);
-		reader__string(r, n->items[2 * i + 1], "the value of the setting", &s->value);
+/*
+ * The properties of librdkafka that leave the outcome of each operation known. All others are
+ * refused, because the library has aliases, and properties that load code or run a command.
+ */
+#define CLIENT_PROPERTIES                                                                             \
+	"reconnect.backoff.ms reconnect.backoff.max.ms socket.connection.setup.timeout.ms "           \
+	"topic.metadata.refresh.interval.ms topic.metadata.refresh.fast.interval.ms "                 \
+	"topic.metadata.refresh.sparse topic.metadata.propagation.max.ms metadata.max.age.ms "        \
+	"retry.backoff.ms retry.backoff.max.ms connections.max.idle.ms socket.keepalive.enable "      \
+	"socket.nagle.disable socket.max.fails socket.send.buffer.bytes socket.receive.buffer.bytes " \
+	"broker.address.ttl broker.address.family client.dns.lookup client.id client.rack "           \
+	"metadata.recovery.strategy api.version.request.timeout.ms linger.ms compression.type "       \
+	"compression.codec compression.level fetch.wait.max.ms fetch.min.bytes fetch.max.bytes "      \
+	"max.partition.fetch.bytes fetch.error.backoff.ms heartbeat.interval.ms "                     \
+	"max.poll.interval.ms coordinator.query.interval.ms"
+
+static const char *why_no_client_property(const char *name)
+{
+	static const struct foreign_spelling reserved[] = {
+		{"acks request.required.acks", "has a key of its own; use `acks`"},
+		{"isolation.level", "has a key of its own; use `isolation`"},
+		{"message.timeout.ms delivery.timeout.ms request.timeout.ms socket.timeout.ms",
+		 "has a key of its own; use `timeout`"},
+		{"session.timeout.ms",
+		 "has a key of its own; use `session_timeout` in the workload with `consumes`"},
+		{"auto.commit.interval.ms",
+		 "has a key of its own; use `commit_interval` in the workload with `consumes`"},
+		{"retries message.send.max.retries enable.idempotence transactional.id",
+		 "would break the check, which must know how often a write was sent"},
+		{"group.id enable.auto.commit auto.offset.reset",
+		 "would break the check, which must know where the consumers start"},
+		{0},
+	};
+
+	for (const struct foreign_spelling *x = reserved; x->words; x++)
+		if (system__has(x->words, name))
+			return x->advice;
+	return "is unknown, or could break the check; `chaos help client_config` lists the properties";
+}
+
+static void read_client_config(struct reader *r, const struct yaml_node *n, void *topic)
+{
+	const size_t n_pairs = reader__pairs(
+		r, n, "properties with their values, e.g. `{reconnect.backoff.max.ms: 10000}`");
+	struct topic_options *t = topic;
+
+	for (size_t i = 0; i < n_pairs; i++) {
+		const struct yaml_node *name = n->items[2 * i];
+
+		if (strchr(name->text, ' ') || !system__has(CLIENT_PROPERTIES, name->text))
+			reader__invalid(r, name, "%s", why_no_client_property(name->text));
+		else
+			read_setting(r, n, i, ARRAY_ADD(t->client_config, t->n_client_config));
 	}
 }
 
@@ -764,6 +835,9 @@ static const struct option_def workload_options[] = {
 	FIELD("queue_type", CUSTOM, workload, login.queue_type, .parse = read_word,
 	      .choices = queue_types, .unit = "queue type",
 	      .help = "With rabbitmq: the type of the queue. Defaults to that of the virtual host."),
+	FIELD("heartbeat", CUSTOM, workload, login.heartbeat_ns, .parse = read_heartbeat,
+	      .value_type = OPTION_DURATION, .lo = 0, .hi = 3600 * NS_PER_S, .example = "10s",
+	      .help = "With rabbitmq: the heartbeat timeout that the clients request, in whole seconds; a lower one of the server wins. 0s turns heartbeats off. Defaults to that of the server."),
 	FIELD("session_settings", CUSTOM, workload, login.session, .parse = read_session_settings,
 	      .forms = FORM_NAMED, .example = "{synchronous_commit: remote_apply}",
 	      .help = "With postgres and mysql: variables that each session sets. All others are those of the server."),
@@ -782,6 +856,9 @@ static const struct option_def workload_options[] = {
 	FIELD("topic_config", CUSTOM, workload, topic, .parse = read_topic_config,
 	      .forms = FORM_NAMED, .example = "{min.insync.replicas: 2}",
 	      .help = "With kafka and nats: settings of the topic or stream, as the server's API spells them. All others are those of the server."),
+	FIELD("client_config", CUSTOM, workload, topic, .parse = read_client_config,
+	      .forms = FORM_NAMED, .example = "{reconnect.backoff.max.ms: 10000}",
+	      .help = "With kafka: properties of librdkafka for the producers and their consumers. These can be set: " CLIENT_PROPERTIES "."),
 	FIELD("deduplicate", BOOL, workload, topic.deduplicate, .def = "false",
 	      .help = "With a log of nats: each message has a Nats-Msg-Id, so the stream stores a retried one only once."),
 	FIELD("acks", CUSTOM, workload, topic.acks, .parse = read_word, .unit = "acks",
@@ -908,8 +985,11 @@ static const struct cel_rule workload_policy[] = {
 	{CEL_IF("'session_timeout', 'commit_interval'", "!has(self.consumes) || " CEL_GET("group", "false") " || variables.workloads.all(w, w.name != self.consumes"
 		" || !variables.consumer_keys[w.system].contains('commit_interval'))"),
 	 "`session_timeout` and `commit_interval` only apply to `group: true`"},
-	{CEL_PAIRS("'topic_config', 'session_settings'", "type(v) != map && type(v) != list && v != ''"),
-	 "a setting of `topic_config` or `session_settings` has no value"},
+	{CEL_PAIRS("'topic_config', 'client_config', 'session_settings'", "type(v) != map && type(v) != list && v != ''"),
+	 "a setting of `topic_config`, `client_config` or `session_settings` has no value"},
+	{CEL_IF("'client_config'", "self.client_config.all(k, k in '" CLIENT_PROPERTIES "'.split(' '))"),
+	 "a property of `client_config` is unknown, or could break the check; see `chaos help client_config`"},
+	{"[" CEL_TIME("self.heartbeat") "].all(d, d == duration(string(d.getSeconds()) + 's'))", "`heartbeat` is not a whole number of seconds"},
 	{CEL_EACH("'expect_status'", "v.matches('^[0-9]') != (self.system == 'grpc')"),
 	 "`expect_status` is not valid; expected numbers for http, and names such as NOT_FOUND for grpc"},
 	{"[" CEL_TIME("self.lease") "].all(d, d == duration(string(d.getSeconds()) + 's'))", "`lease` is not a whole number of seconds"},

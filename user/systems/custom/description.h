@@ -33,16 +33,20 @@ enum custom_pattern {
 };
 extern const char *const custom_pattern_names[CUSTOM_PATTERNS];
 
+#define HEARTBEAT_OFF (-1)
+#define HEARTBEAT_MAX_S 65535 /* the limit of AMQP */
+
 /* The credentials of a client. A member is NULL if the file does not set it. */
 struct workload_login {
 	struct settings session;    /* SQL: variables that each session sets */
 	unsigned int wait_replicas; /* redis: those that must acknowledge a write */
 	char *sasl_mechanism;	    /* kafka */
 	char *user, *password, *database;
-	char *password_ref; /* "SECRET/KEY": where a Kubernetes Secret has the password */
-	char *isolation;    /* SQL and kafka: as "read_committed" */
-	char *queue_type;   /* rabbitmq: classic | quorum */
-	char *consistency;  /* of reads: one of store_ops.consistency */
+	char *password_ref;   /* "SECRET/KEY": where a Kubernetes Secret has the password */
+	char *isolation;      /* SQL and kafka: as "read_committed" */
+	char *queue_type;     /* rabbitmq: classic | quorum */
+	int64_t heartbeat_ns; /* rabbitmq: 0: that of the server; HEARTBEAT_OFF */
+	char *consistency;    /* of reads: one of store_ops.consistency */
 	/* The session of a lock in Consul. Zero selects the default of the server. */
 	int64_t lock_delay_ns;
 	bool no_health_checks;

@@ -80,7 +80,10 @@ static int configure(struct kafka_consumer *c, rd_kafka_conf_t *conf)
 		   session_ns / 3 < HEARTBEAT_NS ? session_ns / 3 : 0, c->why);
 	if (r)
 		return r;
-	return set_ms(conf, "auto.commit.interval.ms", spec->consumer->commit_interval_ns, c->why);
+	r = set_ms(conf, "auto.commit.interval.ms", spec->consumer->commit_interval_ns, c->why);
+	if (r)
+		return r;
+	return kafka__set_given(conf, spec->topic, c->why);
 }
 
 static bool create_handle(struct kafka_consumer *c)
@@ -236,6 +239,14 @@ static void add_setting(rd_kafka_conf_t *conf, const char *key, bool given, stru
 		settings__add(ret, key, given ? SETTING_FILE : SETTING_DRIVER, "%s", value);
 }
 
+static bool is_given(const struct topic_options *t, const char *key)
+{
+	for (size_t i = 0; i < t->n_client_config; i++)
+		if (!strcmp(t->client_config[i].name, key))
+			return true;
+	return false;
+}
+
 static bool consumer_settings(void *store, struct settings *ret)
 {
 	struct kafka_consumer *c = store;
@@ -244,7 +255,8 @@ static bool consumer_settings(void *store, struct settings *ret)
 
 	if (!configure(c, conf) && o->group) {
 		add_setting(conf, "session.timeout.ms", c->store.spec.session_timeout_ns, ret);
-		add_setting(conf, "heartbeat.interval.ms", false, ret);
+		add_setting(conf, "heartbeat.interval.ms",
+			    is_given(c->store.spec.topic, "heartbeat.interval.ms"), ret);
 		add_setting(conf, "auto.commit.interval.ms", o->commit_interval_ns, ret);
 		add_setting(conf, "partition.assignment.strategy", false, ret);
 	}

@@ -152,7 +152,10 @@ static int set_timeouts(rd_kafka_conf_t *conf, bool produces, int ms, char *why)
 	return kafka__set(conf, s, produces ? ARRAY_SIZE(s) : 1, why);
 }
 
-/* Create a producer or a consumer. Returns NULL with the error in k->why. */
+/*
+ * Create a producer, or a consumer for the final reads, which `client_config` must not slow down.
+ * Returns NULL with the error in k->why.
+ */
 static rd_kafka_t *create_handle(struct kafka *k, int type, int64_t deadline_ns)
 {
 	const struct topic_options *t = k->store.spec.topic;
@@ -176,6 +179,7 @@ static rd_kafka_t *create_handle(struct kafka *k, int type, int64_t deadline_ns)
 	    !kafka__set(conf, &acks, produces, k->why) &&
 	    !kafka__set(conf, produces ? producer : consumer,
 			produces ? ARRAY_SIZE(producer) : ARRAY_SIZE(consumer), k->why) &&
+	    !(produces && kafka__set_given(conf, t, k->why)) &&
 	    !set_timeouts(conf, produces, kafka__left_ms(deadline_ns), k->why))
 		rk = rd.rd_kafka_new(type, conf, k->why, sizeof(k->why));
 	/* rd_kafka_conf_set() may write to k->why even on success. */
@@ -539,9 +543,9 @@ static bool kafka_settings(void *store, struct settings *ret)
 
 	settings__add_option(ret, "topic", t->name, k->topic_name);
 	settings__add_option(ret, "acks", t->acks, DEFAULT_ACKS);
+	kafka__report_client(&k->store.spec, ret);
 	for (size_t i = 0; i < ARRAY_SIZE(producer); i++)
 		settings__add(ret, producer[i].key, SETTING_DRIVER, "%s", producer[i].value);
-	kafka__report_timers(&k->store.spec, ret);
 	settings__add(ret, "resends", SETTING_DRIVER, "when the leader has moved");
 	settings__add_option(ret, "isolation.level", k->store.spec.login->isolation,
 			     KAFKA_ISOLATION);
@@ -809,6 +813,7 @@ const struct store_ops store_kafka = {
 	.port = 9092,
 	.load = rd__load,
 	.client_library = LIBRARY_RDKAFKA,
+	.check_client = kafka__check_client,
 	.size = sizeof(struct kafka),
 	.open = kafka_open,
 	.close = kafka_close,
@@ -817,7 +822,7 @@ const struct store_ops store_kafka = {
 	.list = kafka_list,
 	.settings = kafka_settings,
 	.options =
-		"topic partitions replicas topic_config acks isolation user password sasl_mechanism " TLS_KEYS,
+		"topic partitions replicas topic_config client_config acks isolation user password sasl_mechanism " TLS_KEYS,
 	.checks = "set log",
 	.consumer = &consumer_kafka,
 	.no_reads = true,

@@ -32,10 +32,14 @@ static struct kafka_setting connect_timeout(const struct store_spec *spec)
 										 : "1000"};
 }
 
-void kafka__report_timers(const struct store_spec *spec, struct settings *ret)
+void kafka__report_client(const struct store_spec *spec, struct settings *ret)
 {
 	const struct kafka_setting connect = connect_timeout(spec);
+	const struct topic_options *t = spec->topic;
 
+	for (size_t i = 0; i < t->n_client_config; i++)
+		settings__add(ret, t->client_config[i].name, SETTING_FILE, "%s",
+			      t->client_config[i].value);
 	settings__add(ret, connect.key, SETTING_DRIVER, "%s", connect.value);
 	for (size_t i = 0; i < ARRAY_SIZE(timers); i++)
 		settings__add(ret, timers[i].key, SETTING_DRIVER, "%s", timers[i].value);
@@ -102,6 +106,58 @@ int kafka__configure(rd_kafka_conf_t *conf, const struct store_spec *spec, char 
 	if (r)
 		return r;
 	return set_security(conf, spec, why);
+}
+
+static int set_property(rd_kafka_conf_t *conf, const struct topic_setting *s, char *why)
+{
+	return kafka__set(conf, &(struct kafka_setting){s->name, s->value}, 1, why);
+}
+
+int kafka__set_given(rd_kafka_conf_t *conf, const struct topic_options *t, char *why)
+{
+	for (size_t i = 0; i < t->n_client_config; i++)
+		if (set_property(conf, &t->client_config[i], why))
+			return -EINVAL;
+	return 0;
+}
+
+/* The library compares properties with each other only when it creates a handle. */
+static int check_as(rd_kafka_type_t type, const struct topic_options *t, int64_t timeout_ns,
+		    struct pos *ret_pos, char *why)
+{
+	rd_kafka_conf_t *conf = rd.rd_kafka_conf_new();
+	char ms[24];
+	rd_kafka_t *rk = NULL;
+	size_t i = 0;
+
+	snprintf(ms, sizeof(ms), "%lld", (long long)(timeout_ns / NS_PER_MS));
+	rd.rd_kafka_conf_set_log_cb(conf, log_nothing);
+	kafka__set(conf, &(struct kafka_setting){"message.timeout.ms", ms}, 1, why);
+	kafka__set(conf, timers, ARRAY_SIZE(timers), why);
+	while (i < t->n_client_config && !set_property(conf, &t->client_config[i], why))
+		i++;
+	/* Without bootstrap servers, the handle connects to nothing. */
+	if (i == t->n_client_config)
+		rk = rd.rd_kafka_new(type, conf, why, KAFKA_MESSAGE_SIZE);
+	if (rk) {
+		rd.rd_kafka_destroy_flags(rk, RD_KAFKA_DESTROY_F_NO_CONSUMER_CLOSE);
+		return 0;
+	}
+	rd.rd_kafka_conf_destroy(conf);
+	*ret_pos = t->client_config[i < t->n_client_config ? i : 0].pos;
+	return -EINVAL;
+}
+
+int kafka__check_client(const struct topic_options *t, int64_t timeout_ns, struct pos *ret_pos,
+			struct error *err)
+{
+	char why[KAFKA_MESSAGE_SIZE];
+
+	if (t->n_client_config && (check_as(RD_KAFKA_PRODUCER, t, timeout_ns, ret_pos, why) ||
+				   check_as(RD_KAFKA_CONSUMER, t, timeout_ns, ret_pos, why)))
+		return err__set(err, -EINVAL, "librdkafka refuses `client_config`: %.*s",
+				(int)strcspn(why, "\n"), why);
+	return 0;
 }
 
 void kafka__topic_of(const struct store_spec *spec, char ret[KAFKA_TOPIC_SIZE])

@@ -88,8 +88,13 @@ struct kafka_setting {
 int kafka__set(rd_kafka_conf_t *conf, const struct kafka_setting *s, size_t n, char *why);
 /* Set how to connect to the brokers of @spec. */
 int kafka__configure(rd_kafka_conf_t *conf, const struct store_spec *spec, char *why);
-/* Add the timers that kafka__configure() sets to @ret. They affect how soon a client recovers. */
-void kafka__report_timers(const struct store_spec *spec, struct settings *ret);
+/* Set the experiment's `client_config`. It replaces what was set before, so it comes last. */
+int kafka__set_given(rd_kafka_conf_t *conf, const struct topic_options *t, char *why);
+/* Add `client_config` to @ret, and the other timers that affect how soon a client recovers. */
+void kafka__report_client(const struct store_spec *spec, struct settings *ret);
+/* See store_ops.check_client. */
+int kafka__check_client(const struct topic_options *t, int64_t timeout_ns, struct pos *ret_pos,
+			struct error *err);
 
 /* Milliseconds until @deadline_ns; at least 1, because 0 would not wait at all. */
 static inline int kafka__left_ms(int64_t deadline_ns)

@@ -11,12 +11,14 @@
  * If the reply to a get is lost, the broker holds the message until it learns that the connection
  * is closed, which after a partition can take minutes. AMQP does not show such messages. So the
  * outcome of that pop is unknown, and the final reads wait for the message.
+ *
+ * The library sends heartbeats only during a call, so each client has a thread that sends them while
+ * it is idle.
  */
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 #include "systems/system.h"
 #include "systems/library.h"
-#include "systems/transport/sock.h"
 
 #include <amqp.h>
 #include <amqp_ssl_socket.h>
@@ -40,6 +42,8 @@
 	X(amqp_get_sockfd)                     \
 	X(amqp_set_handshake_timeout)          \
 	X(amqp_set_rpc_timeout)                \
+	X(amqp_get_heartbeat)                  \
+	X(amqp_send_frame)                     \
 	X(amqp_login)                          \
 	X(amqp_channel_open)                   \
 	X(amqp_confirm_select)                 \
@@ -81,6 +85,11 @@ struct rabbit {
 	struct store store;
 	amqp_connection_state_t conn; /* NULL = none */
 	uint64_t published;
+	pthread_mutex_t lock; /* for @conn and the members below */
+	pthread_cond_t changed;
+	pthread_t heartbeat_thread;
+	bool has_thread, closing;
+	int64_t heartbeat_ns; /* the interval between two heartbeats on @conn; 0: none are sent */
 };
 
 /* --- helpers ---------------------------------------------------------------------------------- */
@@ -100,16 +109,15 @@ static amqp_bytes_t bytes(const char *text)
 	return (amqp_bytes_t){strlen(text), (void *)text};
 }
 
-static void disconnect(void *store)
+static void disconnect(struct rabbit *q)
 {
-	struct rabbit *q = store;
-
 	if (!q->conn)
 		return;
 	/* Otherwise the library would wait for the reply to its connection.close. */
 	shutdown(amqp.amqp_get_sockfd(q->conn), SHUT_RDWR);
 	amqp.amqp_destroy_connection(q->conn);
 	q->conn = NULL;
+	q->heartbeat_ns = 0;
 }
 
 static void set_close_error(const amqp_method_t *m, enum outcome outcome, struct response *resp)
@@ -151,6 +159,74 @@ static bool is_normal(struct rabbit *q, amqp_rpc_reply_t r, enum outcome outcome
 	return false;
 }
 
+/* --- heartbeats ------------------------------------------------------------------------------- */
+
+/* The library takes the lower of this and the server's timeout, unless the server proposes 0. */
+static int requested_heartbeat_s(const struct workload_login *l)
+{
+	if (l->heartbeat_ns == HEARTBEAT_OFF)
+		return 0;
+	return (int)(l->heartbeat_ns / NS_PER_S) ?: HEARTBEAT_MAX_S;
+}
+
+/* Returns 0 if heartbeats are off. */
+static int negotiated_heartbeat_s(const struct rabbit *q)
+{
+	const int s = amqp.amqp_get_heartbeat(q->conn);
+
+	return s == HEARTBEAT_MAX_S ? 0 : s;
+}
+
+/*
+ * Consume the server's heartbeats. Returns false if they have stopped, or anything else has arrived.
+ * With a timeout of 0, the library would not notice that they have stopped.
+ */
+static bool is_alive(struct rabbit *q)
+{
+	struct timeval tv = {.tv_usec = 1};
+	amqp_frame_t f;
+
+	return amqp.amqp_simple_wait_frame_noblock(q->conn, &f, &tv) == AMQP_STATUS_TIMEOUT;
+}
+
+static void *send_heartbeats(void *store)
+{
+	const amqp_frame_t heartbeat = {.frame_type = AMQP_FRAME_HEARTBEAT};
+	struct rabbit *q = store;
+
+	pthread_mutex_lock(&q->lock);
+	while (!q->closing) {
+		const struct timespec due = ns_timespec(clock__now() + q->heartbeat_ns);
+
+		if (!q->heartbeat_ns)
+			pthread_cond_wait(&q->changed, &q->lock);
+		else if (pthread_cond_clockwait(&q->changed, &q->lock, CLOCK_MONOTONIC, &due) &&
+			 q->heartbeat_ns &&
+			 (!is_alive(q) || amqp.amqp_send_frame(q->conn, &heartbeat)))
+			disconnect(q);
+	}
+	pthread_mutex_unlock(&q->lock);
+	return NULL;
+}
+
+/* AMQP asks for two heartbeats in each timeout. */
+static bool start_heartbeats(struct rabbit *q, struct response *resp)
+{
+	int r = 0;
+
+	q->heartbeat_ns = negotiated_heartbeat_s(q) * NS_PER_S / 2;
+	if (q->heartbeat_ns && !q->has_thread) {
+		r = pthread_create(&q->heartbeat_thread, NULL, send_heartbeats, q);
+		q->has_thread = !r;
+	}
+	pthread_cond_signal(&q->changed);
+	if (r) {
+		response__errno(resp, -r, false);
+		disconnect(q);
+	}
+	return !r;
+}
+
 /* --- the connection --------------------------------------------------------------------------- */
 
 /*
@@ -179,11 +255,16 @@ static bool login(struct rabbit *q, struct response *resp)
 	amqp_rpc_reply_t r;
 
 	amqp.amqp_set_handshake_timeout(q->conn, &tv);
-	r = amqp.amqp_login(q->conn, l->database ?: "/", 0, FRAME_MAX, 0, AMQP_SASL_METHOD_PLAIN,
-			    l->user ? l->user : "guest", l->password ? l->password : "guest");
-	if (!is_normal(q, r, OUTCOME_FAIL, resp))
-		return false;
-	tv = left(q);
+	r = amqp.amqp_login(q->conn, l->database ?: "/", 0, FRAME_MAX, requested_heartbeat_s(l),
+			    AMQP_SASL_METHOD_PLAIN, l->user ? l->user : "guest",
+			    l->password ? l->password : "guest");
+	return is_normal(q, r, OUTCOME_FAIL, resp);
+}
+
+static bool open_channel(struct rabbit *q, struct response *resp)
+{
+	struct timeval tv = left(q);
+
 	amqp.amqp_set_rpc_timeout(q->conn, &tv);
 	amqp.amqp_channel_open(q->conn, CHANNEL);
 	if (!is_normal(q, amqp.amqp_get_rpc_reply(q->conn), OUTCOME_FAIL, resp))
@@ -227,13 +308,10 @@ static int open_socket(struct rabbit *q)
 	return amqp.amqp_socket_open_noblock(socket, host, spec->port, &tv);
 }
 
-/* If a step fails here, nothing of the operation was sent. */
-static bool ensure_connected(struct rabbit *q, struct response *resp)
+static bool reconnect(struct rabbit *q, struct response *resp)
 {
 	int r;
 
-	if (q->conn && sock__is_idle(amqp.amqp_get_sockfd(q->conn)))
-		return true;
 	disconnect(q);
 	q->published = 0;
 	q->conn = amqp.amqp_new_connection();
@@ -243,6 +321,13 @@ static bool ensure_connected(struct rabbit *q, struct response *resp)
 	set_status_error(r, OUTCOME_FAIL, resp);
 	disconnect(q);
 	return false;
+}
+
+/* If a step fails here, nothing of the operation was sent. */
+static bool ensure_connected(struct rabbit *q, struct response *resp)
+{
+	return (q->conn && is_alive(q)) ||
+	       (reconnect(q, resp) && open_channel(q, resp) && start_heartbeats(q, resp));
 }
 
 static int next_frame(struct rabbit *q, amqp_frame_t *f)
@@ -398,14 +483,16 @@ static void rabbit_execute(void *store, const struct request *rq, struct respons
 {
 	struct rabbit *q = store;
 
-	if (!ensure_connected(q, resp))
-		return;
-	if (rq->action == ACTION_PUSH)
-		push(q, rq->value, resp);
-	else
-		pop(q, resp);
+	pthread_mutex_lock(&q->lock);
+	if (ensure_connected(q, resp)) {
+		if (rq->action == ACTION_PUSH)
+			push(q, rq->value, resp);
+		else
+			pop(q, resp);
+	}
 	if (q->conn)
 		amqp.amqp_maybe_release_buffers(q->conn);
+	pthread_mutex_unlock(&q->lock);
 }
 
 /* Get all messages, then requeue them. */
@@ -439,10 +526,28 @@ static void rabbit_list(void *store, struct values *ret, struct response *resp)
 
 	if (pthread_mutex_clocklock(&reader_lock, CLOCK_MONOTONIC, &until))
 		return response__error(resp, OUTCOME_FAIL, "another reader has the messages");
+	pthread_mutex_lock(&q->lock);
 	/* Unacknowledged messages are requeued when the connection closes. */
 	if (!ensure_connected(q, resp) || !read_all(q, ret, resp))
 		disconnect(q);
+	pthread_mutex_unlock(&q->lock);
 	pthread_mutex_unlock(&reader_lock);
+}
+
+/* Only a handshake shows what the server proposes. This store has no thread, and needs no lock. */
+static bool report_heartbeat(struct rabbit *q, struct settings *ret)
+{
+	const int requested = requested_heartbeat_s(q->store.spec.login);
+	int s = 0;
+
+	if (requested) {
+		if (!reconnect(q, &(struct response){0}))
+			return false;
+		s = negotiated_heartbeat_s(q);
+		disconnect(q);
+	}
+	settings__add(ret, "heartbeat", s == requested ? SETTING_FILE : SETTING_SERVER, "%ds", s);
+	return true;
 }
 
 /* AMQP does not say which type a queue has. */
@@ -452,11 +557,32 @@ static bool rabbit_settings(void *store, struct settings *ret)
 
 	settings__add_option(ret, "virtual host", l->database, "/");
 	settings__add_option(ret, "x-queue-type", l->queue_type, "not sent");
-	/* The library sends heartbeats only during a call, so the broker would drop an idle client. */
-	settings__add(ret, "heartbeat", SETTING_DRIVER, "off");
 	settings__add(ret, "messages", SETTING_DRIVER,
 		      "persistent, mandatory, with publisher confirms");
-	return true;
+	return report_heartbeat(store, ret);
+}
+
+static void rabbit_open(void *store)
+{
+	struct rabbit *q = store;
+
+	pthread_mutex_init(&q->lock, NULL);
+	pthread_cond_init(&q->changed, NULL);
+}
+
+static void rabbit_close(void *store)
+{
+	struct rabbit *q = store;
+
+	pthread_mutex_lock(&q->lock);
+	q->closing = true;
+	disconnect(q);
+	pthread_cond_signal(&q->changed);
+	pthread_mutex_unlock(&q->lock);
+	if (q->has_thread)
+		pthread_join(q->heartbeat_thread, NULL);
+	pthread_cond_destroy(&q->changed);
+	pthread_mutex_destroy(&q->lock);
 }
 
 static int load(struct error *err)
@@ -475,10 +601,11 @@ const struct store_ops store_rabbitmq = {
 	.load = load,
 	.client_library = LIBRARY_RABBITMQ,
 	.size = sizeof(struct rabbit),
-	.close = disconnect,
+	.open = rabbit_open,
+	.close = rabbit_close,
 	.execute = rabbit_execute,
 	.list = rabbit_list,
 	.checks = "queue",
 	.settings = rabbit_settings,
-	.options = "queue_type user password database " TLS_KEYS,
+	.options = "queue_type heartbeat user password database " TLS_KEYS,
 };
