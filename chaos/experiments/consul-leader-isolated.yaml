@@ -6,16 +6,27 @@ metadata:
   annotations:
     risk: Two leaders
     system: Consul {consul} ×3
-    expected: No write is lost, and consistent reads are linearizable.
-    source: Consul's documentation, Consistency Modes
+    expected: >-
+      No write is lost, and consistent reads are linearizable. With the default timing, an election takes more than
+      5 s.
+    source: Consul's documentation, Consistency Modes and Server Performance
     setup: consul
-    shows: writes.lost checks[cas].verdict availability.t_elect_s requests.failed_excess
+    fails: availability.t_elect
+    shows: availability.t_elect writes.lost checks[cas].verdict
   description: >-
-    Three Consul servers; the leader is isolated for 12 seconds while clients on both sides write keys and read them
+    Three Consul servers; the leader is isolated for 26 seconds while clients on both sides write keys and read them
     in the mode `consistent`. The old leader steps down when its lease ends, and the others elect a new one. No
-    acknowledged write is lost, and the history is linearizable. The price is that the minority is unavailable.
+    acknowledged write is lost, and the history is linearizable. But the default timing is meant for small machines:
+    a follower waits at least 5 seconds for a heartbeat, and until the election nobody can write.
+  cure: >-
+    Set `performance { raft_multiplier = 1 }`, as HashiCorp recommends for production; the default is 5. The price is
+    that a leader which stalls for a second may be deposed.
+    `--set cure=true` applies it.
 spec:
-  duration: 38s
+  vars:
+    cure: false
+    multiplier: {if: cure, then: 1, else: 5}
+  duration: 48s
   lab:
     nodes:
       n1: &consul
@@ -30,10 +41,9 @@ spec:
             retry_join = ["${n1.ip}", "${n2.ip}", "${n3.ip}"]
             retry_interval = "1s"
             disable_update_check = true
-            # An election starts after 2 to 4 s without a heartbeat; by default after 5 to 10 s.
-            performance { raft_multiplier = 2 }
+            performance { raft_multiplier = ${multiplier} }
             # A server that gossip has declared failed may need 30 s to rejoin, which is longer than this run.
-            gossip_lan { suspicion_mult = 30 }
+            gossip_lan { suspicion_mult = 40 }
         disk: 200mb
         run: consul agent -config-file ${dir}/consul.hcl
         # This request needs a leader.
@@ -42,7 +52,7 @@ spec:
       n2: *consul
       n3: *consul
   faults:
-    - {name: cut, at: 4s, for: 12s, partition: {isolate: {role: leader}}}
+    - {name: cut, at: 4s, for: 26s, partition: {isolate: {role: leader}}}
   observe:
     roles:
       - {resource: consul, system: consul, endpoints: [n1, n2, n3], every: 200ms}
@@ -54,5 +64,6 @@ spec:
     - writes.lost == 0
     - checks[cas].verdict == pass
     - split_brain.level <= L1
+    - availability.t_elect <= 5s
     # The server that returns causes an election, in which requests fail.
     - requests.failed_excess <= 20%

@@ -8,12 +8,16 @@ metadata:
     system: etcd {etcd-server} ×3
     expected: No write is lost. The returning server causes an election, unless it has pre-vote.
     source: "Jepsen, etcd 3.4.3; Ongaro, Consensus: Bridging Theory and Practice, section 9.6"
+    fails: availability.leaderless
     shows: writes.lost split_brain.level availability.leaderless
   description: >-
     Three etcd servers; the leader is isolated for 12 seconds. For up to a second, two of them may claim leadership
     in different terms, but the old leader cannot commit, so no acknowledged write is lost. After the heal, the
     returning server's higher term deposes the new leader, and there is no leader for some seconds.
-    With `--set cure=true` the servers have --pre-vote (the default since 3.5), and there is no second election.
+  cure: >-
+    Raft's pre-vote, with which a server raises its term only if a quorum would vote for it: start etcd with
+    --pre-vote, which is the default since 3.5.
+    `--set cure=true` applies it.
 spec:
   vars:
     cure: false
@@ -51,3 +55,5 @@ spec:
   expect:
     - writes.lost == 0
     - split_brain.level <= L1
+    # This counts only the time without a fault.
+    - availability.leaderless <= 500ms

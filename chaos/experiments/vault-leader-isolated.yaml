@@ -6,19 +6,27 @@ metadata:
   annotations:
     risk: Two leaders
     system: Vault {vault} ×3
-    expected: A standby takes over, and no write is lost.
-    source: Vault's documentation, Integrated Storage
+    expected: A standby takes over, and no write is lost. With the default timing, that takes longer.
+    source: Vault's documentation, Integrated Storage, performance_multiplier
     setup: vault
-    shows: writes.lost split_brain.level availability.t_elect_s
+    fails: availability.t_elect
+    shows: availability.t_elect writes.lost split_brain.level
   description: >-
-    Three Vault servers with integrated storage (Raft); the active one is isolated for 12 seconds while clients on
-    both sides write secrets. It steps down, a standby takes over, and no acknowledged secret is lost.
+    Three Vault servers with integrated storage (Raft); the active one is isolated for 28 seconds while clients on
+    both sides write secrets. It steps down, a standby takes over, and no acknowledged secret is lost. But the default
+    timing is meant for small machines: a standby waits at least 5 seconds for a heartbeat before it starts an election.
     With `--set follower=true` a standby is isolated instead; because of pre-vote, its return causes no election.
+  cure: >-
+    Set `performance_multiplier = 1` in the storage stanza, as HashiCorp recommends for production; the default is 5.
+    The price is that an active server which stalls for a second may be deposed.
+    `--set cure=true` applies it.
 spec:
   vars:
+    cure: false
+    multiplier: {if: cure, then: 1, else: 5}
     follower: false
     isolated: {if: follower, then: {role: follower, random: 1}, else: {role: leader}}
-  duration: 34s
+  duration: 46s
   lab:
     nodes:
       n1: &vault
@@ -34,8 +42,7 @@ spec:
             storage "raft" {
               path = "${dir}/disk"
               node_id = "${node}"
-              # An election starts after 2 to 4 s without a heartbeat; by default after 5 to 10 s.
-              performance_multiplier = 2
+              performance_multiplier = ${multiplier}
             }
         disk: 200mb
         run: vault server -config ${dir}/vault.hcl
@@ -64,7 +71,7 @@ spec:
             value: '"([0-9]+)"'
             none: '^HTTP 404'
   faults:
-    - {name: cut, at: 4s, for: 12s, partition: {isolate: "${isolated}"}}
+    - {name: cut, at: 4s, for: 28s, partition: {isolate: "${isolated}"}}
   observe:
     roles:
       - {resource: vault, system: vault, endpoints: [n1, n2, n3], every: 200ms}
@@ -73,3 +80,4 @@ spec:
   expect:
     - writes.lost == 0
     - split_brain.level <= L1
+    - {if: follower, else: availability.t_elect <= 7500ms}

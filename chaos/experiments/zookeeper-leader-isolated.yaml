@@ -8,13 +8,20 @@ metadata:
     system: ZooKeeper {zookeeper} ×3
     expected: No write is lost, but a follower serves stale reads.
     source: ZooKeeper Programmer's Guide, Consistency Guarantees
+    fails: reads.stale
     shows: writes.lost split_brain.level reads.stale
   description: >-
     Three ZooKeeper servers. First, the leader's messages to one follower are delayed by 0.3 seconds. Reads there are
-    stale by that much, because a follower serves its local state (a client that cannot accept that calls sync
-    first). Then the leader is isolated for 12 seconds. The others elect a new leader after syncLimit ticks, and the
-    old one steps down at about the same time. Since it cannot commit, no write is duplicated or lost.
+    stale by that much, because a follower serves its local state. Then the leader is isolated for 12 seconds. The
+    others elect a new leader after syncLimit ticks, and the old one steps down at about the same time. Since it cannot
+    commit, no write is duplicated or lost.
+  cure: >-
+    Call sync before a read that must be current; the follower then catches up with the leader first. Since sync needs
+    no quorum, an isolated leader can still serve an old value until it steps down, so the reads here end before that.
+    `--set cure=true` applies it.
 spec:
+  vars:
+    cure: false
   duration: 50s
   lab:
     warm_up: 60s
@@ -66,9 +73,11 @@ spec:
       - {resource: zookeeper, system: zookeeper, endpoints: [n1, n2, n3], every: 200ms}
     workloads:
       # The first requests to a new JVM are slow.
-      - {name: set, system: zookeeper, check: set, endpoints: [n1, n2, n3], rate: 15/s, reads: 0.1, timeout: 3s}
+      - {name: set, system: zookeeper, check: set, endpoints: [n1, n2, n3], rate: 15/s, reads: 0, timeout: 3s}
       # Mostly reads, so that many of them are stale.
-      - {name: lag, system: zookeeper, check: set, endpoints: [n1, n3], clients: 6, rate: 60/s, reads: 0.93, timeout: 3s}
+      - {name: lag, system: zookeeper, check: set, endpoints: [n1, n3], for: 14s, clients: 6, max_clients: 32,
+         rate: 60/s, reads: 0.93, timeout: 3s, consistency: {if: cure, then: sync}}
   expect:
     - writes.lost == 0
     - split_brain.level <= L1
+    - reads.stale == 0

@@ -8,7 +8,7 @@
 . "$(dirname "$0")/lib.sh"
 PATH=$("$tap_root/tests/tools/conda" consul):$PATH || { echo "Bail out! Consul cannot be installed"; exit 1; }
 
-run_experiment consul-leader-isolated
+run_experiment consul-leader-isolated cure=true
 holds "the run completed" '.status == "complete"' .status
 holds "the leader was isolated" 'any(.faults[]; .hits.dropped > 0)' .faults
 # shellcheck disable=SC2016

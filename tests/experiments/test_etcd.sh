@@ -9,9 +9,10 @@
 . "$(dirname "$0")/lib.sh"
 
 run_experiment etcd-leader-isolated
-is "its expectations hold" 0 "$status"
+is "an expectation fails" 1 "$status"
 sanity_checks
-holds "verdict pass" '.verdict == "pass"' .expectations
+holds "only that on the time without a leader" \
+	'[.expectations[] | select(.verdict != "pass").expr] == ["availability.leaderless <= 500ms"]' .expectations
 r='.split_brain.resources[0]'
 holds "n1 was the leader before the partition" "$r.claims | any(.node == \"n1\" and .from_s < 10)" "$r.claims"
 holds "a new term after 0.9-5 s, on the other side" \

@@ -8,7 +8,7 @@
 . "$(dirname "$0")/lib.sh"
 PATH=$("$tap_root/tests/tools/conda" vault):$PATH || { echo "Bail out! Vault cannot be installed"; exit 1; }
 
-run_experiment vault-leader-isolated
+run_experiment vault-leader-isolated cure=true
 holds "the run completed" '.status == "complete"' .status
 holds "the active server was isolated" 'any(.faults[]; .hits.dropped > 0)' .faults
 holds "a standby took over" '.split_brain.resources[0].claims | map(.node) | unique | length >= 2' .split_brain

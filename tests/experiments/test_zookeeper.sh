@@ -9,7 +9,8 @@
 . "$(dirname "$0")/lib.sh"
 
 run_experiment zookeeper-leader-isolated
-is "its expectations hold" 0 "$status"
+holds "only the expectation on stale reads fails" \
+	'[.expectations[] | select(.verdict != "pass").expr] == ["reads.stale == 0"]' .expectations
 holds "the run completed" '.status == "complete"' .status
 r='.split_brain.resources[0]'
 holds "n1 was the leader before the partition" "$r.claims | any(.node == \"n1\" and .from_s < 15)" "$r.claims"

@@ -10,7 +10,7 @@ for program in consul vault; do
 	PATH=$("$tap_root/tests/tools/conda" $program):$PATH || { echo "Bail out! $program cannot be installed"; exit 1; }
 done
 
-run_experiment consul-session-lock
+run_experiment consul-session-lock cure=true
 holds "no lock has two holders, and a renewed one is kept" '.checks | length >= 4 and all(.verdict == "pass")' .checks
 check "after a lost release, nobody gets the lock for more than twice its TTL" jq -e -s '
 	map(select(.type == "op" and .workload == "lock" and .op == "acquire" and .outcome == "ok").t_ns) | sort |
@@ -34,7 +34,7 @@ rm -rf "$run.defaults"
 is "without these keys, a session has the defaults of Consul" "LockDelay 15s server,NodeChecks serfHealth server" \
 	"$(jq -r '[.settings[] | "\(.name) \(.value) \(.source)"] | sort | join(",")' "$run.defaults/summary.json")" || diag "$(cat "$run.out")"
 
-run_experiment vault-leader-isolated follower=true
+run_experiment vault-leader-isolated follower=true cure=true
 holds "a standby of Vault was isolated" 'any(.faults[]; .hits.dropped > 0)' .faults
 holds "its return causes no election" '.split_brain.resources[0].claims | map(.node) | unique | length == 1' .split_brain
 holds "and no time without an active server" '.availability.leaderless_s == 0' .availability
