@@ -2396,6 +2396,36 @@ spec:
                         maxLength: 63
                         type: string
                         description: Name shown in reports.
+                      except:
+                        minItems: 1
+                        maxItems: 4096
+                        properties:
+                          random:
+                            minimum: 1
+                            maximum: 4096
+                            type: integer
+                            description: "Number of endpoints to sample with the seed, again for each occurrence of `every`. With `role: follower`, the number of followers."
+                          of:
+                            minItems: 1
+                            maxItems: 4096
+                            minLength: 1
+                            x-kubernetes-preserve-unknown-fields: true
+                            description: Endpoints to sample from.
+                          role:
+                            minLength: 1
+                            type: string
+                            enum: [leader, holder, follower]
+                            description: "Selects the endpoints that have this role when the fault starts. They must be listed in `observe.roles`."
+                          resource:
+                            minLength: 1
+                            type: string
+                            description: "With `role`: the resource that the role refers to. Required if several are observed."
+                          follow:
+                            type: boolean
+                            description: "With `role`: move the fault if another endpoint takes over the role while it is active. Default: false."
+                        pattern: "^[A-Za-z0-9][A-Za-z0-9_.-]*$"
+                        x-kubernetes-preserve-unknown-fields: true
+                        description: "Endpoints whose traffic is exempt, in both directions. No random sample has them."
                       from:
                         minItems: 1
                         maxItems: 4096
@@ -2463,36 +2493,6 @@ spec:
                         type: string
                         enum: [to, from, both]
                         description: "Whether the fault applies to packets sent to the `to` endpoints, from them, or both. Default: to."
-                      except:
-                        minItems: 1
-                        maxItems: 4096
-                        properties:
-                          random:
-                            minimum: 1
-                            maximum: 4096
-                            type: integer
-                            description: "Number of endpoints to sample with the seed, again for each occurrence of `every`. With `role: follower`, the number of followers."
-                          of:
-                            minItems: 1
-                            maxItems: 4096
-                            minLength: 1
-                            x-kubernetes-preserve-unknown-fields: true
-                            description: Endpoints to sample from.
-                          role:
-                            minLength: 1
-                            type: string
-                            enum: [leader, holder, follower]
-                            description: "Selects the endpoints that have this role when the fault starts. They must be listed in `observe.roles`."
-                          resource:
-                            minLength: 1
-                            type: string
-                            description: "With `role`: the resource that the role refers to. Required if several are observed."
-                          follow:
-                            type: boolean
-                            description: "With `role`: move the fault if another endpoint takes over the role while it is active. Default: false."
-                        pattern: "^[A-Za-z0-9][A-Za-z0-9_.-]*$"
-                        x-kubernetes-preserve-unknown-fields: true
-                        description: "Endpoints whose traffic is exempt, in both directions."
                       at:
                         pattern: "^ *(0|[0-9]+(\\.[0-9]+)?(ns|us|ms|s|m|h)) *$"
                         minimum: 0

@@ -101,7 +101,8 @@ def add_workload(s, api, on, target=None, *, clients=None, mode='open', rate=20,
 def add_fault(s, kind, at, length, *, every=None, times=1, no_hits=False, **parameters):
     """
     partition: sides; delay: source, target, latency; loss: source, target, probability; kill and pause: target.
-    command: target, status; disk latency: target, syncs in each occurrence.
+    command: target, status, vacant (the times of further occurrences, which are skipped);
+    disk latency: target, syncs in each occurrence.
     A fault with `no_hits` matches a port that nothing uses.
     """
     return _add(s, 'faults', {'name': f"{kind.split()[0]}{len(s['faults']) + 1}", 'kind': kind, 'at': at, 'for': length,

@@ -500,6 +500,13 @@ static const struct field_spec left_out[] = {
 	{0},
 };
 
+static const struct field_spec role_vacant[] = {
+	{"fault", NAME("fault"), REQUIRED, .help = "The fault."},
+	{"from_ns", TIME, REQUIRED, .help = "The planned start of the occurrence."},
+	{"to_ns", TIME, REQUIRED, .help = "Its planned end."},
+	{0},
+};
+
 static const struct field_spec decision[] = {
 	{"fault", NAME("fault"), REQUIRED, .help = "The fault."},
 	{"resource", NAME("resource"), REQUIRED, .help = "The resource."},
@@ -732,6 +739,8 @@ const struct event_spec event_specs[EVENT_TYPES] = {
 	 .help = "A command of a lab node, or the main process of an endpoint, exited during the experiment."},
 	[EVENT_FAULT] = {"fault", fault, .help = "The state of a fault has changed."},
 	[EVENT_LEFT_OUT] = {"left_out", left_out, .help = "A fault does not start, because its step was skipped."},
+	[EVENT_ROLE_VACANT] = {"role_vacant", role_vacant, SINCE(2),
+	 .help = "An occurrence of a fault on a role did not start on its endpoint, and no other endpoint was known to have the role then."},
 	[EVENT_DECISION] = {"decision", decision, SINCE(2),
 	 .help = "The host that decides for all has acted on the role of an endpoint. The merge compares this with the samples."},
 	[EVENT_ACTION] = {"action", action, SINCE(2),

@@ -37,12 +37,13 @@ def crash(rng, s):
 
 @family(real=False, weight=0.3)
 def operator(rng, s):
-    """A slow disk, and an operator's action that may fail."""
+    """A slow disk, and an operator's action that may fail, or find no endpoint with its role."""
     add_nodes(s, 2, 1)
     s['duration'] = rng.randint(10, 14)
     add_workload(s, 'http', ['c1'], 'n1', clients=2)
     add_fault(s, 'disk latency', 1, 0.5, every=1, times=rng.randint(1, 2), target='n1', syncs=rng.randint(1, 50))
-    action = add_fault(s, 'command', uniform(rng, 3, 4), 0.3, target='n2', status=rng.choice([0, 0, 1]))
+    action = add_fault(s, 'command', uniform(rng, 3, 4), 0.3, target='n2', status=rng.choice([0, 0, 1]),
+                       vacant=[6, 7, 8, 9][:s['duration'] % 5])
     if action['status']:
         add_impairment(s, 'fault_failed', action['name'], action['at'], action['at'] + action['for'])
 
@@ -58,6 +59,15 @@ def _(t):
         if f.spec['kind'] == 'command' and f.windows:
             result = f"failed: exit status {f.spec['status']}" if f.spec['status'] else 'succeeded'
             return f"^Action {name}: `promote` ran in {f.spec['target']} .* and {result}; its last line was `last`"
+    return False
+
+
+@finding('fault.skipped')
+def _(t):
+    for name, f in t.faults.items():
+        if times := [rf'\+{at:.1f} s' for at in f.spec.get('vacant', [])]:
+            when = 'at ' + ' and '.join(times) if len(times) <= 3 else f'{len(times)} times from {times[0]} to {times[-1]}'
+            return f'^Fault {name} was skipped {when},'
     return False
 
 

@@ -19,6 +19,8 @@ class Injector:
         for occurrence, (start, end) in enumerate(self.truth.windows):
             world.at(start, self.arm, occurrence)
             world.at(end, self.clear, occurrence)
+        for start in spec.get('vacant', []):
+            world.at(start, self.skip, start)
 
     def describe(self):
         """Returns its entry in the event "run"."""
@@ -32,6 +34,9 @@ class Injector:
 
     def record(self, event, **fields):
         self.world.record('fault', fault=self.name, occurrence=self.occurrence, event=event, **fields)
+
+    def skip(self, start):
+        self.world.record('role_vacant', fault=self.name, from_ns=ns(start), to_ns=ns(start + self.spec['for']))
 
     def arm(self, occurrence):
         self.occurrence = occurrence

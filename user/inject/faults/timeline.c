@@ -500,6 +500,21 @@ static void query_role(const struct timeline *tl, struct fault_state *fs)
 		fs->has_role = has_role;
 }
 
+/* Window fs->undecided is not for this endpoint. Records that, unless it is for another one. */
+static void record_vacancy(const struct timeline *tl, const struct fault_state *fs, int64_t now)
+{
+	const struct window *w = &fs->windows->v[fs->undecided];
+	const size_t n = fault__base_name_length(fs->f);
+
+	for (const struct fault_state *x = tl->faults; x->f; x++)
+		if (x->has_role > 0 && fault__base_name_length(x->f) == n &&
+		    !strncmp(x->f->name, fs->f->name, n))
+			return;
+	journal__event(tl->ctx->journal, EVENT_ROLE_VACANT, now,
+		       json_pack("{s:s,s:I,s:I}", "fault", fs->f->name, "from_ns",
+				 (json_int_t)w->start_ns, "to_ns", (json_int_t)w->end_ns));
+}
+
 /* For a fault that stays on its endpoint. Returns false if window fs->undecided must wait. */
 static bool choose_holder(struct timeline *tl, struct fault_state *fs, int64_t now)
 {
@@ -522,11 +537,13 @@ static bool choose_holder(struct timeline *tl, struct fault_state *fs, int64_t n
 		return false;
 	assume_role(tl, fs, fs->has_role > 0);
 	record_assumption(tl, fs);
-	if (fs->has_role > 0)
+	if (fs->has_role > 0) {
 		change_role(tl, fs, true);
-	else
-		journal__log(tl->ctx->journal, now, "%s: skipped, because %s is not a %s of %s",
-			     fs->f->name, o->endpoint, fault_role_names[o->role], o->resource);
+		return true;
+	}
+	journal__log(tl->ctx->journal, now, "%s: skipped, because %s is not a %s of %s",
+		     fs->f->name, o->endpoint, fault_role_names[o->role], o->resource);
+	record_vacancy(tl, fs, now);
 	return true;
 }
 
@@ -536,6 +553,8 @@ static void follow_holder(struct timeline *tl, struct fault_state *fs, bool wind
 	if (!decisions__held(&fs->decisions, fs->undecided, INT64_MAX)) {
 		if (fs->has_role > 0)
 			change_role(tl, fs, true);
+		else if (window_is_over)
+			record_vacancy(tl, fs, current_time(tl));
 	} else if (!window_is_over && !fs->role_is_last &&
 		   tl->ctx->hooks.lost_role(tl->ctx->hooks.arg, &fs->f->only_if)) {
 		change_role(tl, fs, false);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /* fault_hits.c: detects and explains faults that hit no packet. */
 #include "judge/analysis/fault_hits.h"
+#include "lib/array.h"
 #include "judge/analysis/format.h"
 #include "record/reader/history.h"
 #include "lib/hits.h"
@@ -148,4 +149,45 @@ char *fault__likely_reason(const struct history *h, const struct history_fault *
 		: h->n_bins
 			? ": no traffic was seen in that time; does the traffic use another interface?"
 			: "");
+}
+
+bool fault__is_sibling(const struct history_fault *a, const struct history_fault *b)
+{
+	return a == b || (a->written_as && b->written_as && !strcmp(a->written_as, b->written_as));
+}
+
+/* A server whose first probe is slow, or a later leader, may still have got the occurrence @w. */
+static bool began_in(const struct history *h, const struct history_fault *f, struct window w)
+{
+	for (const struct history_fault *x = h->faults; x < h->faults + h->n_faults; x++)
+		for (size_t i = 0; i < x->actual.n && fault__is_sibling(f, x); i++)
+			if (x->actual.v[i].start_ns >= w.start_ns &&
+			    x->actual.v[i].start_ns < w.end_ns)
+				return true;
+	return false;
+}
+
+static int by_start(const void *a, const void *b)
+{
+	const struct window *x = a, *y = b;
+
+	return (x->start_ns > y->start_ns) - (x->start_ns < y->start_ns);
+}
+
+struct windows fault__skipped(const struct history *h, const struct history_fault *f)
+{
+	struct windows all = {0};
+	size_t n = 0;
+
+	for (const struct history_fault *x = h->faults; x < h->faults + h->n_faults; x++)
+		for (size_t i = 0; i < x->vacant.n && fault__is_sibling(f, x); i++)
+			*ARRAY_ADD(all.v, all.n) = x->vacant.v[i];
+	if (all.n)
+		qsort(all.v, all.n, sizeof(*all.v), by_start);
+	/* Each endpoint has recorded the same occurrence. */
+	for (size_t i = 0; i < all.n; i++)
+		if ((!n || all.v[i].start_ns != all.v[n - 1].start_ns) && !began_in(h, f, all.v[i]))
+			all.v[n++] = all.v[i];
+	all.n = n;
+	return all;
 }

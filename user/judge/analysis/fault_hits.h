@@ -15,5 +15,11 @@ bool fault__hit_nothing(const struct history *h, size_t fault);
  * one, or else "". The caller frees it.
  */
 char *fault__likely_reason(const struct history *h, const struct history_fault *f);
+/*
+ * Returns the occurrences, in order, that started nowhere because no endpoint had the role. They are
+ * those of all faults that were written as one with @f. The caller frees .v.
+ */
+struct windows fault__skipped(const struct history *h, const struct history_fault *f);
+bool fault__is_sibling(const struct history_fault *a, const struct history_fault *b);
 
 #endif

@@ -77,6 +77,28 @@ static void actions(struct finding *f)
 			     as_count(failed).v, as_count((int64_t)x->n_actions).v);
 }
 
+/* The first of the faults that were written as one speaks for all. */
+static void skipped(struct finding *f)
+{
+	const struct history_fault *x = &f->h->faults[f->index];
+	struct windows w;
+
+	for (const struct history_fault *earlier = f->h->faults; earlier < x; earlier++)
+		if (fault__is_sibling(earlier, x))
+			return;
+	w = fault__skipped(f->h, x);
+	if (w.n)
+		finding__add(f, "Fault %s was skipped", x->written_as ?: x->name);
+	if (w.n > OCCURRENCES_MAX)
+		finding__add(f, " %s times from %s to %s", as_count((int64_t)w.n).v,
+			     as_time(w.v[0].start_ns).v, as_time(w.v[w.n - 1].start_ns).v);
+	for (size_t i = 0; i < w.n && w.n <= OCCURRENCES_MAX; i++)
+		finding__add(f, " %s %s", i ? "and" : "at", as_time(w.v[i].start_ns).v);
+	if (w.n)
+		finding__add(f, ", because no endpoint had the role that it selects");
+	free(w.v);
+}
+
 /* With more faults than this, one sentence describes them all. */
 #define FAULTS_LISTED_MAX 8
 
@@ -149,6 +171,9 @@ static void no_effect(struct finding *f)
 const struct finding_type faults_findings[] = {
 	{"fault.no_effect", SEVERITY_WARNING, "A fault matched packets, but affected none.",
 	 no_effect, .each = "faults"},
+	{"fault.skipped", SEVERITY_WARNING,
+	 "An occurrence of a fault on a role was skipped, because no endpoint had the role.",
+	 skipped, .each = "faults"},
 	{"fault.processes", SEVERITY_INFO, "Which processes a fault affected, and when.",
 	 process_fault, .metrics = {".occurrences"}, .each = "faults"},
 	{"fault.action", SEVERITY_INFO,

@@ -107,8 +107,8 @@ static bool had_effect(const struct history *h, size_t fault)
  */
 static bool is_covered_by_sibling(const struct history *h, const struct history_fault *f)
 {
-	for (size_t i = 0; i < h->n_faults && f->written_as; i++)
-		if (h->faults[i].written_as && !strcmp(h->faults[i].written_as, f->written_as) &&
+	for (size_t i = 0; i < h->n_faults; i++)
+		if (fault__is_sibling(&h->faults[i], f) &&
 		    (had_effect(h, i) ||
 		     (!f->actual.n && h->faults[i].actual.n && !h->faults[i].skipped)))
 			return true;
@@ -139,6 +139,8 @@ static char *why_not_applied(const struct history *h, size_t fault)
 
 	if (!f->actual.n && !timing__knows_faults(h, INT64_MAX))
 		return xstrdup("was not armed in the records that have arrived");
+	if (!f->actual.n && f->vacant.n)
+		return xstrdup("was never armed: no endpoint had the role that it selects");
 	if (!f->actual.n)
 		return xasprintf("was never armed%s%s",
 				 f->waits_for ? ": its trigger did not occur, " : "",
@@ -159,14 +161,16 @@ static void check_faults(const struct history *h, struct evidence_gaps *d)
 {
 	for (size_t i = 0; i < h->n_faults; i++) {
 		const struct history_fault *f = &h->faults[i];
+		/* A vacant role is the same reason for each endpoint. */
+		const char *name = !f->actual.n && f->vacant.n ? f->written_as ?: f->name : f->name;
 		_cleanup_free_ char *why = NULL;
 
 		if (f->skipped || had_effect(h, i) || is_covered_by_sibling(h, f))
 			continue;
 		why = why_not_applied(h, i);
 		if (why) {
-			add_reason(d->faults, "", "fault `%s` %s", f->name, why);
-			add_reason(d->not_applied, "", "fault `%s` %s", f->name, why);
+			add_reason(d->faults, "", "fault `%s` %s", name, why);
+			add_reason(d->not_applied, "", "fault `%s` %s", name, why);
 		} else {
 			why = fault__likely_reason(h, f);
 			add_reason(d->faults, "", "fault `%s` hit no packet%s", f->name, why);

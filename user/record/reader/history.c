@@ -20,6 +20,7 @@ void history__free(struct history *h)
 		free(f->edges);
 		free(f->actual.v);
 		free(f->certain.v);
+		free(f->vacant.v);
 		free(f->actions);
 	}
 	for (size_t i = 0; i < h->n_resources; i++)

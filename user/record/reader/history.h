@@ -126,6 +126,7 @@ struct history_fault {
 	const char *written_as; /* the fault in the experiment file that it is part of, or NULL */
 	struct windows actual;	/* as recorded; the last one may end with the record */
 	struct windows certain; /* the parts of @actual in which all hosts had it armed */
+	struct windows vacant;	/* as planned, but no endpoint was known to have the role */
 	bool uncleared;		/* the last window was never cleared */
 	bool skipped;		/* a task's result caused its step to be skipped */
 	struct history_action *actions; /* in file order */

@@ -1105,6 +1105,15 @@ static void parse_left_out(struct event_parser *ep, struct history *h, const jso
 		h->faults[fault].skipped = true;
 }
 
+static void parse_role_vacant(struct event_parser *ep, struct history *h, const json_t *o)
+{
+	const int fault = event__name(ep, &ep->faults, o, "fault");
+	const struct window w = {event__int(ep, o, "from_ns"), event__int(ep, o, "to_ns")};
+
+	if (!ep->err->code)
+		*ARRAY_ADD(h->faults[fault].vacant.v, h->faults[fault].vacant.n) = w;
+}
+
 /* The end time of this probe was not known at the start of the run. */
 static void parse_probe_until(struct event_parser *ep, struct history *h, const json_t *o)
 {
@@ -1165,6 +1174,7 @@ static void (*const parsers[EVENT_TYPES])(struct event_parser *ep, struct histor
 	[EVENT_PROBE_GAP] = parse_probe_gap,
 	[EVENT_PROBE_UNTIL] = parse_probe_until,
 	[EVENT_LEFT_OUT] = parse_left_out,
+	[EVENT_ROLE_VACANT] = parse_role_vacant,
 	[EVENT_ACTION] = parse_action,
 	[EVENT_VRRP_SENDER] = parse_vrrp_sender,
 	[EVENT_GARP] = parse_garp,

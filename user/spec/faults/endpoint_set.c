@@ -82,7 +82,15 @@ static void add_named(struct reader *r, const struct yaml_node *n, bool exclusiv
 	r->endpoints->used[i] |= exclusive;
 }
 
-/* The indices of the endpoints to sample from: `of` or the default set, without those in use. */
+static bool can_sample(const struct endpoint_scope *names, size_t index)
+{
+	for (size_t i = 0; names->except && i < names->except->n; i++)
+		if (!strcmp(names->except->names[i], names->v[index]))
+			return false;
+	return !names->used[index];
+}
+
+/* The indices of the endpoints to sample from, among `of` or the default set. */
 static size_t *candidates(struct reader *r, const struct yaml_node *of, size_t *ret_n)
 {
 	_cleanup_free_ size_t *v = xcalloc(r->endpoints->n + 1, sizeof(*v));
@@ -102,11 +110,11 @@ static size_t *candidates(struct reader *r, const struct yaml_node *of, size_t *
 				      reader__item(of, i)->text);
 			return NULL;
 		}
-		if (n < r->endpoints->n && !r->endpoints->used[index])
+		if (n < r->endpoints->n && can_sample(r->endpoints, index))
 			v[n++] = index;
 	}
 	for (size_t i = 0; !of && i < r->endpoints->n_default; i++) {
-		if (!r->endpoints->used[i])
+		if (can_sample(r->endpoints, i))
 			v[n++] = i;
 	}
 	*ret_n = n;
@@ -188,6 +196,12 @@ static void add_random(struct reader *r, const struct yaml_node *n, bool exclusi
 void endpoint_set__read(struct reader *r, const struct yaml_node *n, void *set)
 {
 	endpoint_set__parse(r, n, false, set);
+}
+
+void endpoint_set__read_except(struct reader *r, const struct yaml_node *n, void *set)
+{
+	endpoint_set__parse(r, n, false, set);
+	r->endpoints->except = set;
 }
 
 void endpoint_set__parse(struct reader *r, const struct yaml_node *n, bool exclusive,

@@ -14,7 +14,8 @@ struct endpoint_scope {
 	size_t n_default; /* a set without names defaults to the first n_default */
 	/* State of the fault that is being parsed: */
 	struct rng rng;
-	bool *used; /* per endpoint: it is in an earlier exclusive set */
+	bool *used;			   /* per endpoint: it is in an earlier exclusive set */
+	const struct endpoint_set *except; /* these are never sampled; may be NULL */
 };
 
 /* The keys of a random set, and the forms of a set, for struct option_def. */
@@ -30,6 +31,8 @@ void endpoint_set__parse(struct reader *r, const struct yaml_node *n, bool exclu
 			 struct endpoint_set *ret);
 /* The non-exclusive variant as an option_def.parse callback. @set is a struct endpoint_set. */
 void endpoint_set__read(struct reader *r, const struct yaml_node *n, void *set);
+/* The same, and sets endpoint_scope.except to @set. */
+void endpoint_set__read_except(struct reader *r, const struct yaml_node *n, void *set);
 /* Adds the endpoint with index @i. */
 void endpoint_set__add(const struct reader *r, struct endpoint_set *set, size_t i);
 void endpoint_set__reset(struct endpoint_set *set);

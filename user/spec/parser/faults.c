@@ -285,10 +285,16 @@ static const struct option_table only_if_table =
 enum { CHAOS_FAULTS(X) PROCESS_FAULTS(X) };
 #undef X
 
-/* Order matters: `to` depends on `from`, and every host must sample in the same order. */
+/*
+ * Order matters: samples depend on `except`, `to` depends on `from`, and every host must sample in the
+ * same order.
+ */
 static const struct option_def fault_options[] = {
 	FIELD("name", STRING, fault, name, .hi = NAME_MAX_LEN, .pattern = NAME_PATTERN,
 	      .example = "cut", .help = "Name shown in reports."),
+	FIELD("except", CUSTOM, fault, except, .parse = endpoint_set__read_except,
+	      .sub = &endpoint_set__options, .forms = ENDPOINT_SET_FORMS,
+	      .help = "Endpoints whose traffic is exempt, in both directions. No random sample has them."),
 	FIELD("from", CUSTOM, fault, from, .parse = endpoint_set__read,
 	      .sub = &endpoint_set__options, .forms = ENDPOINT_SET_FORMS,
 	      .help = "Source endpoints. Defaults to any source outside the `to` endpoint."),
@@ -299,9 +305,6 @@ static const struct option_def fault_options[] = {
 	      .help = "With only `from` or only `to`: the fault also applies between the members of that endpoint, such as its pods."),
 	FIELD("direction", ENUM, fault, direction, .choices = directions, .def = "to",
 	      .help = "Whether the fault applies to packets sent to the `to` endpoints, from them, or both."),
-	FIELD("except", CUSTOM, fault, except, .parse = endpoint_set__read,
-	      .sub = &endpoint_set__options, .forms = ENDPOINT_SET_FORMS,
-	      .help = "Endpoints whose traffic is exempt, in both directions."),
 	FIELD("at", DURATION, fault, at_ns, .required = true, .unless = "after", .hi = TIME_MAX,
 	      .help = "Start time, relative to the start of the run. With `after`, the time from which the event is awaited."),
 	FIELD("after", CUSTOM, fault, after, .parse = after__parse, .sub = &after__options),
@@ -468,6 +471,7 @@ static void add_fault(struct reader *r, const struct yaml_node *n)
 	if (!reader__table(r, n, &fault_table, f))
 		return;
 	fault_type__parse(r, n, f);
+	names->except = NULL;
 	/* Values are only checked against each other if each of them is valid. */
 	if (reader__errors(r) != errors)
 		return;

@@ -390,6 +390,26 @@ static void victims(uint64_t seed, char ret[61])
 	experiment__free(e);
 }
 
+static void test_except_is_never_drawn(void **state)
+{
+	struct experiment *e = make(
+		4,
+		"{at: 0s, for: 500ms, every: 1s, except: [n0, n2], partition: {isolate: {random: 1}}}\n"
+		"  - {at: 0s, for: 500ms, every: 1s, to: {random: 1, of: [n0, n1]}, except: n0, delay: 1ms}\n"
+		"  - {at: 0s, for: 500ms, every: 1s, to: {random: 1, of: [n0, n1]}, delay: 1ms}");
+
+	(void)state;
+	/* There is one fault for each distinct sample. */
+	assert_int_equal(e->n_faults, 2 + 1 + 2);
+	for (const struct fault *f = e->faults; f < e->faults + e->n_faults; f++) {
+		const char *drawn = f->to.n ? f->to.names[0] : f->partition.groups[0].names[0];
+
+		for (size_t i = 0; i < f->except.n; i++)
+			assert_string_not_equal(drawn, f->except.names[i]);
+	}
+	experiment__free(e);
+}
+
 static void test_random_is_drawn_for_each_occurrence(void **state)
 {
 	char first[61], again[61], other[61];
@@ -420,6 +440,7 @@ int main(void)
 		cmocka_unit_test(test_ring),
 		cmocka_unit_test(test_processes_are_on_the_side_of_their_machine),
 		cmocka_unit_test(test_size),
+		cmocka_unit_test(test_except_is_never_drawn),
 		cmocka_unit_test(test_random_is_drawn_for_each_occurrence),
 	};
 

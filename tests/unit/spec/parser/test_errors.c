@@ -309,6 +309,8 @@ static const struct error_case cases[] = {
 	 "f.yaml:8:35: `forth` is not a valid direction; expected to, from or both"},
 	{FAULT "  - {at: 1s, from: {random: 4}, loss: {probability: 1%}}\n",
 	 "f.yaml:8:29: random: 4 of 3 remaining endpoints"},
+	{FAULT "  - {at: 1s, from: {random: 3}, except: n1, loss: {probability: 1%}}\n",
+	 "f.yaml:8:29: random: 3 of 2 remaining endpoints"},
 	{FAULT "  - {at: 1s, from: {random: 0}, loss: {probability: 1%}}\n",
 	 "f.yaml:8:29: `0` is out of range; expected 1 to 4096"},
 	{FAULT "  - {at: 1s, from: {random: 1, of: [n9]}, loss: {probability: 1%}}\n",
@@ -384,7 +386,7 @@ static const struct error_case cases[] = {
 	{FAULT "  - {name: 'a b', at: 1s, partition: {isolate: n1}}\n",
 	 "f.yaml:8:12: `a b` is not a valid name; expected letters, digits, `-`, `_`, `.`, at most 63"},
 	{FAULT "  - cut\n",
-	 "f.yaml:8:5: found `cut`; expected a fault: name, from, to, internal, direction, except, at, after, for, every, times, flap, match, only_if, ramp, <...>"},
+	 "f.yaml:8:5: found `cut`; expected a fault: name, except, from, to, internal, direction, at, after, for, every, times, flap, match, only_if, ramp, <...>"},
 	{FAULT "  - {name: a, at: 1s, partition: {isolate: n1}}\n"
 	 "  - {name: a, at: 2s, partition: {isolate: n2}}\n",
 	 "f.yaml:9:12: a second fault called `a`; the first is on line 8"},

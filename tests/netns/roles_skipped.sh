@@ -1,0 +1,39 @@
+#!/bin/bash
+# SPDX-License-Identifier: GPL-2.0-only
+# timeout: 120
+#
+# The report names the occurrences of a fault on the leader that had no leader to hit. Each server is a file with its role.
+. "$(dirname "$0")/../lib/tap.sh"
+need_root
+tmp=$(mktemp -d)
+trap 'rm -rf "$tmp"' EXIT
+
+echo primary >"$tmp/n1"
+echo replica | tee "$tmp/n2" >"$tmp/n3"
+cat >"$tmp/e.yaml" <<END
+apiVersion: netchaos.dev/v1alpha1
+kind: Experiment
+spec:
+  duration: 14s
+  lab: {nodes: {n1: {run: sleep 100}, n2: {run: sleep 100}, n3: {run: sleep 100}}}
+  systems: [{name: file, command: "cat $tmp/\${node}", leader: primary, follower: replica}]
+  faults:
+    - {name: always, at: 3s, to: {role: leader}, command: 'true'}
+    - {name: some, at: 3s, for: 1s, every: 7s, to: {role: leader}, pause: true}
+    - {name: demote, at: 6s, to: n1, command: "cp $tmp/n2 $tmp/n1"}
+    - {name: never, at: 10s, for: 1s, every: 2s, partition: {isolate: {role: leader}}}
+    - {name: chase, at: 11s, for: 1s, to: {role: leader, follow: true}, delay: 1ms}
+  observe: {roles: [{resource: r, system: file, endpoints: [n1, n2, n3], every: 200ms}]}
+  expect: ["availability.leaderless >= 1s"]
+END
+"$CHAOS" run --out "$tmp/run" "$tmp/e.yaml" >"$tmp/out" 2>&1
+
+is "each fault with skipped occurrences has one finding" \
+	"Fault some was skipped at +10.0 s, because no endpoint had the role that it selects.
+Fault never was skipped at +10.0 s and +12.0 s, because no endpoint had the role that it selects.
+Fault chase was skipped at +11.0 s, because no endpoint had the role that it selects." \
+	"$(jq -r '.findings[] | select(test("^Fault .* was skipped"))' "$tmp/run/summary.json")" || diag "$(cat "$tmp/out")"
+is "a fault that was always skipped makes the run unknown" unknown "$(jq -r .verdict "$tmp/run/summary.json")"
+is "and only such a fault is given as the reason" "chase never" \
+	"$(grep -oP 'fault .\K[\w-]*(?=. was never armed: no endpoint had the role)' "$tmp/run/summary.json" | sort -u | paste -sd ' ')"
+finish
