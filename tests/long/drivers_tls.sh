@@ -92,8 +92,8 @@ END
 	echo "    workloads:"
 	workload trusted "$keys, ca_file: ca.crt, $client, $login: {env: SECRET}"
 	workload insecure "${keys/orders/other}, insecure: true, $client, $login: {env: SECRET}"
-	workload untrusted "$keys, ca_file: other.crt, $client, $login: {env: SECRET}"
-	workload denied "$keys, ca_file: ca.crt, $client, $login: wrong"
+	workload untrusted "${keys/orders/untrusted}, ca_file: other.crt, $client, $login: {env: SECRET}"
+	workload denied "${keys/orders/denied}, ca_file: ca.crt, $client, $login: wrong"
 	case $system in
 	redis) workload waits "$keys, reads: 0, wait_replicas: 1, ca_file: ca.crt, $client, $login: {env: SECRET}" | sed s/10s/2s/ ;;
 	etcd | consul) workload renews "check: lock, hold: 1h, ca_file: ca.crt, $client, $login: {env: SECRET}" ;;
