@@ -241,13 +241,15 @@ def the_next_fault_does_not_erase_the_time(t, run):
 
 @prop
 def the_next_fault_does_not_restart_within(t, run):
-    """Faults end at 4, 7 and 10 s, and each of the first two is followed by 2 s without one."""
+    """Faults end at 4, 7 and 10 s, and each of the first two is followed by 2 s with at most a background fault."""
     if t.s['family'] != 'rules' or t.s['seed'] % 2 or not t.s['faults'] or not t.s['invariants']:
         return
     s = copy.deepcopy(t.s)
     s.update(duration=16, expect=[], allow=[], impairments=[], busy_host=None)
     for at in 6, 9:
         add_fault(s, 'partition', at, 1, sides=isolate(s, 'n1'))
+    if t.s['seed'] % 4:
+        add_fault(s, 'delay', 1, 13, source='c1', target='n1', latency=0.005)
     for true_from, right in (7.2, 'pass'), (10.2, UNKNOWN):
         s['invariants'] = [{'name': 'within', 'within': 3, 'state': 'false', 'from': 2, 'to': true_from, 'since': 4}]
         if (found := chaos.run_virtual(s)[1].summary['invariants'][0])['verdict'] != right:

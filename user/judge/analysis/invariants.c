@@ -32,6 +32,7 @@
 #include "judge/analysis/intervals.h"
 #include "lib/array.h"
 #include "lib/algo/binary_search.h"
+#include "lib/cleanup.h"
 #include "lib/clock.h"
 #include "lib/memory.h"
 #include "systems/settle.h"
@@ -221,22 +222,18 @@ static bool held_at_end(struct evaluations e, struct window w)
 	return end && e.v[end - 1].send_ns >= w.start_ns && !e.v[end - 1].error;
 }
 
-/* Returns the time after fault @i, until the next one. */
-static struct window after_fault(const struct windows *faults, size_t i)
-{
-	return (struct window){faults->v[i].end_ns,
-			       i + 1 < faults->n ? faults->v[i + 1].start_ns : INT64_MAX};
-}
-
-/* Each of these faults may have made the invariant false again, so the result is unknown. */
-static void check_close_faults(const struct windows *faults, struct invariant *inv,
+/*
+ * @heals has the times from each heal until the next fault, in order. Each of those faults may have
+ * made the invariant false again, so the result is unknown.
+ */
+static void check_close_faults(const struct windows *heals, struct invariant *inv,
 			       struct evaluations e)
 {
-	int64_t waited_ns = 0; /* without a fault, and without a true result */
+	int64_t waited_ns = 0; /* after a heal, and without a true result */
 	size_t first = 0, at = 0;
 
-	for (size_t i = 0; i < faults->n; i++) {
-		const struct window w = after_fault(faults, i);
+	for (size_t i = 0; i < heals->n; i++) {
+		const struct window w = heals->v[i];
 		int64_t until_ns = w.end_ns;
 
 		for (; at < e.n && e.v[at].t_ns < w.start_ns; at++)
@@ -255,9 +252,9 @@ static void check_close_faults(const struct windows *faults, struct invariant *i
 			return set_unknown(
 				inv,
 				xasprintf(
-					"invariant `%s` was not true in the %s without a fault after the heal at %s, but further faults came in between; keep them more than %s apart",
+					"invariant `%s` was not true for %s in all after the heal at %s, but further faults came in between; keep them more than %s apart",
 					inv->probe->name, as_seconds(waited_ns).v,
-					as_time(faults->v[first].end_ns).v,
+					as_time(heals->v[first].start_ns).v,
 					as_seconds(inv->probe->within_ns).v));
 	}
 }
@@ -265,21 +262,31 @@ static void check_close_faults(const struct windows *faults, struct invariant *i
 static void judge_within(const struct history *h, const struct timing *t, struct invariant *inv,
 			 struct evaluations e)
 {
+	_cleanup_(cleanup_windows) struct windows heals = {0};
 	const struct windows *faults = &t->faults;
 	size_t at = 0;
 
 	if (!faults->n)
 		set_unknown(inv,
-			    xasprintf("invariant `%s` counts from a heal, but %s", inv->probe->name,
-				      timing__knows_faults(h, t->end_ns)
-					      ? "no fault was active"
-					      : "the records that have arrived have none"));
-	for (size_t i = 0; i < t->n_inner_heals; i++)
-		if (!t->inner_heals[i].outage || held_at_end(e, t->inner_heals[i].before))
-			judge_inner_heal(h, t, inv, e, t->inner_heals[i].after);
-	for (size_t i = 0; i < faults->n; i++)
-		judge_heal(h, t, inv, e, &at, after_fault(faults, i));
-	check_close_faults(faults, inv, e);
+			    xasprintf("invariant `%s` counts from a heal, but no fault was active",
+				      inv->probe->name));
+	for (size_t i = 0; i < t->n_inner_heals; i++) {
+		const struct inner_heal *x = &t->inner_heals[i];
+
+		if (x->outage && !held_at_end(e, x->before))
+			continue;
+		judge_inner_heal(h, t, inv, e, x->after);
+		*ARRAY_ADD(heals.v, heals.n) = x->after;
+	}
+	for (size_t i = 0; i < faults->n; i++) {
+		const struct window w = {faults->v[i].end_ns,
+					 i + 1 < faults->n ? faults->v[i + 1].start_ns : INT64_MAX};
+
+		judge_heal(h, t, inv, e, &at, w);
+		*ARRAY_ADD(heals.v, heals.n) = w;
+	}
+	windows__merge(&heals);
+	check_close_faults(&heals, inv, e);
 }
 
 /* Settling can time out. If the result still alternates then, the last one is arbitrary. */
