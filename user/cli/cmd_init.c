@@ -20,6 +20,8 @@ enum { TAIL_S = 5 };
 /* Further dependencies are left as comments, so that the first run stays short. */
 enum { DEPENDENCIES_MAX = 4 };
 enum { RATE_PER_S = 10, TIMEOUT_S = 2 };
+/* Segments or connections during the 15 requests that a fast application gets from the survey. */
+enum { BUSY_ACTIVITY = 10 };
 
 /* A slow application may serve only one request at a time, and must not be overloaded. */
 static int rate_per_s(const struct survey *v)
@@ -123,6 +125,15 @@ static bool is_used(const struct survey *v, const struct app_service *x)
 	return false;
 }
 
+/* Returns whether most requests call @x, unlike a server behind a cache. */
+static bool is_busy(const struct survey *v, const struct app_service *x)
+{
+	for (const struct service_call *c = v->calls; c < v->calls + v->n_calls; c++)
+		if (c->to == x && c->used && c->activity >= BUSY_ACTIVITY)
+			return is_used(v, x);
+	return false;
+}
+
 static bool is_proxied(const struct survey *v, const struct app_service *x)
 {
 	for (const struct service_call *c = v->calls; c < v->calls + v->n_calls; c++)
@@ -133,15 +144,15 @@ static bool is_proxied(const struct survey *v, const struct app_service *x)
 
 /*
  * Appends a reset in place of the responses of @x, and returns when it ends. The request must have
- * arrived by then, so only segments with data count. On a new connection, the first of them belong
- * to TLS or to a login. Unless a pool has connections beyond that, each is therefore hit by chance,
- * if there are enough requests for some to be hit.
+ * arrived by then, so only segments with data count. On a new connection, such as that of a
+ * retry, the first of them belong to TLS or to a login. Each is therefore hit by chance, if there
+ * are enough for some to be hit.
  */
 static int add_reset(struct text *t, const struct survey *v, const struct app_service *x,
 		     const char *prefix, int at, const char *callers)
 {
 	const bool called = callers || is_used(v, x);
-	const bool by_chance = called && !has_pool(v, x) && 2 * rate_per_s(v) >= RATE_PER_S;
+	const bool by_chance = is_busy(v, x) && 2 * rate_per_s(v) >= RATE_PER_S;
 	const int length = by_chance ? 2 * RESET_S : RESET_S;
 
 	text__add(t, "%s{name: %s-reset, at: %ds, for: %ds, ", prefix, x->name, at, length);
