@@ -57,6 +57,8 @@ like "a command that enters a namespace needs --from" "from netns:NAME" \
 	"$("$CHAOS" inject reset --to 192.0.2.2 -- ip netns exec "$A" true 2>&1)"
 like "so does an address among other targets, which would be spared" "192.0.2.3. is known only by address" \
 	"$("$CHAOS" inject reset --to 192.0.2.3 --to "netns:$B" -- true 2>&1)"
+like "... also if they are isolated" "192.0.2.3. is known only by address" \
+	"$("$CHAOS" inject partition --isolate "netns:$B" --isolate 192.0.2.3 -- true 2>&1)"
 "${reset[@]}" -- no-such-program 2>/dev/null
 is "a command that does not exist" 127 $?
 

@@ -264,8 +264,8 @@ static void validate_args(struct argp_state *state, struct inject_args *a)
 	if (inject_spec__spared_address(spec))
 		argp_error(
 			state,
-			"`%.64s` is known only by address, so the fault acts at its peers; name them, as in `--from container:web`, or give the address a `chaos inject` of its own",
-			inject_spec__spared_address(spec));
+			"`%.64s` is known only by address, so the fault acts at its peers; name both sides, as in `--from container:web --to %.64s`",
+			inject_spec__spared_address(spec), inject_spec__spared_address(spec));
 	if (a->argv && !*a->argv)
 		argp_error(state, "missing COMMAND after `--`, as in `-- pytest`");
 	if (a->argv && a->detach)

@@ -147,7 +147,7 @@ static int list_instances(struct workload_set *ws, struct active_workload *aw, s
 				if ((p != first) == others)
 					ARRAY_ADD(aw->clients, aw->n_instances)->instance = p;
 		}
-	if (w->clients < aw->n_instances && w->clients >= w->n_endpoints && !w->consumer.log)
+	if (w->clients < aw->n_instances && !w->consumer.log)
 		journal__log(
 			ws->cfg->journal, 0,
 			"workload %s: %s has no client; `clients: %zu` would give each instance one",

@@ -132,7 +132,9 @@ bool inject_spec__lacks_sender(const struct inject_spec *spec)
 
 const char *inject_spec__spared_address(const struct inject_spec *spec)
 {
-	const struct inject_side *side = spec->to.n ? &spec->to : &spec->from;
+	const struct inject_side *side = spec->to.n	? &spec->to
+					 : spec->from.n ? &spec->from
+							: &spec->isolate;
 	const char *address = NULL;
 	bool other = false;
 
