@@ -29,11 +29,13 @@ END
 "$CHAOS" run --out "$tmp/run" "$tmp/e.yaml" >"$tmp/out" 2>&1
 
 is "each fault with skipped occurrences has one finding" \
-	"Fault some was skipped at +10.0 s, because no endpoint had the role that it selects.
-Fault never was skipped at +10.0 s and +12.0 s, because no endpoint had the role that it selects.
-Fault chase was skipped at +11.0 s, because no endpoint had the role that it selects." \
+	"Fault some was skipped at +10.0 s, because none of its endpoints had the role.
+Fault never was skipped at +10.0 s and +12.0 s, because none of its endpoints had the role.
+Fault chase was skipped at +11.0 s, because none of its endpoints had the role." \
 	"$(jq -r '.findings[] | select(test("^Fault .* was skipped"))' "$tmp/run/summary.json")" || diag "$(cat "$tmp/out")"
 is "a fault that was always skipped makes the run unknown" unknown "$(jq -r .verdict "$tmp/run/summary.json")"
 is "and only such a fault is given as the reason" "chase never" \
-	"$(grep -oP 'fault .\K[\w-]*(?=. was never armed: no endpoint had the role)' "$tmp/run/summary.json" | sort -u | paste -sd ' ')"
+	"$(grep -oP 'fault .\K[\w-]*(?=. was never armed: none of its endpoints had the role)' "$tmp/run/summary.json" | sort -u | paste -sd ' ')"
+sed 's/name: \(some\|never\), //' "$tmp/e.yaml" >"$tmp/unnamed.yaml"
+check "several faults on a role need no names" "$CHAOS" check "$tmp/unnamed.yaml"
 finish

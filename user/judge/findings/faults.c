@@ -95,7 +95,7 @@ static void skipped(struct finding *f)
 	for (size_t i = 0; i < w.n && w.n <= OCCURRENCES_MAX; i++)
 		finding__add(f, " %s %s", i ? "and" : "at", as_time(w.v[i].start_ns).v);
 	if (w.n)
-		finding__add(f, ", because no endpoint had the role that it selects");
+		finding__add(f, ", because none of its endpoints had the role");
 	free(w.v);
 }
 
@@ -172,7 +172,7 @@ const struct finding_type faults_findings[] = {
 	{"fault.no_effect", SEVERITY_WARNING, "A fault matched packets, but affected none.",
 	 no_effect, .each = "faults"},
 	{"fault.skipped", SEVERITY_WARNING,
-	 "An occurrence of a fault on a role was skipped, because no endpoint had the role.",
+	 "An occurrence of a fault on a role was skipped, because none of its endpoints had the role.",
 	 skipped, .each = "faults"},
 	{"fault.processes", SEVERITY_INFO, "Which processes a fault affected, and when.",
 	 process_fault, .metrics = {".occurrences"}, .each = "faults"},

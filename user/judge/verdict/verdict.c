@@ -140,7 +140,7 @@ static char *why_not_applied(const struct history *h, size_t fault)
 	if (!f->actual.n && !timing__knows_faults(h, INT64_MAX))
 		return xstrdup("was not armed in the records that have arrived");
 	if (!f->actual.n && f->vacant.n)
-		return xstrdup("was never armed: no endpoint had the role that it selects");
+		return xstrdup("was never armed: none of its endpoints had the role");
 	if (!f->actual.n)
 		return xasprintf("was never armed%s%s",
 				 f->waits_for ? ": its trigger did not occur, " : "",

@@ -23,6 +23,7 @@ struct fault_expansion {
 	const struct yaml_node *fault, *delay, *table;
 	const struct yaml_node *spec;
 	struct yaml_node *out; /* the list of faults */
+	size_t n_unnamed;      /* the earlier faults without a name that were expanded */
 };
 
 /* --- delay matrix ----------------------------------------------------------------------------- */
@@ -53,8 +54,12 @@ static void put_name(struct fault_expansion *m, struct yaml_node *fault, const c
 	const struct yaml_node *name = yaml__get(m->fault, "name");
 	char text[256];
 
-	snprintf(text, sizeof(text), "%s-%s",
-		 name && name->kind == YAML_SCALAR ? name->text : fallback, suffix);
+	if (name && name->kind == YAML_SCALAR)
+		snprintf(text, sizeof(text), "%s-%s", name->text, suffix);
+	else if (m->n_unnamed)
+		snprintf(text, sizeof(text), "%s%zu-%s", fallback, m->n_unnamed + 1, suffix);
+	else
+		snprintf(text, sizeof(text), "%s-%s", fallback, suffix);
 	put_text(m, fault, "name", text, name ? name->pos : m->fault->pos);
 }
 
@@ -371,6 +376,7 @@ bool parse_expand_faults(struct reader *r, struct yaml *y)
 			expand_role(&m, role);
 		else
 			yaml__add(m.out, faults->items[i]);
+		m.n_unnamed += (m.table || role) && !yaml__get(m.fault, "name");
 	}
 	if (reader__errors(r) != errors)
 		return false;
