@@ -84,6 +84,13 @@ run "client_config: {reconnect.backoff.ms: 600}"
 like "and so has one that contradicts another" '^2 .*:[0-9]+:[0-9]+: workload w: librdkafka refuses .*reconnect.backoff.max.ms' \
 	"$status $(paste -sd ' ' <<<"$out")"
 
+group="}, {name: c, consumes: w, group: true, session_timeout"
+run "client_config: {max.poll.interval.ms: 50000}$group: 60s"
+sed -i 's/check: set/check: log/' experiment.yaml
+like "or the session of a consumer" 'workload c: librdkafka refuses .*max.poll.interval.ms' "$("$CHAOS" check experiment.yaml 2>&1)"
+sed -i 's/50000/10000/; s/60s/6s/' experiment.yaml
+check "which may be shorter than the library's" "$CHAOS" check experiment.yaml
+
 run "topic_config: {retention.ms: 7200000}"
 like "a topic with another setting is refused" '^[1-9] .*topic chaos-w exists with retention.ms=3600000, not 7200000' \
 	"$status $(paste -sd ' ' <<<"$out")"

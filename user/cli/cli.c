@@ -400,11 +400,17 @@ static size_t count_netns(const struct dp_plan *dp)
 static int check_driver(const struct experiment *e, const struct workload *w, struct error *err)
 {
 	const struct system *s = system__find(w->system);
+	struct store_spec spec = {.topic = &w->topic, .session_timeout_ns = w->session_timeout_ns};
 	struct pos pos = w->pos;
 	int r = system__load(w->system, err);
 
+	for (const struct workload *log = e->workloads; w->consumer.log && log < w; log++)
+		if (!strcmp(log->name, w->consumer.log)) {
+			spec.topic = &log->topic;
+			spec.consumer = &w->consumer;
+		}
 	if (!r && s && s->store && s->store->check_client)
-		r = s->store->check_client(&w->topic, w->timeout_ns, &pos, err);
+		r = s->store->check_client(&spec, w->timeout_ns, &pos, err);
 	if (r < 0)
 		err__prefix(err, "%s:%d:%d: workload %s", e->file, pos.line, pos.col, w->name);
 	return r;

@@ -197,10 +197,11 @@ struct store_ops {
 	int (*load)(struct error *err);
 	enum library_id client_library; /* the one that load() loads */
 	/*
-	 * After load(), check @t->client_config with the library, without any I/O. Returns -EINVAL
-	 * with the position of the property in @ret_pos. May be NULL.
+	 * After load(), check the client_config of @spec with the library, without any I/O. @spec has
+	 * only its topic, consumer and session timeout. Returns -EINVAL with the position of the
+	 * property in @ret_pos. May be NULL.
 	 */
-	int (*check_client)(const struct topic_options *t, int64_t timeout_ns, struct pos *ret_pos,
+	int (*check_client)(const struct store_spec *spec, int64_t timeout_ns, struct pos *ret_pos,
 			    struct error *err);
 	size_t size; /* of the driver's store */
 	/* Initialize the zeroed members after struct store, without any I/O. May be NULL. */

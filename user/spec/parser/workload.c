@@ -17,6 +17,7 @@
 #include "spec/parser/http.h"
 #include "systems/transport/grpc.h"
 
+#include <ctype.h>
 #include <math.h>
 #include <string.h>
 
@@ -496,6 +497,15 @@ static const char *why_no_client_property(const char *name)
 	return "is unknown, or could break the check; `chaos help client_config` lists the properties";
 }
 
+/* The library ignores what follows the digits of a number, and would take 5m for 5 ms. */
+static bool has_unit(const char *name, const struct yaml_node *value)
+{
+	const char *s = value->kind == YAML_SCALAR ? value->text : "";
+
+	return !system__has("client.id client.rack", name) && isdigit((unsigned char)*s) &&
+	       (s[strspn(s, "0123456789")] || (*s == '0' && s[1]));
+}
+
 static void read_client_config(struct reader *r, const struct yaml_node *n, void *topic)
 {
 	const size_t n_pairs = reader__pairs(
@@ -507,6 +517,10 @@ static void read_client_config(struct reader *r, const struct yaml_node *n, void
 
 		if (strchr(name->text, ' ') || !system__has(CLIENT_PROPERTIES, name->text))
 			reader__invalid(r, name, "%s", why_no_client_property(name->text));
+		else if (has_unit(name->text, n->items[2 * i + 1]))
+			reader__invalid(
+				r, n->items[2 * i + 1],
+				"is not valid; expected an integer without a unit, in milliseconds or bytes");
 		else
 			read_setting(r, n, i, ARRAY_ADD(t->client_config, t->n_client_config));
 	}
@@ -858,7 +872,7 @@ static const struct option_def workload_options[] = {
 	      .help = "With kafka and nats: settings of the topic or stream, as the server's API spells them. All others are those of the server."),
 	FIELD("client_config", CUSTOM, workload, topic, .parse = read_client_config,
 	      .forms = FORM_NAMED, .example = "{reconnect.backoff.max.ms: 10000}",
-	      .help = "With kafka: properties of librdkafka for the producers and their consumers. These can be set: " CLIENT_PROPERTIES "."),
+	      .help = "With kafka: properties of librdkafka for the producers and their consumers. Numbers have no unit. These can be set, if the installed version has them: " CLIENT_PROPERTIES "."),
 	FIELD("deduplicate", BOOL, workload, topic.deduplicate, .def = "false",
 	      .help = "With a log of nats: each message has a Nats-Msg-Id, so the stream stores a retried one only once."),
 	FIELD("acks", CUSTOM, workload, topic.acks, .parse = read_word, .unit = "acks",
@@ -989,6 +1003,8 @@ static const struct cel_rule workload_policy[] = {
 	 "a setting of `topic_config`, `client_config` or `session_settings` has no value"},
 	{CEL_IF("'client_config'", "self.client_config.all(k, k in '" CLIENT_PROPERTIES "'.split(' '))"),
 	 "a property of `client_config` is unknown, or could break the check; see `chaos help client_config`"},
+	{CEL_PAIRS("'client_config'", "k in ['client.id', 'client.rack'] || type(v) == map || type(v) == list || string(v).matches('^([^0-9]|0$|[1-9][0-9]*$)')"),
+	 "a value of `client_config` is not valid; expected an integer without a unit"},
 	{"[" CEL_TIME("self.heartbeat") "].all(d, d == duration(string(d.getSeconds()) + 's'))", "`heartbeat` is not a whole number of seconds"},
 	{CEL_EACH("'expect_status'", "v.matches('^[0-9]') != (self.system == 'grpc')"),
 	 "`expect_status` is not valid; expected numbers for http, and names such as NOT_FOUND for grpc"},

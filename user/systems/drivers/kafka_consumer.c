@@ -46,14 +46,6 @@ static void on_rebalance(rd_kafka_t *rk, rd_kafka_resp_err_t event,
 	c->assigned |= assigns;
 }
 
-static int set_ms(rd_kafka_conf_t *conf, const char *key, int64_t ns, char *why)
-{
-	char ms[24];
-
-	snprintf(ms, sizeof(ms), "%lld", (long long)(ns / NS_PER_MS));
-	return ns ? kafka__set(conf, &(struct kafka_setting){key, ms}, 1, why) : 0;
-}
-
 static int configure(struct kafka_consumer *c, rd_kafka_conf_t *conf)
 {
 	const struct store_spec *spec = &c->store.spec;
@@ -73,14 +65,15 @@ static int configure(struct kafka_consumer *c, rd_kafka_conf_t *conf)
 	r = kafka__set(conf, all, ARRAY_SIZE(all), c->why);
 	if (r)
 		return r;
-	r = set_ms(conf, "session.timeout.ms", session_ns, c->why);
+	r = kafka__set_ms(conf, "session.timeout.ms", session_ns, c->why);
 	if (r)
 		return r;
-	r = set_ms(conf, "heartbeat.interval.ms",
-		   session_ns / 3 < HEARTBEAT_NS ? session_ns / 3 : 0, c->why);
+	r = kafka__set_ms(conf, "heartbeat.interval.ms",
+			  session_ns / 3 < HEARTBEAT_NS ? session_ns / 3 : 0, c->why);
 	if (r)
 		return r;
-	r = set_ms(conf, "auto.commit.interval.ms", spec->consumer->commit_interval_ns, c->why);
+	r = kafka__set_ms(conf, "auto.commit.interval.ms", spec->consumer->commit_interval_ns,
+			  c->why);
 	if (r)
 		return r;
 	return kafka__set_given(conf, spec->topic, c->why);

@@ -108,6 +108,14 @@ int kafka__configure(rd_kafka_conf_t *conf, const struct store_spec *spec, char 
 	return set_security(conf, spec, why);
 }
 
+int kafka__set_ms(rd_kafka_conf_t *conf, const char *key, int64_t ns, char *why)
+{
+	char ms[24];
+
+	snprintf(ms, sizeof(ms), "%lld", (long long)(ns / NS_PER_MS));
+	return ns ? kafka__set(conf, &(struct kafka_setting){key, ms}, 1, why) : 0;
+}
+
 static int set_property(rd_kafka_conf_t *conf, const struct topic_setting *s, char *why)
 {
 	return kafka__set(conf, &(struct kafka_setting){s->name, s->value}, 1, why);
@@ -122,42 +130,36 @@ int kafka__set_given(rd_kafka_conf_t *conf, const struct topic_options *t, char 
 }
 
 /* The library compares properties with each other only when it creates a handle. */
-static int check_as(rd_kafka_type_t type, const struct topic_options *t, int64_t timeout_ns,
-		    struct pos *ret_pos, char *why)
+int kafka__check_client(const struct store_spec *spec, int64_t timeout_ns, struct pos *ret_pos,
+			struct error *err)
 {
-	rd_kafka_conf_t *conf = rd.rd_kafka_conf_new();
-	char ms[24];
+	const struct topic_options *t = spec->topic;
+	char why[KAFKA_MESSAGE_SIZE];
+	rd_kafka_conf_t *conf;
 	rd_kafka_t *rk = NULL;
 	size_t i = 0;
 
-	snprintf(ms, sizeof(ms), "%lld", (long long)(timeout_ns / NS_PER_MS));
+	if (!t->n_client_config)
+		return 0;
+	conf = rd.rd_kafka_conf_new();
 	rd.rd_kafka_conf_set_log_cb(conf, log_nothing);
-	kafka__set(conf, &(struct kafka_setting){"message.timeout.ms", ms}, 1, why);
 	kafka__set(conf, timers, ARRAY_SIZE(timers), why);
+	kafka__set_ms(conf, "message.timeout.ms", timeout_ns, why);
+	kafka__set_ms(conf, "session.timeout.ms", spec->session_timeout_ns, why);
 	while (i < t->n_client_config && !set_property(conf, &t->client_config[i], why))
 		i++;
 	/* Without bootstrap servers, the handle connects to nothing. */
 	if (i == t->n_client_config)
-		rk = rd.rd_kafka_new(type, conf, why, KAFKA_MESSAGE_SIZE);
+		rk = rd.rd_kafka_new(spec->consumer ? RD_KAFKA_CONSUMER : RD_KAFKA_PRODUCER, conf,
+				     why, sizeof(why));
 	if (rk) {
 		rd.rd_kafka_destroy_flags(rk, RD_KAFKA_DESTROY_F_NO_CONSUMER_CLOSE);
 		return 0;
 	}
 	rd.rd_kafka_conf_destroy(conf);
 	*ret_pos = t->client_config[i < t->n_client_config ? i : 0].pos;
-	return -EINVAL;
-}
-
-int kafka__check_client(const struct topic_options *t, int64_t timeout_ns, struct pos *ret_pos,
-			struct error *err)
-{
-	char why[KAFKA_MESSAGE_SIZE];
-
-	if (t->n_client_config && (check_as(RD_KAFKA_PRODUCER, t, timeout_ns, ret_pos, why) ||
-				   check_as(RD_KAFKA_CONSUMER, t, timeout_ns, ret_pos, why)))
-		return err__set(err, -EINVAL, "librdkafka refuses `client_config`: %.*s",
-				(int)strcspn(why, "\n"), why);
-	return 0;
+	return err__set(err, -EINVAL, "librdkafka refuses `client_config`: %.*s",
+			(int)strcspn(why, "\n"), why);
 }
 
 void kafka__topic_of(const struct store_spec *spec, char ret[KAFKA_TOPIC_SIZE])

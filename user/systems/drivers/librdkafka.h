@@ -86,6 +86,8 @@ struct kafka_setting {
 
 /* These return 0, or -EINVAL with a message of up to KAFKA_MESSAGE_SIZE bytes in @why. */
 int kafka__set(rd_kafka_conf_t *conf, const struct kafka_setting *s, size_t n, char *why);
+/* The same for one duration. 0 keeps the default. */
+int kafka__set_ms(rd_kafka_conf_t *conf, const char *key, int64_t ns, char *why);
 /* Set how to connect to the brokers of @spec. */
 int kafka__configure(rd_kafka_conf_t *conf, const struct store_spec *spec, char *why);
 /* Set the experiment's `client_config`. It replaces what was set before, so it comes last. */
@@ -93,7 +95,7 @@ int kafka__set_given(rd_kafka_conf_t *conf, const struct topic_options *t, char 
 /* Add `client_config` to @ret, and the other timers that affect how soon a client recovers. */
 void kafka__report_client(const struct store_spec *spec, struct settings *ret);
 /* See store_ops.check_client. */
-int kafka__check_client(const struct topic_options *t, int64_t timeout_ns, struct pos *ret_pos,
+int kafka__check_client(const struct store_spec *spec, int64_t timeout_ns, struct pos *ret_pos,
 			struct error *err);
 
 /* Milliseconds until @deadline_ns; at least 1, because 0 would not wait at all. */

@@ -219,6 +219,8 @@ static const struct error_case cases[] = {
 	 "f.yaml:9:75: `acks` has a key of its own; use `acks`"},
 	{LAB "  observe:\n    workloads:\n    - {name: w, system: kafka, check: set, endpoints: n1, client_config: {plugin.library.paths: x}}\n",
 	 "f.yaml:9:75: `plugin.library.paths` is unknown, or could break the check; <...>"},
+	{LAB "  observe:\n    workloads:\n    - {name: w, system: kafka, check: set, endpoints: n1, client_config: {linger.ms: 1s}}\n",
+	 "f.yaml:9:86: `1s` is not valid; expected an integer without a unit, in milliseconds or bytes"},
 	{LAB "  observe:\n    workloads:\n    - {name: w, system: nats, check: set, endpoints: n1, client_config: {linger.ms: 1}}\n",
 	 "f.yaml:9:73: `client_config` does not apply to system nats"},
 	{LAB "  observe:\n    workloads:\n    - {name: w, system: rabbitmq, check: queue, endpoints: n1, heartbeat: 1500ms}\n",
