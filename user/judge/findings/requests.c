@@ -280,6 +280,9 @@ static void recovery_unfinished(struct finding *f)
 		finding__add(f, "Workload %s ended at %s, before its goodput had recovered",
 			     f->h->workloads[r->unfinished].name,
 			     as_time(f->h->workloads[r->unfinished].active.end_ns).v);
+	else if (r->time.at_least && !timing__knows_faults(f->h, INT64_MAX))
+		finding__add(f,
+			     "A record breaks off before goodput had recovered from the last heal");
 	else if (r->time.at_least)
 		finding__add(
 			f,

@@ -91,7 +91,7 @@ static int lock_directory(const char *path, struct error *err)
 	if (flock(fd, LOCK_EX | LOCK_NB) < 0 && errno == EWOULDBLOCK)
 		return err__set(
 			err, -EBUSY,
-			"the record in `%s` is in use; try again when the run has ended there",
+			"the record in `%s` is in use; try again when the run has ended there, or a minute after its connection broke",
 			path);
 	return TAKE_FD(fd);
 }
