@@ -1111,6 +1111,8 @@ spec:
       message: "spec.observe.workloads: `fenced` needs a `resource` to fence"
     - expression: "variables.t50.all(self, self[?'mode'].orValue(dyn('open')) == 'open' ? !has(self.think) : !['rate', 'arrival', 'max_clients'].exists(k, k in self))"
       message: "spec.observe.workloads: mode open has `rate`, `arrival` and `max_clients`, and mode closed has `think`"
+    - expression: "variables.t50.all(self, type(self.endpoints) != list || self.clients >= size(self.endpoints))"
+      message: "spec.observe.workloads: `clients` leaves one of `endpoints` without a client"
     - expression: "variables.t50.all(self, self.max_clients >= self.clients)"
       message: "spec.observe.workloads: `max_clients` is below `clients`"
     - expression: "variables.t50.all(self, ['expect_status'].all(k, !(k in self) || (type(self[k]) == list ? self[k] : [self[k]]).all(x, type(x) == map || [string(x)].all(v, [v.split('..')].all(p, int(p[0]) <= int(p[size(p) - 1]))))))"

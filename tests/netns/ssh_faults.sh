@@ -609,8 +609,6 @@ like "or a command" "$refused" "$(spared "$isolate" "workloads: [{name: own, com
 like "or a probe" "$refused" "$(spared 'to: db, delay: 1ms' "$ping")"
 like "or the clients of the address itself" "$refused" \
 	"$(spared "$isolate" 'workloads: [{name: own, system: redis, check: set, endpoints: [db]}]')"
-like "also if they are the only ones that there are" "$refused" \
-	"$(spared "$isolate" 'workloads: [{name: own, system: redis, check: set, endpoints: [db, app], clients: 1}]')"
 like "also without ssh" "$refused" "$(spared "$isolate" "$ping" "app: {netns: /proc/${machine_pid[m3]}/ns/net}")"
 check "both sides of the fault are accepted" spared 'from: app, to: db, delay: 1ms' "$ping"
 check "and this machine as an endpoint" spared "$isolate" "$ping" 'app: ssh:m3, here: {netns: /proc/self/ns/net}'

@@ -575,11 +575,7 @@ static bool runs_in_own_netns(const struct experiment *e, char *const *names, si
 static const char *own_netns_client(const struct experiment *e, const struct endpoint *isolated)
 {
 	for (const struct workload *w = e->workloads; w && w < e->workloads + e->n_workloads; w++)
-		/* With fewer clients than endpoints, only the first ones get any. */
-		if (runs_in_own_netns(e, w->endpoints,
-				      w->clients && w->clients < w->n_endpoints ? w->clients
-										: w->n_endpoints,
-				      isolated))
+		if (runs_in_own_netns(e, w->endpoints, w->n_endpoints, isolated))
 			return w->name;
 	for (const struct probe_spec *w = e->probes; w && w < e->probes + e->n_probes; w++)
 		if (w->config.purpose != PURPOSE_END &&

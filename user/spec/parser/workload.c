@@ -985,6 +985,7 @@ static const struct cel_rule workload_policy[] = {
 	{CEL_IF("'fenced'", "has(self.resource)"), "`fenced` needs a `resource` to fence"},
 	{CEL_GET("mode", "'open'") " == 'open' ? !has(self.think) : !" CEL_HAS("'rate', 'arrival', 'max_clients'"),
 	 "mode open has `rate`, `arrival` and `max_clients`, and mode closed has `think`"},
+	{"type(self.endpoints) != list || self.clients >= size(self.endpoints)", "`clients` leaves one of `endpoints` without a client"},
 	{"self.max_clients >= self.clients", "`max_clients` is below `clients`"},
 	{CEL_EACH("'expect_status'", CEL_ASCENDING("..")), "`expect_status` is a descending range; expected e.g. 200..299"},
 	URL_RULES("url"),
@@ -1197,6 +1198,12 @@ static void set_clients(struct reader *r, const struct yaml_node *n, struct work
 		w->max_clients = default_max_clients(w);
 	if (!w->clients)
 		w->clients = w->n_endpoints ? (unsigned int)w->n_endpoints : 1;
+	/* A fault on an endpoint without a client would hit no request, and the run would pass. */
+	if (w->clients < w->n_endpoints && yaml__get(n, "endpoints"))
+		reader__invalid(
+			r, yaml__get(n, "clients"),
+			"leaves `%s` without a client; expected at least %zu, or fewer `endpoints`",
+			w->endpoints[w->clients], w->n_endpoints);
 	if (w->max_clients >= w->clients)
 		return;
 	if (w->max_clients_given)

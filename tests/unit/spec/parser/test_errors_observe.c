@@ -221,6 +221,8 @@ static const struct error_case cases[] = {
 	 "f.yaml:9:75: `plugin.library.paths` is unknown, or could break the check; <...>"},
 	{LAB "  observe:\n    workloads:\n    - {name: w, system: kafka, check: set, endpoints: n1, client_config: {linger.ms: 1s}}\n",
 	 "f.yaml:9:86: `1s` is not valid; expected an integer without a unit, in milliseconds or bytes"},
+	{LAB "  observe:\n    workloads:\n    - {name: w, system: redis, check: set, endpoints: [n1, n2], clients: 1}\n",
+	 "f.yaml:9:74: `1` leaves `n2` without a client; expected at least 2, or fewer `endpoints`"},
 	{LAB "  observe:\n    workloads:\n    - {name: w, system: nats, check: set, endpoints: n1, client_config: {linger.ms: 1}}\n",
 	 "f.yaml:9:73: `client_config` does not apply to system nats"},
 	{LAB "  observe:\n    workloads:\n    - {name: w, system: rabbitmq, check: queue, endpoints: n1, heartbeat: 1500ms}\n",
