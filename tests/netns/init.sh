@@ -73,9 +73,12 @@ like "its call is cut" '^    - .*halves: \[\[python3\], \[redis\]\]' "$out"
 kill "$far"
 
 # Many TLS clients end their connections with a reset too, which leaves no socket at either end.
+# shellcheck disable=SC2016
 ip netns exec "$A" python3 -c 'import http.server, socket, struct
 class Handler(http.server.BaseHTTPRequestHandler):
-    def do_GET(self):
+    def do_POST(self):
+        assert self.rfile.read(int(self.headers["Content-Length"])) == b"{\"a\": \"$x\"}"
+        assert self.headers["Content-Type"] == "application/json"
         with socket.create_connection(("192.0.2.2", 6379)) as redis:
             redis.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))
             redis.send(b"PING\r\n")
@@ -86,7 +89,8 @@ http.server.HTTPServer(("", 8088), Handler).serve_forever()' &
 abrupt=$!
 bg+=("$abrupt")
 check "a service that resets its connections listens" wait_until 120 listens 8088
-init "connections that are reset" "pid:$abrupt" "netns:$B" --url http://localhost:8088/
+init "connections that are reset" "pid:$abrupt" "netns:$B" --url http://localhost:8088/ --data "{\"a\": \"\$x\"}"
+like "the workload sends the same POST" '^        body: ".."a.": ."[$][$]x."}"' "$out"
 like "their server is a dependency" "^    - .name: $B-down" "$out"
 kill "$abrupt"
 

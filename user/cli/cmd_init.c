@@ -14,7 +14,7 @@
  * The schedule, in seconds. With exponential backoff, TCP's fifth retransmission comes 6.2 s after
  * a loss, so a healthy application recovers soon after a partition of 5 s.
  */
-enum { BASELINE_S = 5, PARTITION_S = 5, RESET_S = 2, PAUSE_S = 13 };
+enum { BASELINE_S = 5, PARTITION_S = 5, RESET_S = 2, RANDOM_RESET_S = 8, PAUSE_S = 13 };
 /* Failures count only from 5 s after a heal, and a low error rate needs many requests to show. */
 enum { TAIL_S = 5 };
 /* Further dependencies are left as comments, so that the first run stays short. */
@@ -55,12 +55,14 @@ static int pause_s(const struct survey *v)
 
 struct init_args {
 	struct cli_files selectors;
-	const char *url;
+	const char *url, *body;
 };
 
 static const struct argp_option options[] = {
 	{"url", CLI_INTO(struct init_args, url), "URL", 0,
 	 "the request that users send, with http, https, grpc or grpcs; choose one that uses the dependencies (default: /, /health or /healthz of the likeliest HTTP front end)"},
+	{"data", CLI_INTO(struct init_args, body), "BODY", 0,
+	 "make that request a POST with this body, which may be empty; init sends up to 50 of them"},
 	{0},
 };
 
@@ -153,14 +155,14 @@ static int add_reset(struct text *t, const struct survey *v, const struct app_se
 {
 	const bool called = callers || is_used(v, x);
 	const bool by_chance = is_busy(v, x) && 2 * rate_per_s(v) >= RATE_PER_S;
-	const int length = by_chance ? 2 * RESET_S : RESET_S;
+	const int length = by_chance ? RANDOM_RESET_S : RESET_S;
 
 	text__add(t, "%s{name: %s-reset, at: %ds, for: %ds, ", prefix, x->name, at, length);
 	if (callers)
 		text__add(t, "from: [%s], ", callers);
 	text__add(t, "to: %s, %sreset: %s}\n", x->name,
 		  called ? "direction: from, match: {tcp_flags: psh}, " : "",
-		  by_chance ? "{probability: 30%, per: packet}" : "true");
+		  by_chance ? "{probability: 20%, per: packet}" : "true");
 	return at + length;
 }
 
@@ -324,6 +326,13 @@ static void add_http_workload(struct text *t, const struct survey *v)
 		  v->grpc ? "grpc" : "http");
 	add_scalar(t, v->url);
 	text__add(t, "%s\n", v->guessed ? "  # a guess; `chaos init --url URL` takes yours" : "");
+	if (v->body)
+		text__add(t, "        method: POST\n");
+	if (v->body && *v->body) {
+		text__add(t, "        body: ");
+		add_scalar(t, v->body);
+		text__add(t, "  # ${uuid} in it would differ between requests\n");
+	}
 	if (v->grpc)
 		text__add(
 			t,
@@ -449,6 +458,19 @@ static void check_url(struct argp_state *state, const char *url)
 			   (int)(path - url), url);
 }
 
+static void check_body(struct argp_state *state, const struct init_args *a)
+{
+	json_auto_t *utf8 = json_string(a->body);
+
+	if (!a->url || strncmp(a->url, "http", strlen("http")) != 0)
+		argp_error(state,
+			   "--data needs an HTTP URL, as in `--url http://localhost:8080/orders`");
+	else if (!utf8 || *a->body == '@')
+		argp_error(
+			state,
+			"--data takes the body itself, in UTF-8; for a file, use `--data \"$(cat FILE)\"`");
+}
+
 /* Reports why the user's @url has not responded. Returns the exit status. */
 static int refuse_url(const char *url, int r)
 {
@@ -473,6 +495,8 @@ static error_t parse(int key, char *arg, struct argp_state *state)
 
 	if (key == ARGP_KEY_END && a->url)
 		check_url(state, a->url);
+	if (key == ARGP_KEY_END && a->body)
+		check_body(state, a);
 	return key == ARGP_KEY_NO_ARGS ? 0 : cli__parse_files(key, arg, state);
 }
 
@@ -481,7 +505,7 @@ static const struct argp argp = {
 	parse,
 	"[SELECTOR...]",
 	"Prints a first experiment for the application on this host: its services, clients, and faults on each server that it calls. "
-	"To see the calls, it sends a few GET requests or gRPC health checks to the application. It changes nothing else."
+	"To see the calls, it sends a few GET requests or gRPC health checks to the application, or the POST of --data. It changes nothing else."
 	"\vWithout SELECTOR it takes one service that speaks HTTP or gRPC, preferably of a Compose project, and all that belongs to it. "
 	"`chaos targets` lists what can be selected.",
 };
@@ -507,7 +531,7 @@ static int command(int argc, char **argv)
 	status = cli__need_privileges(CAPS_SOCKETS);
 	if (status)
 		return status;
-	if (survey__run(a.selectors.v, a.selectors.n, a.url, &v, &err))
+	if (survey__run(a.selectors.v, a.selectors.n, a.url, a.body, &v, &err))
 		return cli__fail(EXIT_USAGE, &err);
 	if (v.response.status < 0 && !v.guessed)
 		return refuse_url(a.url, v.response.status);
@@ -524,9 +548,10 @@ static int command(int argc, char **argv)
 	if (v.response.status >= 500 && !cli_quiet)
 		fprintf(stderr, "chaos: warning: %s responds with status %d even without a fault\n",
 			v.url, v.response.status);
-	if ((v.response.status == 404 || v.response.status == 405) && !v.guessed && !cli_quiet)
+	if ((v.response.status == 404 || v.response.status == 405) && !v.guessed && !a.body &&
+	    !cli_quiet)
 		fprintf(stderr,
-			"chaos: warning: GET %s responds with status %d; if it takes a POST, add `body:` to the workload and remove `expect_status`\n",
+			"chaos: warning: GET %s responds with status %d; if it takes a POST, add `--data BODY`\n",
 			v.url, v.response.status);
 	if (v.grpc && v.response.grpc_status != GRPC_OK && !cli_quiet)
 		fprintf(stderr,
@@ -548,6 +573,7 @@ static int command(int argc, char **argv)
 static const struct foreign_spelling foreign_options[] = {
 	{"-f --file --filename --config", "chaos inspects running services, not a Compose file; start the project and use `chaos init`"},
 	{"-p --project --project-name", "use `'compose:shop/*'`"},
+	{"-d -X --request --method --body --json --data-raw --data-binary", "use `--data BODY` for a POST; set any other `method` in the file"},
 	{"-o --out --output", "use `chaos init >FILE`"},
 	{0},
 };

@@ -70,7 +70,7 @@ static char *workload_url(const char *url)
 }
 
 struct survey_request {
-	const char *url;
+	const char *url, *body;
 	int64_t timeout_ns;
 	struct survey_response *response; /* shared with the worker */
 };
@@ -153,14 +153,20 @@ static int send_grpc(const struct survey_request *q, const char *server)
 	return r == -EAGAIN ? -ECONNRESET : r;
 }
 
-static int send_get(const struct survey_request *q, const char *url)
+static int send_http(const struct survey_request *q, const char *url)
 {
+	/* The workload will have the same headers. */
+	const struct http_request rq = {
+		.url = url,
+		.body = q->body,
+		.headers = http__headers(&(struct http_options){0}, NULL, q->body, NULL, NULL)};
 	_cleanup_(http__reset) struct http h;
 	int r;
 
 	http__init(&h, BODY_MAX);
 	h.any_certificate = q->response->untrusted;
-	r = http__request(&h, url, NULL, clock__now() + q->timeout_ns);
+	r = http__send(&h, &rq, clock__now() + q->timeout_ns);
+	curl_slist_free_all(rq.headers);
 	save_peer(h.easy, q->response);
 	return r ?: (int)h.status;
 }
@@ -171,13 +177,13 @@ static void send_request(void *arg)
 	_cleanup_free_ char *url = workload_url(q->url);
 	const bool grpc = scheme_of(q->url)->grpc;
 	const int64_t start_ns = clock__now();
-	int r = grpc ? send_grpc(q, url) : send_get(q, url);
+	int r = grpc ? send_grpc(q, url) : send_http(q, url);
 
 	q->response->elapsed_ns = clock__now() - start_ns;
 	/* A password in the URL must not go to a server that has not been verified. */
 	if (r == -EKEYREJECTED && !memchr(url, '@', strcspn(url, "?#"))) {
 		q->response->untrusted = true;
-		r = grpc ? send_grpc(q, url) : send_get(q, url);
+		r = grpc ? send_grpc(q, url) : send_http(q, url);
 	}
 	q->response->status = r ?: -EPROTO;
 }
@@ -190,7 +196,7 @@ static struct survey_response request(const struct survey *v, const struct app_s
 		"/proc/%d/ns/net", inside ? v->snapshot.netns[inside->netns].pid : getpid());
 	_cleanup_close_ int fd = open(path, O_RDONLY | O_CLOEXEC);
 	struct survey_response response;
-	struct survey_request q = {url, timeout_ns, shared__new(sizeof(response))};
+	struct survey_request q = {url, v->body, timeout_ns, shared__new(sizeof(response))};
 	const struct worker_job job = {.netns_fd = fd, .run = send_request, .arg = &q};
 	struct error ignored = {0};
 	struct worker w = {0};
@@ -291,14 +297,14 @@ static char *with_variable(const struct survey *v, const char *url)
 	return xasprintf("%s${%s.ip}%s", scheme_of(url)->name, x->name, strrchr(url, ':'));
 }
 
-/* The user's URL has been requested as it stands, so the file must not expand anything in it. */
+/* The user's URL or body has been sent as it stands, so the file must not expand anything in it. */
 static char *without_variables(const char *url)
 {
 	struct text t = {0};
 
 	for (; *url; url++)
 		text__add(&t, "%s%c", *url == '$' ? "$" : "", *url);
-	return t.v;
+	return t.v ?: xstrdup("");
 }
 
 static bool is_compose(const struct app_service *x)
@@ -697,8 +703,8 @@ static void confirm_calls(struct survey *v, struct survey *client, const char *c
 	}
 }
 
-int survey__run(const char *const *selectors, size_t n, const char *url, struct survey *ret,
-		struct error *err)
+int survey__run(const char *const *selectors, size_t n, const char *url, const char *body,
+		struct survey *ret, struct error *err)
 {
 	_cleanup_(survey__reset) struct survey before = {0}, warm = {0}, idle = {0};
 	_cleanup_free_ char *guess = NULL, *written = NULL;
@@ -707,6 +713,7 @@ int survey__run(const char *const *selectors, size_t n, const char *url, struct 
 
 	if (r)
 		return r;
+	before.body = body ? xstrdup(body) : NULL;
 	find_calls(&before, NULL);
 	if (url)
 		define_names(&before.services, url);
@@ -759,6 +766,7 @@ int survey__run(const char *const *selectors, size_t n, const char *url, struct 
 		return 0;
 	written = guess ? with_variable(ret, url) : without_variables(url);
 	ret->url = workload_url(written);
+	ret->body = body ? without_variables(body) : NULL;
 	ret->grpc = scheme_of(url)->grpc;
 	return 0;
 }
@@ -770,5 +778,6 @@ void survey__reset(struct survey *v)
 	free(v->relevant);
 	free(v->calls);
 	free(v->url);
+	free(v->body);
 	*v = (struct survey){0};
 }

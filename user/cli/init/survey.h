@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * survey.h: finds the application on this host, and what it depends on. It sends a few GET
+ * survey.h: finds the application on this host, and what it depends on. It sends a few HTTP
  * requests or gRPC health checks to the application, and compares the TCP sockets before and after
  * them. A connection that is new or has carried data is a call that these requests make.
  */
@@ -38,6 +38,7 @@ struct survey {
 
 	const struct app_service *entry; /* the service that users call; NULL if it is not known */
 	char *url;			 /* for the experiment file; NULL if nothing serves HTTP */
+	char *body;			 /* of a POST, for the experiment file; NULL for a GET */
 	bool guessed;			 /* the user has not given it */
 	bool from_inside;		 /* it responds only in the namespace of @entry */
 	bool grpc;			 /* @url is that of a gRPC server */
@@ -48,11 +49,12 @@ struct survey {
 bool survey__is_supported_scheme(const char *url);
 
 /*
- * @selectors are as for app_services__find(). @url is NULL or has a known scheme. @ret must be zeroed,
- * must not be moved, and needs survey__reset() also after an error.
+ * @selectors are as for app_services__find(). @url is NULL or has a known scheme. With @body,
+ * the requests to it are POSTs. @ret must be zeroed, must not be moved, and needs survey__reset()
+ * also after an error.
  */
-int survey__run(const char *const *selectors, size_t n, const char *url, struct survey *ret,
-		struct error *err);
+int survey__run(const char *const *selectors, size_t n, const char *url, const char *body,
+		struct survey *ret, struct error *err);
 void survey__reset(struct survey *v);
 
 #endif
