@@ -554,6 +554,23 @@ static void test_first_line_decides(void **state)
 	matcher__reset(&m);
 }
 
+static void test_balances_with_fractions(void **state)
+{
+	struct matcher m = make(NULL, NULL, NULL, NULL, P("([-0-9.]+)"));
+	struct match_result r = {.sums = true};
+
+	(void)state;
+	matcher__match_http(&m, 200, true, TEXT("99.97 100.63 -0.60000000000001 7"), &r);
+	assert_true(!r.bad_value && r.value == 207 && r.fraction > -1e-9 && r.fraction < 1e-9);
+	r = (struct match_result){.sums = true};
+	matcher__match_http(&m, 200, true, TEXT("99.97 100.02"), &r);
+	assert_true(!r.bad_value && r.value == 200 && r.fraction < -0.009);
+	r = (struct match_result){.sums = true};
+	matcher__match_http(&m, 200, true, TEXT("1.2.3"), &r);
+	assert_true(r.bad_value);
+	matcher__reset(&m);
+}
+
 static void test_http_status_is_not_body(void **state)
 {
 	static const struct {
@@ -712,6 +729,7 @@ int main(void)
 		cmocka_unit_test(test_first_line_decides),
 		cmocka_unit_test(test_worst_match_wins),
 		cmocka_unit_test(test_json_body_has_its_type),
+		cmocka_unit_test(test_balances_with_fractions),
 		cmocka_unit_test(test_http_status_is_not_body),
 		cmocka_unit_test(test_values_of_a_long_line),
 		cmocka_unit_test(test_hostile),

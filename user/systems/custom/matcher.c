@@ -3,6 +3,7 @@
 
 #include <stdio.h>
 #include <stdlib.h>
+#include <math.h>
 #include <string.h>
 
 void matcher__reset(struct matcher *matcher)
@@ -41,15 +42,25 @@ static bool parse_integer(const char *text, size_t len, int64_t *ret)
 /* One balance that cannot be read makes the sum meaningless, even if the others can. */
 static void add_value(const char *text, size_t len, struct match_result *match)
 {
-	const bool negative = *text == '-';
+	const char *end = text + len, *point = memchr(text, '.', len) ?: end;
+	const int sign = *text == '-' ? -1 : 1;
+	double fraction = 0, whole;
 	int64_t v;
 
-	if (!parse_integer(text + negative, len - negative, &v) ||
-	    llabs(match->value + (negative ? -v : v)) > VALUE_MAX) {
+	text += sign < 0;
+	for (const char *p = end - 1; p > point; p--) {
+		match->bad_value |= *p < '0' || *p > '9';
+		fraction = (fraction + (*p - '0')) / 10;
+	}
+	if (!value__parse(text, (size_t)(point - text), &v) ||
+	    llabs(match->value + sign * v) > VALUE_MAX) {
 		match->bad_value = true;
 		return;
 	}
-	match->value += negative ? -v : v;
+	match->fraction += sign * fraction;
+	whole = round(match->fraction);
+	match->fraction -= whole;
+	match->value += sign * v + (int64_t)whole;
 	match->has_value = true;
 }
 

@@ -25,6 +25,7 @@ struct match_result {
 	int64_t value;
 	struct values *all; /* collects all values; NULL = only the first one is needed */
 	bool sums;	    /* @value is the sum of all values, which may be negative */
+	double fraction;    /* what the sum has beyond @value, from -0.5 to 0.5 */
 	int error;	    /* -EMSGSIZE from adding to @all, or -ETIME from a pattern */
 	/* If set, the whole output of a command, or the body of an HTTP response, is added to it. */
 	struct text *response;

@@ -10,6 +10,7 @@
 #include "systems/custom/exchange.h"
 #include "systems/system.h"
 
+#include <math.h>
 #include <string.h>
 
 #define SETUP_TIMEOUT_NS (30 * NS_PER_S)
@@ -95,6 +96,9 @@ static bool captures_element(const struct custom_exchange *x, const struct match
 					     strchr("[.\\$", group[strcspn(group, "[.\\$)")]));
 }
 
+/* A sum of balances in floating point is off by less than this. */
+#define ROUNDING_ERROR 1e-6
+
 static void custom_execute(void *store, const struct request *rq, struct response *resp)
 {
 	const struct custom_exchange *x = prepare(store, rq, action_names[rq->action], resp);
@@ -134,6 +138,10 @@ static void custom_execute(void *store, const struct request *rq, struct respons
 			       rq->action == ACTION_READ ? CAUSE_INVALID_VALUE
 							 : CAUSE_WRONG_RESPONSE,
 			       "its value is not a number: %.80s", match.line);
+	} else if (!none && fabs(match.fraction) > ROUNDING_ERROR) {
+		/* The accounts were opened with whole balances. */
+		response__fail(resp, OUTCOME_UNKNOWN, CAUSE_INVALID_VALUE,
+			       "the balances add up to %.6f", (double)match.value + match.fraction);
 	} else if (!none && match.has_value) {
 		resp->value = resp->token = match.value;
 		resp->found = true;
