@@ -59,6 +59,8 @@ like "so does an address among other targets, which would be spared" "192.0.2.3.
 	"$("$CHAOS" inject reset --to 192.0.2.3 --to "netns:$B" -- true 2>&1)"
 like "... also if they are isolated" "192.0.2.3. is known only by address" \
 	"$("$CHAOS" inject partition --isolate "netns:$B" --isolate 192.0.2.3 -- true 2>&1)"
+like "... and so does a pair of addresses beside one that can be hit" "between which it cannot act" \
+	"$("$CHAOS" inject reset --from 198.51.100.1 --to 198.51.100.2 --to "netns:$B" -- true 2>&1)"
 "${reset[@]}" -- no-such-program 2>/dev/null
 is "a command that does not exist" 127 $?
 

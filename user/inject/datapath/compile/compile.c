@@ -1720,6 +1720,36 @@ static bool set_is_local(const struct compiler *c, uint32_t set)
 	return false;
 }
 
+static bool is_remote_address(const struct compiler *c, uint32_t member)
+{
+	return !c->member_local[member] && c->plan->members[member].n_prefixes;
+}
+
+/* The other pairs of the edge would be hit, and the fault would seem to work. */
+static int check_address_pairs(struct compiler *c, const struct set_edge *e)
+{
+	size_t n_from, n_to;
+	const uint32_t *from = numbers__get(&c->sets, e->from, &n_from);
+	const uint32_t *to = numbers__get(&c->sets, e->to, &n_to);
+	size_t tried = 0;
+
+	/* Of two senders, at least one differs from any receiver. */
+	for (size_t i = 0; i < n_from && tried < 2; i++) {
+		if (!is_remote_address(c, from[i]))
+			continue;
+		tried++;
+		for (size_t k = 0; k < n_to; k++)
+			if (to[k] != from[i] && is_remote_address(c, to[k]))
+				return err__set(
+					c->err, -EINVAL,
+					"fault `%s`: `%s` and `%s` both have addresses outside the selected namespaces, between which it cannot act; select one of them by its namespace; this machine is `netns:/proc/self/ns/net`, with `allowHost: true` or --allow-host",
+					c->plan->faults[e->fault].name,
+					c->plan->members[from[i]].name,
+					c->plan->members[to[k]].name);
+	}
+	return 0;
+}
+
 static const char *side_name(const struct compiler *c, uint32_t set, char *buf, size_t size)
 {
 	const uint32_t *v;
@@ -1777,6 +1807,8 @@ static int check_edge(struct compiler *c, const struct csr *set_groups, const st
 			"fault `%s`: neither %s nor %s is on this host: faults act in the network namespace of at least one side",
 			f->name, side_name(c, e->from, from, sizeof(from)),
 			side_name(c, e->to, to, sizeof(to)));
+	if (!any && !c->in->recompile && !c->plan->dynamic && check_address_pairs(c, e))
+		return -EINVAL;
 	if (!(f->rule.types & CHAOS_BIT_PARTITION) || any || e->from == e->to || c->plan->dynamic ||
 	    spans_several_netns(c, e))
 		return 0;
