@@ -94,6 +94,24 @@ like "the workload sends the same POST" '^        body: ".."a.": ."[$][$]x."}"' 
 like "their server is a dependency" "^    - .name: $B-down" "$out"
 kill "$abrupt"
 
+ip netns exec "$A" python3 -c 'import http.server
+seen = set()
+class Handler(http.server.BaseHTTPRequestHandler):
+    def do_POST(self):
+        body = self.rfile.read(int(self.headers["Content-Length"]))
+        self.send_response_only(409 if body in seen else 201)
+        self.end_headers()
+        seen.add(body)
+http.server.HTTPServer(("", 8087), Handler).serve_forever()' &
+unique=$!
+bg+=("$unique")
+check "a service that rejects duplicates listens" wait_until 120 listens 8087
+like "a body that it accepts only once is refused" "status 409; make each one unique" \
+	"$(nsenter --net="/run/netns/$A" "$CHAOS" init "pid:$unique" --url http://localhost:8087/ --data a 2>&1)"
+init "a unique body" "pid:$unique" --url http://localhost:8087/ --data "a\${uuid}"
+like "it stays unique in the file" '^        body: "a[$].uuid."$' "$out"
+kill "$unique"
+
 # The proxy reaches the service through a Unix socket, so no TCP connection leads there.
 ip netns exec "$A" python3 -c 'import http.server, socket, socketserver, sys
 redis = socket.create_connection(("192.0.2.2", 6379))

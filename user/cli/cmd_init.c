@@ -62,7 +62,7 @@ static const struct argp_option options[] = {
 	{"url", CLI_INTO(struct init_args, url), "URL", 0,
 	 "the request that users send, with http, https, grpc or grpcs; choose one that uses the dependencies (default: /, /health or /healthz of the likeliest HTTP front end)"},
 	{"data", CLI_INTO(struct init_args, body), "BODY", 0,
-	 "make that request a POST with this body, which may be empty; init sends up to 50 of them"},
+	 "make that request a POST with this body, which may be empty; ${uuid} in it is unique to each request; init sends up to 50 of them"},
 	{0},
 };
 
@@ -331,7 +331,7 @@ static void add_http_workload(struct text *t, const struct survey *v)
 	if (v->body && *v->body) {
 		text__add(t, "        body: ");
 		add_scalar(t, v->body);
-		text__add(t, "  # ${uuid} in it would differ between requests\n");
+		text__add(t, "\n");
 	}
 	if (v->grpc)
 		text__add(
@@ -535,6 +535,11 @@ static int command(int argc, char **argv)
 		return cli__fail(EXIT_USAGE, &err);
 	if (v.response.status < 0 && !v.guessed)
 		return refuse_url(a.url, v.response.status);
+	if (a.body && (v.repeat_status == 400 || v.repeat_status == 409 || v.repeat_status == 422))
+		return cli__error(
+			EXIT_USAGE,
+			"%s accepted the POST once, and then responded with status %d; make each one unique, as in `--data '{\"id\": \"${uuid}\"}'`",
+			a.url, v.repeat_status);
 	target = default_target(&v);
 	if (!target && a.url)
 		return cli__error(
@@ -553,6 +558,10 @@ static int command(int argc, char **argv)
 		fprintf(stderr,
 			"chaos: warning: GET %s responds with status %d; if it takes a POST, add `--data BODY`\n",
 			v.url, v.response.status);
+	if (a.body && (v.response.status / 100 == 4 || v.repeat_status) && !cli_quiet)
+		fprintf(stderr,
+			"chaos: warning: POST %s responds with status %d, and so may have no effect; check the body, or make it unique with ${uuid}\n",
+			v.url, v.repeat_status ?: v.response.status);
 	if (v.grpc && v.response.grpc_status != GRPC_OK && !cli_quiet)
 		fprintf(stderr,
 			"chaos: warning: the health check of %s responds with %s; set `method` or `token` in the workload, and remove any `expect_status`\n",

@@ -155,11 +155,14 @@ static int send_grpc(const struct survey_request *q, const char *server)
 
 static int send_http(const struct survey_request *q, const char *url)
 {
+	struct request_variables unique = {.run = request_variables__new_run()};
+	_cleanup_free_ char *body =
+		q->body ? request_variables__expand(&unique, q->body, NULL) : NULL;
 	/* The workload will have the same headers. */
 	const struct http_request rq = {
 		.url = url,
-		.body = q->body,
-		.headers = http__headers(&(struct http_options){0}, NULL, q->body, NULL, NULL)};
+		.body = body,
+		.headers = http__headers(&(struct http_options){0}, NULL, body, NULL, NULL)};
 	_cleanup_(http__reset) struct http h;
 	int r;
 
@@ -297,13 +300,17 @@ static char *with_variable(const struct survey *v, const char *url)
 	return xasprintf("%s${%s.ip}%s", scheme_of(url)->name, x->name, strrchr(url, ':'));
 }
 
-/* The user's URL or body has been sent as it stands, so the file must not expand anything in it. */
-static char *without_variables(const char *url)
+/* Returns a template that expands to @s, but with @unique keeps its ${uuid} and ${id}. */
+static char *without_variables(const char *s, bool unique)
 {
 	struct text t = {0};
 
-	for (; *url; url++)
-		text__add(&t, "%s%c", *url == '$' ? "$" : "", *url);
+	for (; *s; s++) {
+		const bool kept = unique && (!strncmp(s, "${uuid}", strlen("${uuid}")) ||
+					     !strncmp(s, "${id}", strlen("${id}")));
+
+		text__add(&t, "%s%c", *s == '$' && !kept ? "$" : "", *s);
+	}
 	return t.v ?: xstrdup("");
 }
 
@@ -665,6 +672,8 @@ static void send_requests(struct survey *v, const char *url, int n)
 
 		if (!is_throttled(&v->response, &r, scheme_of(url)->grpc))
 			v->response = r;
+		else
+			v->repeat_status = r.status;
 	}
 }
 
@@ -713,7 +722,7 @@ int survey__run(const char *const *selectors, size_t n, const char *url, const c
 
 	if (r)
 		return r;
-	before.body = body ? xstrdup(body) : NULL;
+	before.body = body ? without_variables(body, true) : NULL;
 	find_calls(&before, NULL);
 	if (url)
 		define_names(&before.services, url);
@@ -764,9 +773,10 @@ int survey__run(const char *const *selectors, size_t n, const char *url, const c
 		app_services__rename(&ret->services, ret->relevant);
 	if (!url)
 		return 0;
-	written = guess ? with_variable(ret, url) : without_variables(url);
+	written = guess ? with_variable(ret, url) : without_variables(url, false);
 	ret->url = workload_url(written);
-	ret->body = body ? without_variables(body) : NULL;
+	ret->body = TAKE_PTR(before.body);
+	ret->repeat_status = before.repeat_status;
 	ret->grpc = scheme_of(url)->grpc;
 	return 0;
 }

@@ -43,6 +43,7 @@ struct survey {
 	bool from_inside;		 /* it responds only in the namespace of @entry */
 	bool grpc;			 /* @url is that of a gRPC server */
 	struct survey_response response;
+	int repeat_status; /* of HTTP, if later requests were rejected unlike the first; or 0 */
 };
 
 /* True if @url starts with http://, https://, grpc:// or, for gRPC over TLS, grpcs://. */
