@@ -70,7 +70,7 @@ spec:
     - {name: long, at: 15s, for: 12s, partition: {isolate: n1}}
   observe:
     roles:
-      - {resource: slot, system: redis-cluster, slot: 4805, endpoints: [n1, n4], every: 50ms}
+      - {resource: slot, system: redis-cluster, endpoints: [n1, n4], every: 50ms}
     workloads:
       - {name: keys, system: redis-cluster, check: set, endpoints: [n1, n2, n3], clients: 3, rate: 100/s,
          wait_replicas: {if: cure, then: 1}}

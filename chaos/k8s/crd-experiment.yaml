@@ -3689,7 +3689,7 @@ spec:
                             minimum: 0
                             maximum: 16383
                             type: integer
-                            description: "With redis-cluster: the hash slot whose master is tracked. Default: 0."
+                            description: "With redis-cluster: the hash slot whose master is tracked. The workloads keep all their keys in the slot of the first such probe. Default: 0."
                           topic:
                             minLength: 1
                             type: string

@@ -167,7 +167,7 @@ static const struct option_def role_options[] = {
 	      .value_type = OPTION_STRING, .example = "kube-system/kube-scheduler",
 	      .help = "With lease: the Lease object, as NAMESPACE/NAME."),
 	FIELD("slot", UINT, probe_spec, config.slot, .lo = 0, .hi = 16383, .def = "0",
-	      .help = "With redis-cluster: the hash slot whose master is tracked."),
+	      .help = "With redis-cluster: the hash slot whose master is tracked. The workloads keep all their keys in the slot of the first such probe."),
 	FIELD("topic", CUSTOM, probe_spec, config.topic, .parse = parse_topic,
 	      .value_type = OPTION_STRING, .example = "orders",
 	      .help = "With kafka: track the leader of a partition of this topic, instead of the controller. With nats: the leader of this stream."),

@@ -18,6 +18,8 @@ void parse_faults(struct reader *r, const struct yaml_node *n, void *obj);
 
 /* Reports logs without consumers, once all workloads are parsed. */
 void parse_check_logs(struct reader *r);
+/* Gives the workloads the slot of the first role probe of a Redis cluster. */
+void parse_set_slots(struct experiment *e);
 
 /* These parse one list item into a new array element. */
 void parse_system(struct reader *r, const struct yaml_node *n, void *system);

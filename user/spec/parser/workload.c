@@ -657,6 +657,16 @@ static void check_own_topic(struct reader *r, size_t index)
 				x->name ?: "", w->topic.name);
 }
 
+void parse_set_slots(struct experiment *e)
+{
+	size_t k = 0;
+
+	while (k < e->n_roles && strcmp(e->roles[k].system ?: "", "redis-cluster") != 0)
+		k++;
+	for (size_t i = 0; k < e->n_roles && i < e->n_workloads; i++)
+		e->workloads[i].login.slot = e->roles[k].config.slot;
+}
+
 void parse_check_logs(struct reader *r)
 {
 	const struct experiment *e = r->e;

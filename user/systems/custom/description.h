@@ -40,6 +40,7 @@ extern const char *const custom_pattern_names[CUSTOM_PATTERNS];
 struct workload_login {
 	struct settings session;    /* SQL: variables that each session sets */
 	unsigned int wait_replicas; /* redis: those that must acknowledge a write */
+	unsigned int slot;	    /* redis-cluster: the hash slot of all keys */
 	char *sasl_mechanism;	    /* kafka */
 	char *user, *password, *database;
 	char *password_ref;   /* "SECRET/KEY": where a Kubernetes Secret has the password */

@@ -12,8 +12,8 @@
 /*
  * Redis Cluster gets the same commands, sent to the node that owns the key's slot. The client
  * learns that node from the errors MOVED and ASK, which imply that nothing was executed. If a node
- * is unreachable, the client returns to its seed node. All keys have the hash tag {chaos:NAME}, so
- * that the keys of a script are in one slot.
+ * is unreachable, the client returns to its seed node. All keys have a hash tag that puts them into
+ * the slot which the role probe tracks, so that a fault on the leader hits the data.
  */
 
 #define REDIRECTIONS_MAX 8
@@ -472,6 +472,10 @@ static bool redis_settings(void *store, struct settings *ret)
 
 	settings__add(ret, "wait_replicas", replicas ? SETTING_FILE : SETTING_DRIVER, "%u",
 		      replicas);
+	if (s->cluster)
+		settings__add(ret, "hash slot",
+			      s->store.spec.login->slot ? SETTING_FILE : SETTING_DRIVER, "%u",
+			      s->store.spec.login->slot);
 	for (size_t i = 0; i < ARRAY_SIZE(names); i++) {
 		struct response resp = {0};
 		_cleanup_reply_ redisReply *reply =
@@ -489,13 +493,42 @@ static bool redis_settings(void *store, struct settings *ret)
 /* A small set is returned in one reply, regardless of COUNT. */
 #define RESPONSE_MAX (4 * 1024 * 1024)
 
+/* The CRC-16/XMODEM of @tag modulo 16384, as the Redis Cluster specification defines it. */
+static unsigned int slot_of(const char *tag)
+{
+	uint16_t crc = 0;
+
+	for (; *tag; tag++) {
+		crc ^= (uint16_t)(*tag << 8);
+		for (int bit = 0; bit < 8; bit++)
+			crc = (uint16_t)(crc & 0x8000 ? crc << 1 ^ 0x1021 : crc << 1);
+	}
+	return crc % 16384;
+}
+
+/* Each slot is that of a number below 110,000. */
+static unsigned int tag_for(unsigned int slot)
+{
+	char tag[16];
+
+	for (unsigned int n = 0;; n++) {
+		snprintf(tag, sizeof(tag), "%u", n);
+		if (slot_of(tag) == slot)
+			return n;
+	}
+}
+
 static void redis_open(void *store)
 {
 	struct redis_store *s = store;
 	const struct store_spec *spec = &s->store.spec;
 
 	s->cluster = s->store.ops == &store_redis_cluster;
-	snprintf(s->key, sizeof(s->key), s->cluster ? "{chaos:%s}" : "chaos:%s", spec->name);
+	if (s->cluster)
+		snprintf(s->key, sizeof(s->key), "chaos:{%u}:%s", tag_for(spec->login->slot),
+			 spec->name);
+	else
+		snprintf(s->key, sizeof(s->key), "chaos:%s", spec->name);
 	snprintf(s->node, sizeof(s->node), "%s", spec->ip);
 	resp__init(&s->conn, s->node, spec->port, RESPONSE_MAX);
 	s->conn.tls = spec->tls;
