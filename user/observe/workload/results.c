@@ -138,10 +138,9 @@ static void complete_request(struct result_parser *p, const char *metric, double
 	    strcmp(metric, "http_req_duration") != 0)
 		return;
 	p->has_request = false;
-	if (p->untagged && !has_outcome) {
-		p->malformed++;
+	p->malformed += p->untagged && (!has_outcome || (value != 0 && x->cause != CAUSE_TIMEOUT));
+	if (p->untagged && !has_outcome)
 		return;
-	}
 	if (p->untagged && value == 0)
 		*x = (struct result){x->end_ns, x->duration_ns};
 	else if (p->untagged && x->cause != CAUSE_TIMEOUT)
@@ -176,6 +175,9 @@ static void parse_k6_sample(struct result_parser *p, const char *metric, const j
 		p->untagged = !json_object_get(tags, "status") &&
 			      !json_object_get(tags, "expected_response");
 		classify_http(tags, &x);
+		/* Only this tag tells a timeout from another failure without a response. */
+		p->malformed += !p->untagged && x.cause == CAUSE_CONNECTION &&
+				!json_object_get(tags, "error_code");
 		p->request = x;
 	} else if (!strcmp(metric, "grpc_req_duration")) {
 		p->has_grpc = true;

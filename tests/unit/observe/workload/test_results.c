@@ -221,6 +221,7 @@ static void k6_without_times_or_tags(void **state)
 		POINT("http_req_failed", 1, ""),
 		POINT("http_req_duration", 1, ""),
 		POINT("iterations", 1, ""),
+		POINT("http_req_duration", 2000, "\"status\":\"0\""),
 	};
 	struct collected c = {0};
 	struct result_parser p = {.found = collect, .arg = &c};
@@ -232,7 +233,8 @@ static void k6_without_times_or_tags(void **state)
 	assert_int_equal(c.v[1].duration_ns, 2 * NS_PER_S);
 	assert_int_equal(c.v[2].cause, CAUSE_NONE);
 	assert_int_equal(c.v[3].cause, CAUSE_OTHER);
-	assert_int_equal(p.malformed, 1);
+	/* One has no outcome, and two failures may have been timeouts. */
+	assert_int_equal(p.malformed, 3);
 }
 
 static const char report[] =
