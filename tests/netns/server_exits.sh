@@ -81,4 +81,14 @@ for n in 1 2; do
 done
 heal
 is "a server is watched again after a restart" 2 "$(jq '.servers.exits | length' "$tmp/twice/summary.json")" || diag "$(cat "$tmp/out")"
+serve "$B" 7000
+wait_until 30 echoes "$A" 192.0.2.2 7000
+ip netns exec "$A" "$CHAOS" run "$tmp/e.yaml" -o "$tmp/client" >"$tmp/out" 2>&1 &
+fault=$!
+wait_until 30 test -s "$tmp/client/events.jsonl"
+{ kill -KILL "$server" "${bg[-1]}" && wait "$server" "${bg[-1]}"; } 2>/dev/null
+wait_until 30 grep -q 'server_exit.*socat' "$tmp/client/events.jsonl"
+heal
+is "beside a program that listens, one that does not is no server" socat \
+	"$(jq -r 'select(.type == "server_exit") | .command' "$tmp/client/events.jsonl")" || diag "$(cat "$tmp/out")"
 finish

@@ -117,6 +117,48 @@ static void follow_restart(struct server_exits *x, const struct snapshot *s,
 	}
 }
 
+/* Returns whether the process @pid or one of its descendants has a socket that listens. */
+static bool listens(const struct snapshot *s, pid_t pid)
+{
+	for (size_t i = 0; i < s->n_owners; i++) {
+		const struct discover_owner *o = &s->owners[i];
+		const struct discover_process *p = &s->processes[o->process];
+
+		/* The limit guards against a cycle of pids that were reused while they were read. */
+		for (int depth = 0;
+		     p && depth < 32 && s->netns[o->netns].sockets[o->socket].listening; depth++) {
+			if (p->pid == pid)
+				return true;
+			p = snapshot__process(s, p->ppid);
+		}
+	}
+	return false;
+}
+
+/*
+ * Anybody may run a client such as ping in a namespace. So if some of its programs listen, only they
+ * are servers. They are those from index @first on. @sockets is loaded when it is first needed.
+ */
+static void drop_clients(struct server_exits *x, size_t first, struct snapshot *sockets)
+{
+	struct error ignored = {0};
+	size_t n = first;
+
+	if (x->n - first < 2)
+		return;
+	if (!sockets->n_netns && !snapshot__take("", sockets, &ignored))
+		snapshot__load(sockets, SNAPSHOT_SOCKETS);
+	for (size_t i = first; i < x->n; i++)
+		if (listens(sockets, x->v[i].pid)) {
+			const struct watched_server server = x->v[i];
+
+			x->v[i] = x->v[n];
+			x->v[n++] = server;
+		}
+	while (n > first && x->n > n)
+		safe_close(x->v[--x->n].pidfd);
+}
+
 static void add_servers(struct server_exits *x, const struct snapshot *s,
 			const struct selector *selector, const char *endpoint)
 {
@@ -143,13 +185,14 @@ bool server_exits__can_watch(const struct selector *s)
 struct server_exits *server_exits__new(const struct selection *sel, struct journal *journal)
 {
 	/* The selection has no snapshot if it needs none, as for namespaces with a name. */
-	_cleanup_(snapshot__reset) struct snapshot own = {0};
+	_cleanup_(snapshot__reset) struct snapshot own = {0}, sockets = {0};
 	const struct snapshot *s = sel->needs_snapshot ? &sel->snapshot : NULL;
 	struct server_exits x = {.journal = journal}, *ret;
 	struct error err = {0};
 
 	for (size_t i = 0; i < sel->n && journal__dir(journal); i++) {
 		const struct selection_member *m = &sel->v[i];
+		const size_t first = x.n;
 
 		if (!server_exits__can_watch(m->selector) ||
 		    !experiment__is_here(sel->e, m->selector))
@@ -158,6 +201,8 @@ struct server_exits *server_exits__new(const struct selection *sel, struct journ
 			break;
 		s = s ?: &own;
 		add_servers(&x, s, m->selector, sel->e->endpoints[m->endpoint].name);
+		if (m->selector->kind == SELECTOR_NETNS)
+			drop_clients(&x, first, &sockets);
 	}
 	if (!x.n)
 		return NULL;
