@@ -229,6 +229,8 @@ enum snapshot_detail {
  * entered. The calling thread enters each namespace for a moment.
  */
 void snapshot__load(struct snapshot *s, enum snapshot_detail detail);
+/* The same without reading every file descriptor of the host, which takes most of the time. */
+void snapshot__load_without_owners(struct snapshot *s, enum snapshot_detail detail);
 
 /*
  * A connection that ends with a reset leaves no socket in TIME_WAIT, so two snapshots miss it. The

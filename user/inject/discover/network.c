@@ -370,9 +370,14 @@ static void *load_all(void *arg)
 	return NULL;
 }
 
-void snapshot__load(struct snapshot *s, enum snapshot_detail detail)
+void snapshot__load_without_owners(struct snapshot *s, enum snapshot_detail detail)
 {
 	netns__visit(load_all, &(struct load_request){s, detail});
+}
+
+void snapshot__load(struct snapshot *s, enum snapshot_detail detail)
+{
+	snapshot__load_without_owners(s, detail);
 	if (detail != SNAPSHOT_LINKS)
 		find_owners(s);
 }

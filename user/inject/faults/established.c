@@ -81,13 +81,27 @@ static int reset_connections(const struct established *set, const struct snapsho
 	return e.error;
 }
 
+/* Returns whether a member is only some processes of its namespace. */
+static bool selects_sockets(const struct dp_plan *p)
+{
+	for (size_t i = 0; i < p->n_members; i++)
+		for (size_t k = 0; k < p->members[i].n_instances; k++)
+			if (p->members[i].instances[k].by_socket)
+				return true;
+	return false;
+}
+
 struct established *established__list(const struct inject_context *ctx, size_t fault)
 {
 	struct established *set = xcalloc(1, sizeof(*set));
 
 	*set = (struct established){.ctx = ctx, .fault = fault};
-	if (!snapshot__take("", &set->snapshot, &set->err))
+	if (snapshot__take("", &set->snapshot, &set->err))
+		return set;
+	if (ctx->e->faults[fault].types & CHAOS_BIT_RESET && selects_sockets(&ctx->plan->dp))
 		snapshot__load(&set->snapshot, SNAPSHOT_TRAFFIC);
+	else
+		snapshot__load_without_owners(&set->snapshot, SNAPSHOT_TRAFFIC);
 	return set;
 }
 
