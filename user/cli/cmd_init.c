@@ -73,7 +73,8 @@ static void add_scalar(struct text *t, const char *s)
 {
 	json_auto_t *string = json_string(s);
 	_cleanup_free_ char *quoted = json_dumps(string, JSON_ENCODE_ANY);
-	bool plain = isalpha((unsigned char)*s) && s[strlen(s) - 1] != ':';
+	bool plain =
+		isalpha((unsigned char)*s) && s[strlen(s) - 1] != ':' && strcasecmp(s, "null") != 0;
 
 	for (const char *p = s; *p; p++)
 		plain &= isalnum((unsigned char)*p) || strchr(":/._-@", *p);

@@ -50,6 +50,8 @@ static void a_hundred_thousand_members(void **state)
 		else
 			world__on_side(&e->from, m);
 	}
+	/* Only in a cluster may both sides have members that are known by address. */
+	w->plan.dynamic = true;
 	compile_timed(w, "100,000 members in one cut");
 	assert_int_equal(w->out.n_idents, n + 1);
 	assert_int_equal(w->numbers.groups.n,
