@@ -614,6 +614,15 @@ check "both sides of the fault are accepted" spared 'from: app, to: db, delay: 1
 check "and this machine as an endpoint" spared "$isolate" "$ping" 'app: ssh:m3, here: {netns: /proc/self/ns/net}'
 check "and clients on each side" spared "$isolate" 'workloads: [{name: own, system: redis, check: set, endpoints: [db, app]}]'
 
+# The server closes no idle connection, and this client sends nothing.
+on m1 timeout 100 bash -c 'exec 3<>/dev/tcp/10.77.0.2/6379 && echo connected && cat <&3' >"$d/idle" 2>&1 &
+idle=$!
+wait_until 60 grep -q connected "$d/idle"
+out=$(chaos inject reset --connections existing --from ssh:m1 --to ssh:m2 --for 2s)
+is "an idle connection between two machines is reset" 0 $? || diag "$out"
+wait "$idle"
+is "and its client learns of that" 1 $?
+
 # ---- jump hosts ----
 
 # Neither end of the control connection knows the hop from the controller to m3, which is no endpoint. Its socket

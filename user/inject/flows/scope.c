@@ -435,8 +435,8 @@ static bool is_exempt(const struct scope_run *r, uint8_t proto, const struct flo
 	for (size_t i = 0; i < r->n_exempts; i++) {
 		const struct scope_exempt *x = &r->exempts[i];
 
-		if (addr__equal(&x->addr, &e->addr) &&
-		    (!x->port || (x->port == e->port && x->proto == proto)))
+		if (addr__equal(&x->addr, &e->addr) && x->proto == proto &&
+		    (!x->port || x->port == e->port))
 			return true;
 	}
 	return false;

@@ -218,17 +218,21 @@ static bool are_responses(const struct plan *p, const struct dp_fault *f, size_t
 /*
  * The receiver's machine applies it, as a loss on the wire would, unless the receiver has no
  * machine, or the sender is a part of its machine that only that machine can identify, or all
- * packets of the sender share a rate.
+ * packets of the sender share a rate. The RST of an idle connection is counted by the machine that
+ * aborts it too, because the other one may still be listing its connections.
  */
 static bool applies_here(const struct plan *p, const struct dp_fault *f, size_t from_member,
 			 size_t to_member)
 {
 	const struct selector *from = selector_of(p, from_member), *to = selector_of(p, to_member);
+	const struct fault *spec = &p->e->faults[f - p->dp.faults];
+	const bool aborts = spec->match.existing && spec->types == CHAOS_BIT_RESET;
 	bool at_sender = !selector__machine(to);
 
 	if (!at_sender && selector__machine(from))
-		at_sender = to->whole_machine ? !from->whole_machine || f->rule.rate.per_sender
-					      : are_responses(p, f, from_member, to_member);
+		at_sender = to->whole_machine
+				    ? !from->whole_machine || f->rule.rate.per_sender || aborts
+				    : are_responses(p, f, from_member, to_member);
 	return experiment__is_here(p->e, at_sender ? from : to);
 }
 
