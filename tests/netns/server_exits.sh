@@ -86,9 +86,10 @@ wait_until 30 echoes "$A" 192.0.2.2 7000
 ip netns exec "$A" "$CHAOS" run "$tmp/e.yaml" -o "$tmp/client" >"$tmp/out" 2>&1 &
 fault=$!
 wait_until 30 test -s "$tmp/client/events.jsonl"
-{ kill -KILL "$server" "${bg[-1]}" && wait "$server" "${bg[-1]}"; } 2>/dev/null
-wait_until 30 grep -q 'server_exit.*socat' "$tmp/client/events.jsonl"
+{ kill -KILL "$server" && wait "$server"; } 2>/dev/null
+wait_until 30 grep -q server_exit "$tmp/client/events.jsonl"
 heal
-is "beside a program that listens, one that does not is no server" socat \
-	"$(jq -r 'select(.type == "server_exit") | .command' "$tmp/client/events.jsonl")" || diag "$(cat "$tmp/out")"
+is "beside a program that listens, one that does not may be a client" "null true" \
+	"$(jq .servers.crashed "$tmp/client/summary.json") $(jq 'select(.type == "server_exit") | .may_be_client' "$tmp/client/events.jsonl")" ||
+	diag "$(cat "$tmp/out")"
 finish

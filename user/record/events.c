@@ -658,6 +658,7 @@ static const struct field_spec server_exit[] = {
 	{"signal", STRING, .help = "The signal that terminated it, such as SIGKILL."},
 	{"last", STRING, .help = "The last five lines of its output."},
 	{"fault", STRING, .help = "The fault that terminated it; without one, it exited by itself."},
+	{"may_be_client", BOOL, .help = "At the start it listened on no port, unlike another program of its network namespace."},
 	{0},
 };
 

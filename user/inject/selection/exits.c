@@ -13,6 +13,7 @@
 
 #include <string.h>
 #include <sys/ioctl.h>
+#include <sys/wait.h>
 
 /* This bounds the cost of polling if a selector matches a whole host. */
 enum { SERVERS_MAX = 256 };
@@ -28,7 +29,7 @@ struct watched_server {
 	uint64_t argv_hash; /* identifies its replacement after a restart */
 	/* Arguments are not recorded, because they may contain secrets. */
 	char comm[DISCOVER_COMM];
-	bool gone;
+	bool may_be_client, gone;
 	int64_t gone_ns;
 };
 
@@ -136,43 +137,49 @@ static bool listens(const struct snapshot *s, pid_t pid)
 }
 
 /*
- * Anybody may run a client such as ping in a namespace. So if some of its programs listen, only they
- * are servers. They are those from index @first on. @sockets is loaded when it is first needed.
+ * Anybody may run a client such as ping in a namespace. But a program that does not listen beside
+ * one that does may also be a worker, or a server that is still starting. So it is only marked.
+ * @sockets is loaded when it is first needed.
  */
-static void drop_clients(struct server_exits *x, size_t first, struct snapshot *sockets)
+static void mark_clients(struct server_exits *x, size_t first, const pid_t *programs, size_t n,
+			 struct snapshot *sockets)
 {
 	struct error ignored = {0};
-	size_t n = first;
+	bool any = false;
 
-	if (x->n - first < 2)
+	if (n < 2)
 		return;
 	if (!sockets->n_netns && !snapshot__take("", sockets, &ignored))
 		snapshot__load(sockets, SNAPSHOT_SOCKETS);
-	for (size_t i = first; i < x->n; i++)
-		if (listens(sockets, x->v[i].pid)) {
-			const struct watched_server server = x->v[i];
-
-			x->v[i] = x->v[n];
-			x->v[n++] = server;
-		}
-	while (n > first && x->n > n)
-		safe_close(x->v[--x->n].pidfd);
+	for (size_t i = 0; i < n && !any; i++)
+		any = listens(sockets, programs[i]);
+	for (size_t i = first; i < x->n && any; i++)
+		x->v[i].may_be_client = !listens(sockets, x->v[i].pid);
 }
 
 static void add_servers(struct server_exits *x, const struct snapshot *s,
-			const struct selector *selector, const char *endpoint)
+			const struct selector *selector, const char *endpoint,
+			struct snapshot *sockets)
 {
 	_cleanup_(discover_match__reset) struct discover_match m = {0};
+	_cleanup_free_ pid_t *programs = NULL;
+	const size_t first = x->n;
 	struct error err = {0};
+	size_t n = 0;
 
 	if (discover__match(s, selector->query, &m, &err))
 		return;
 	for (size_t i = 0; i < m.n_processes && x->n < SERVERS_MAX; i++) {
 		const struct discover_process *p = &s->processes[m.processes[i]];
 
-		if (!find(x, p->pid) && is_server(s, selector->kind, &m, p))
+		if (!is_server(s, selector->kind, &m, p))
+			continue;
+		*ARRAY_ADD(programs, n) = p->pid;
+		if (!find(x, p->pid))
 			*ARRAY_ADD(x->v, x->n) = watch(p, selector, endpoint);
 	}
+	if (selector->kind == SELECTOR_NETNS)
+		mark_clients(x, first, programs, n, sockets);
 }
 
 bool server_exits__can_watch(const struct selector *s)
@@ -192,7 +199,6 @@ struct server_exits *server_exits__new(const struct selection *sel, struct journ
 
 	for (size_t i = 0; i < sel->n && journal__dir(journal); i++) {
 		const struct selection_member *m = &sel->v[i];
-		const size_t first = x.n;
 
 		if (!server_exits__can_watch(m->selector) ||
 		    !experiment__is_here(sel->e, m->selector))
@@ -200,9 +206,7 @@ struct server_exits *server_exits__new(const struct selection *sel, struct journ
 		if (!s && snapshot__take("", &own, &err))
 			break;
 		s = s ?: &own;
-		add_servers(&x, s, m->selector, sel->e->endpoints[m->endpoint].name);
-		if (m->selector->kind == SELECTOR_NETNS)
-			drop_clients(&x, first, &sockets);
+		add_servers(&x, s, m->selector, sel->e->endpoints[m->endpoint].name, &sockets);
 	}
 	if (!x.n)
 		return NULL;
@@ -234,6 +238,12 @@ void server_exits__attribute(struct server_exits *x, pid_t pid, const char *faul
 		w->fault = fault;
 }
 
+static bool is_crash(int signal)
+{
+	return signal == SIGSEGV || signal == SIGABRT || signal == SIGBUS || signal == SIGILL ||
+	       signal == SIGFPE;
+}
+
 /* @status is as from waitpid(), or -1 if it is unknown. */
 static void record(struct server_exits *x, struct watched_server *w, int status)
 {
@@ -241,6 +251,9 @@ static void record(struct server_exits *x, struct watched_server *w, int status)
 
 	fields__string(o, "command", w->comm);
 	fields__exit_status(o, status);
+	/* These signals come from a bug, which matters in any program of the endpoint. */
+	if (w->may_be_client && !(status >= 0 && WIFSIGNALED(status) && is_crash(WTERMSIG(status))))
+		json_object_set_new(o, "may_be_client", json_true());
 	journal__event(x->journal, EVENT_SERVER_EXIT,
 		       w->gone ? w->gone_ns : journal__now(x->journal), o);
 	w->pid = 0;

@@ -596,6 +596,12 @@ static void explain_exit_status(const struct metric_at *at, struct text *t)
 {
 	const struct history_node_event *e = exit_without_status(at->a->h);
 
+	if (e->may_be_client)
+		return text__add(
+			t,
+			"%.60s exited on %s at %s (%s), but listened on no port and may be only a client; select the servers by process, or set `allow: [servers.crashed]`",
+			e->command ?: "a program", history__node(at->a->h, e->node),
+			as_time(e->t_ns).v, e->status);
 	text__add(
 		t,
 		"%.60s exited on %s at %s, and its exit status could not be read; `allow: [servers.crashed]` accepts that",

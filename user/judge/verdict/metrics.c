@@ -1518,7 +1518,7 @@ const struct metric metric_table[] = {
 	 .help = "Servers that exited unexpectedly, by a signal or with a non-zero status. "
 		 "A server that is restarted with the same arguments is watched again. "
 		 "Only main processes count, not the workers that they fork and restart; select a worker by `pid:` to watch it. "
-		 "Of several programs in a `netns`, only those count that listen on a port, if any does.",
+		 "In a `netns` with a program that listens, one that does not may be a client: unless a signal such as SIGSEGV ends it, its exit makes this unknown.",
 	 .needs = {&need_servers, &need_exit_status},
 	 .if_absent =
 		 "a server has exited, and its exit status could not be read; `allow: [servers.crashed]` accepts that",

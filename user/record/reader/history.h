@@ -507,7 +507,8 @@ struct history_node_event {
 	const char *output_tail;	      /* last lines of its output, or NULL */
 	/* "server_exit": the fault that terminated it; NULL: it exited by itself */
 	const char *fault;
-	bool status_unknown;
+	bool status_unknown; /* also if @may_be_client: its status says nothing about a server */
+	bool may_be_client;
 };
 
 /* A line of a log. Sorted by time. */

@@ -632,6 +632,9 @@ static void parse_server_exit(struct event_parser *ep, struct history *h, const 
 	e->status_unknown = !e->status && !json_is_integer(json_object_get(o, "status"));
 	if (!e->status)
 		e->status = event__intern(ep, e->status_unknown ? "unknown exit status" : status);
+	e->may_be_client = json_is_true(json_object_get(o, "may_be_client")) &&
+			   strcmp(e->status, "exit status 0") != 0;
+	e->status_unknown |= e->may_be_client;
 }
 
 static void parse_cleared(struct event_parser *ep, const json_t *o, struct history_fault_event *e)
