@@ -181,6 +181,8 @@ static void parse_k6_sample(struct result_parser *p, const char *metric, const j
 		p->request = x;
 	} else if (!strcmp(metric, "grpc_req_duration")) {
 		p->has_grpc = true;
+		/* Without this tag, every call would seem to have succeeded. */
+		p->malformed += !json_object_get(tags, "status");
 		classify_grpc(tags, &x);
 		p->found(&x, p->arg);
 	} else if (!strcmp(metric, "dropped_iterations")) {

@@ -235,6 +235,8 @@ static void k6_without_times_or_tags(void **state)
 	assert_int_equal(c.v[3].cause, CAUSE_OTHER);
 	/* One has no outcome, and two failures may have been timeouts. */
 	assert_int_equal(p.malformed, 3);
+	assert_true(parse(&p, POINT("grpc_req_duration", 1, "")));
+	assert_int_equal(p.malformed, 4);
 }
 
 static const char report[] =
