@@ -106,7 +106,7 @@ http.server.HTTPServer(("", 8087), Handler).serve_forever()' &
 unique=$!
 bg+=("$unique")
 check "a service that rejects duplicates listens" wait_until 120 listens 8087
-like "a body that it accepts only once is refused" "status 409; make each one unique" \
+like "a body that it accepts only once is refused" "status 409; .* make each one unique" \
 	"$(nsenter --net="/run/netns/$A" "$CHAOS" init "pid:$unique" --url http://localhost:8087/ --data a 2>&1)"
 init "a unique body" "pid:$unique" --url http://localhost:8087/ --data "a\${uuid}"
 like "it stays unique in the file" '^        body: "a[$].uuid."$' "$out"

@@ -536,11 +536,12 @@ static int command(int argc, char **argv)
 		return cli__fail(EXIT_USAGE, &err);
 	if (v.response.status < 0 && !v.guessed)
 		return refuse_url(a.url, v.response.status);
-	if (a.body && (v.repeat_status == 400 || v.repeat_status == 409 || v.repeat_status == 422))
+	status = v.repeat_status ?: v.response.status;
+	if (a.body && (status == 400 || status == 409 || status == 422))
 		return cli__error(
 			EXIT_USAGE,
-			"%s accepted the POST once, and then responded with status %d; make each one unique, as in `--data '{\"id\": \"${uuid}\"}'`",
-			a.url, v.repeat_status);
+			"%s rejects the POST, or its repetition, with status %d; check the body, or make each one unique, as in `--data '{\"id\": \"${uuid}\"}'`",
+			a.url, status);
 	target = default_target(&v);
 	if (!target && a.url)
 		return cli__error(
@@ -562,7 +563,7 @@ static int command(int argc, char **argv)
 	if (a.body && (v.response.status / 100 == 4 || v.repeat_status) && !cli_quiet)
 		fprintf(stderr,
 			"chaos: warning: POST %s responds with status %d, and so may have no effect; check the body, or make it unique with ${uuid}\n",
-			v.url, v.repeat_status ?: v.response.status);
+			v.url, status);
 	if (v.grpc && v.response.grpc_status != GRPC_OK && !cli_quiet)
 		fprintf(stderr,
 			"chaos: warning: the health check of %s responds with %s; set `method` or `token` in the workload, and remove any `expect_status`\n",

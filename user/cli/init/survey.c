@@ -69,6 +69,20 @@ static char *workload_url(const char *url)
 	return xasprintf("%s%.*s", s->in_file, (int)strcspn(rest, s->grpc ? "/" : ""), rest);
 }
 
+/* Returns a template that expands to @s, except for its ${uuid} and ${id}. */
+static char *to_template(const char *s)
+{
+	struct text t = {0};
+
+	for (; *s; s++) {
+		const bool kept = !strncmp(s, "${uuid}", strlen("${uuid}")) ||
+				  !strncmp(s, "${id}", strlen("${id}"));
+
+		text__add(&t, "%s%c", *s == '$' && !kept ? "$" : "", *s);
+	}
+	return t.v ?: xstrdup("");
+}
+
 struct survey_request {
 	const char *url, *body;
 	int64_t timeout_ns;
@@ -158,11 +172,15 @@ static int send_http(const struct survey_request *q, const char *url)
 	struct request_variables unique = {.run = request_variables__new_run()};
 	_cleanup_free_ char *body =
 		q->body ? request_variables__expand(&unique, q->body, NULL) : NULL;
+	_cleanup_free_ char *template = to_template(url);
+	_cleanup_free_ char *expanded = request_variables__expand(&unique, template, NULL);
+	const char *method = body ? "POST" : NULL;
 	/* The workload will have the same headers. */
 	const struct http_request rq = {
-		.url = url,
-		.body = body,
-		.headers = http__headers(&(struct http_options){0}, NULL, body, NULL, NULL)};
+		.url = expanded,
+		.method = method,
+		.body = body && *body ? body : NULL,
+		.headers = http__headers(&(struct http_options){0}, method, body, NULL, NULL)};
 	_cleanup_(http__reset) struct http h;
 	int r;
 
@@ -298,20 +316,6 @@ static char *with_variable(const struct survey *v, const char *url)
 	if (!x || !x->own_netns || v->from_inside || x->replicated)
 		return xstrdup(url);
 	return xasprintf("%s${%s.ip}%s", scheme_of(url)->name, x->name, strrchr(url, ':'));
-}
-
-/* Returns a template that expands to @s, but with @unique keeps its ${uuid} and ${id}. */
-static char *without_variables(const char *s, bool unique)
-{
-	struct text t = {0};
-
-	for (; *s; s++) {
-		const bool kept = unique && (!strncmp(s, "${uuid}", strlen("${uuid}")) ||
-					     !strncmp(s, "${id}", strlen("${id}")));
-
-		text__add(&t, "%s%c", *s == '$' && !kept ? "$" : "", *s);
-	}
-	return t.v ?: xstrdup("");
 }
 
 static bool is_compose(const struct app_service *x)
@@ -722,7 +726,7 @@ int survey__run(const char *const *selectors, size_t n, const char *url, const c
 
 	if (r)
 		return r;
-	before.body = body ? without_variables(body, true) : NULL;
+	before.body = body ? to_template(body) : NULL;
 	find_calls(&before, NULL);
 	if (url)
 		define_names(&before.services, url);
@@ -773,7 +777,7 @@ int survey__run(const char *const *selectors, size_t n, const char *url, const c
 		app_services__rename(&ret->services, ret->relevant);
 	if (!url)
 		return 0;
-	written = guess ? with_variable(ret, url) : without_variables(url, false);
+	written = guess ? with_variable(ret, url) : to_template(url);
 	ret->url = workload_url(written);
 	ret->body = TAKE_PTR(before.body);
 	ret->repeat_status = before.repeat_status;
