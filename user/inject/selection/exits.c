@@ -17,6 +17,8 @@
 
 /* This bounds the cost of polling if a selector matches a whole host. */
 enum { SERVERS_MAX = 256 };
+/* The UDP socket of a client need not have a peer, but by default it has a port from this one on. */
+enum { EPHEMERAL_PORT = 32768 };
 /* The init process of a container may take seconds to reap an orphan. */
 #define REAP_NS (10 * NS_PER_S)
 
@@ -123,11 +125,13 @@ static bool listens(const struct snapshot *s, pid_t pid)
 {
 	for (size_t i = 0; i < s->n_owners; i++) {
 		const struct discover_owner *o = &s->owners[i];
+		const struct discover_socket *k = &s->netns[o->netns].sockets[o->socket];
 		const struct discover_process *p = &s->processes[o->process];
+		const bool serves = k->listening &&
+				    (k->proto == DISCOVER_TCP || k->local_port < EPHEMERAL_PORT);
 
 		/* The limit guards against a cycle of pids that were reused while they were read. */
-		for (int depth = 0;
-		     p && depth < 32 && s->netns[o->netns].sockets[o->socket].listening; depth++) {
+		for (int depth = 0; p && serves && depth < 32; depth++) {
 			if (p->pid == pid)
 				return true;
 			p = snapshot__process(s, p->ppid);
