@@ -43,6 +43,7 @@ static int64_t end_of(struct result_parser *p, double start, int64_t duration_ns
 static bool parse_operation(struct result_parser *p, const json_t *o, int64_t now_ns)
 {
 	const json_t *ok = json_object_get(o, "ok"), *start = json_object_get(o, "start");
+	const json_t *given = json_object_get(o, "cause");
 	const char *cause = json__text(o, "cause", ""), *test = json__text(o, "test", NULL);
 	struct result x = {.duration_ns = ns_of(json__number(o, "duration", 0)),
 			   .status = to_status(json__number(o, "status", 0)),
@@ -58,6 +59,9 @@ static bool parse_operation(struct result_parser *p, const json_t *o, int64_t no
 	x.end_ns = json_is_number(start)
 			   ? end_of(p, json_number_value(start), x.duration_ns, now_ns)
 			   : now_ns;
+	if (json__number(o, "duration", 0) < 0 ||
+	    (given && !json_is_string(given) && !json_is_null(given)))
+		return false;
 	if (json_is_false(ok)) {
 		x.cause = *cause ? CAUSE_NONE : CAUSE_ERROR_RESPONSE;
 		for (enum cause c = CAUSE_NOT_SENT; c <= CAUSE_WRONG_RESPONSE; c++)
@@ -126,6 +130,26 @@ static void classify_grpc(const json_t *tags, struct result *x)
 	snprintf(x->error, sizeof(x->error), "gRPC status %s", grpc_status_names[status]);
 }
 
+/*
+ * With `reflect: true`, k6 makes calls of its own, which have no name, and of which the first fails
+ * if the server has only v1alpha. If `systemTags` leave all calls without a name, such a failure may
+ * be a real one. So it counts as malformed until a call has a name.
+ */
+static bool is_reflection(struct result_parser *p, const json_t *tags)
+{
+	if (json_object_get(tags, "name") || json_object_get(tags, "method") ||
+	    json_object_get(tags, "service") || json_object_get(tags, "url")) {
+		p->malformed -= p->names_calls ? 0 : p->unnamed_failures;
+		p->names_calls = true;
+		return false;
+	}
+	if (p->names_calls || k6_tag(tags, "status") != GRPC_UNIMPLEMENTED)
+		return p->names_calls;
+	p->unnamed_failures++;
+	p->malformed++;
+	return true;
+}
+
 /* Completes the pending request with the sample that follows it. */
 static void complete_request(struct result_parser *p, const char *metric, double value)
 {
@@ -181,6 +205,8 @@ static void parse_k6_sample(struct result_parser *p, const char *metric, const j
 		p->request = x;
 	} else if (!strcmp(metric, "grpc_req_duration")) {
 		p->has_grpc = true;
+		if (is_reflection(p, tags))
+			return;
 		/* Without this tag, every call would seem to have succeeded. */
 		p->malformed += !json_object_get(tags, "status");
 		classify_grpc(tags, &x);

@@ -34,6 +34,8 @@ struct result_parser {
 	double peak_vus, last_vus[2]; /* the virtual users of k6, which it samples once a second */
 	int quiet_samples;	      /* of @last_vus, since an iteration last ended */
 	bool has_http, has_grpc;      /* k6 has reported such a request */
+	bool names_calls;	      /* a gRPC call of k6 has had a name */
+	int64_t unnamed_failures;     /* those before it, which may be reflection */
 	bool has_results;	      /* a line had one of the formats */
 	int64_t malformed; /* invalid lines that have the key `ok`, or k6's key `metric` */
 };

@@ -14,7 +14,13 @@
 #define GRPC_HEALTH_CHECK "grpc.health.v1.Health/Check"
 #define GRPC_FIELD_MAX ((1U << 29) - 1)
 
-enum { GRPC_OK = 0, GRPC_UNKNOWN = 2, GRPC_DEADLINE_EXCEEDED = 4, GRPC_STATUSES = 17 };
+enum {
+	GRPC_OK = 0,
+	GRPC_UNKNOWN = 2,
+	GRPC_DEADLINE_EXCEEDED = 4,
+	GRPC_UNIMPLEMENTED = 12,
+	GRPC_STATUSES = 17
+};
 extern const char *const grpc_status_names[GRPC_STATUSES + 1]; /* NULL-terminated */
 
 /* Returns the HTTP status that google.rpc.Code gives for @status, which is below GRPC_STATUSES. */

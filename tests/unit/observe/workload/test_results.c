@@ -239,6 +239,21 @@ static void k6_without_times_or_tags(void **state)
 	assert_int_equal(p.malformed, 4);
 }
 
+static void k6_reflection_is_no_request(void **state)
+{
+	struct collected c = {0};
+	struct result_parser p = {.found = collect, .arg = &c};
+
+	(void)state;
+	parse(&p, POINT("grpc_req_duration", 1, "\"status\":\"12\""));
+	assert_int_equal(p.malformed, 1);
+	parse(&p, POINT("grpc_req_duration", 1, "\"status\":\"12\",\"method\":\"Get\""));
+	parse(&p, POINT("grpc_req_duration", 1, "\"status\":\"12\""));
+	parse(&p, POINT("grpc_req_duration", 1, "\"status\":\"0\""));
+	assert_int_equal(p.malformed, 0);
+	assert_int_equal(c.n, 1);
+}
+
 static const char report[] =
 	"\xef\xbb\xbf<?xml version=\"1.0\"?><testsuite><!-- <testcase/> -->"
 	"<testcase classname='c' name='quick' time='1,25'/>"
@@ -316,6 +331,7 @@ int main(void)
 		cmocka_unit_test(k6_logs_a_failed_grpc_connection),
 		cmocka_unit_test(k6_says_whether_it_ramped_down),
 		cmocka_unit_test(k6_without_times_or_tags),
+		cmocka_unit_test(k6_reflection_is_no_request),
 		cmocka_unit_test(junit),
 		cmocka_unit_test(junit_messages_outside_of_the_attribute),
 		cmocka_unit_test(truncated_junit),
