@@ -152,6 +152,7 @@ cat >grpc.sh <<'END'
 echo 'level=error msg="GoError: refused" source=stacktrace'
 echo 'running (0m50.0s), 0/7 VUs, 1400 complete and 3 interrupted iterations'
 echo '{"type": "Point", "metric": "grpc_req_duration", "data": {"value": 1, "tags": {"status": "0"}}}' >k6.json
+for _ in 1 2 3; do echo '{"type": "Point", "metric": "iterations", "data": {"value": 1}}'; done >>k6.json
 END
 sed '/name: ms/,$d' timing.yaml >late.yaml
 cat >>late.yaml <<'END'
@@ -165,6 +166,7 @@ mv "my run" run
 is "the lines of an earlier run are ignored" ok "$(operations appends)"
 is "a failed connect of k6 counts with \`results\` too" "ok 200; unknown refused" "$(operations grpc)"
 like "iterations that k6's log calls interrupted are reported" 'workload .grpc. gave up at least 3 of' "$(cat run/summary.json)"
+like "and so are those without a gRPC call" 'workload .grpc. has iterations or failed checks' "$(cat run/summary.json)"
 is "a shell gets a path without spaces" "ok <testcase/>" "$(operations space) $(cat run/workloads/space.results)"
 sed -i "s/'true'/absent-program/" e.yaml
 like "a program that is not installed is refused" 'e.yaml:[0-9:]+ .absent-program. is not in PATH' "$("$CHAOS" check e.yaml 2>&1)"

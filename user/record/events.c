@@ -304,6 +304,7 @@ static const struct field_spec command[] = {
 	{"too_long", BOOL, .help = "An operation had a longer duration than the command had run."},
 	{"buffered", BOOL, .help = "Most of its JSON lines without `start` arrived in batches."},
 	{"overwritten", BOOL, .help = "It overwrote or replaced the results that it had written, so some may be missing."},
+	{"unreported", BOOL, .help = "k6 has more iterations than gRPC calls, or a failed check but no failed call."},
 	{"exceptions", COUNT, .help = "Exceptions of its script that k6 has logged."},
 	{"unfinished", COUNT, .help = "Iterations that k6 gave up at its very end."},
 	{"malformed", COUNT, .help = "Lines that look like results, but could not be parsed."},

@@ -256,6 +256,11 @@ static void check_workloads(const struct history *h, struct evidence_gaps *d)
 				d->workloads, "",
 				"the command%s overwrote its results, so some may be missing; write ${results} only once, or use several files and a pattern in `results`",
 				of);
+		if (c->unreported)
+			add_reason(
+				d->workloads, "",
+				"the command%s has iterations or failed checks that no gRPC call accounts for, and k6 does not report a call that times out; use `system: grpc`, or write a JSON line for each call",
+				of);
 		/* A script may well throw once for each request that has failed. */
 		if (t[OP_REQUEST].n && c->exceptions > t[OP_REQUEST].n - t[OP_REQUEST].ok)
 			add_reason(

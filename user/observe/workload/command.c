@@ -64,7 +64,8 @@ struct command_run {
 	int64_t earlier;    /* operations in the files of `results` that precede the command */
 	int64_t exceptions; /* that k6 has logged */
 	int64_t given_up;   /* iterations, according to k6's log before any interruption */
-	bool has_junit, has_tests, full_load;
+	int64_t iterations; /* that k6 has finished */
+	bool has_junit, has_tests, full_load, has_failed_check;
 	size_t logged;
 	char last_line[160];
 };
@@ -267,6 +268,8 @@ static void finish_stream(struct command_run *s, struct result_stream *in)
 	 */
 	if (!in->is_output || in->parser.has_results)
 		s->malformed += s->interrupted_ns ? malformed : in->parser.malformed;
+	s->iterations += in->parser.iterations;
+	s->has_failed_check |= in->parser.has_failed_check;
 	s->full_load |= results__at_full_load(&in->parser);
 	if (!s->interrupted_ns)
 		s->unfinished += results__unfinished(&in->parser);
@@ -410,6 +413,13 @@ static int64_t active_until(const struct command_run *s, int64_t exited_ns)
 	return s->has_junit || s->has_tests || s->last_ns > end_ns ? s->last_ns : end_ns;
 }
 
+/* k6 writes no sample for a gRPC call whose own deadline has passed. */
+static bool lacks_grpc_calls(const struct command_run *s)
+{
+	return s->has_grpc && ((!s->has_http && s->iterations > s->operations) ||
+			       (s->has_failed_check && !s->job->shared->failures));
+}
+
 static void record_exit(const struct command_run *s, int64_t exited_ns, int status)
 {
 	struct journal *j = s->job->journal;
@@ -436,6 +446,8 @@ static void record_exit(const struct command_run *s, int64_t exited_ns, int stat
 		fields__bool(o, "buffered", true);
 	if (s->overwritten)
 		fields__bool(o, "overwritten", true);
+	if (lacks_grpc_calls(s))
+		fields__bool(o, "unreported", true);
 	if (s->exceptions)
 		fields__int(o, "exceptions", s->exceptions);
 	if (s->unfinished)

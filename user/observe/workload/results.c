@@ -137,8 +137,9 @@ static void classify_grpc(const json_t *tags, struct result *x)
  */
 static bool is_reflection(struct result_parser *p, const json_t *tags)
 {
+	/* The tag `service` is left out, because many scripts set it on all their samples. */
 	if (json_object_get(tags, "name") || json_object_get(tags, "method") ||
-	    json_object_get(tags, "service") || json_object_get(tags, "url")) {
+	    json_object_get(tags, "url")) {
 		p->malformed -= p->names_calls ? 0 : p->unnamed_failures;
 		p->names_calls = true;
 		return false;
@@ -222,30 +223,51 @@ static void parse_k6_sample(struct result_parser *p, const char *metric, const j
 		p->quiet_samples += p->quiet_samples < 2;
 	} else if (!strcmp(metric, "iterations")) {
 		p->quiet_samples = 0;
+		p->iterations++;
+	} else if (!strcmp(metric, "checks")) {
+		p->has_failed_check |= value == 0;
 	}
+}
+
+/* An exception in an async function begins like this, and has no `source`. */
+#define IN_PROMISE "\"Uncaught (in promise) "
+
+/* Returns what follows @text in the @n bytes of @line, or NULL. */
+static const char *after_text(const char *line, size_t n, const char *text)
+{
+	const char *at = memmem(line, n, text, strlen(text));
+
+	return at ? at + strlen(text) : NULL;
 }
 
 void results__parse_k6_log(const struct result_parser *p, const char *line, size_t n,
 			   int64_t now_ns)
 {
-	static const char start[] = "\"GoError: "; /* the message, as text or as JSON */
-	const char *at = p->has_grpc && !p->has_http ? memmem(line, n, start, strlen(start)) : NULL;
+	/* The message, as text or as JSON. */
+	const char *at =
+		after_text(line, n, "\"GoError: ") ?: after_text(line, n, IN_PROMISE "GoError: ");
 	struct result x = {now_ns, 0, CAUSE_CONNECTION};
 	_cleanup_free_ char *text = NULL;
+	size_t len = 0;
 
-	if (!at)
+	if (!at || !p->has_grpc || p->has_http)
 		return;
-	at += strlen(start);
 	text = xstrndup(at, (size_t)(line + n - at));
-	snprintf(x.error, sizeof(x.error), "%.*s", (int)strcspn(text, "\\\"\n"), text);
+	/* The message ends where its stack trace begins. */
+	for (const char *c = text; *c && !strchr("\"\n", *c) && len < sizeof(x.error) - 1; c++) {
+		if (*c == '\\' && *++c != '"')
+			break;
+		x.error[len++] = *c;
+	}
+	if (strstr(x.error, "deadline exceeded") || strstr(x.error, "i/o timeout"))
+		x.cause = CAUSE_TIMEOUT;
 	p->found(&x, p->arg);
 }
 
 bool results__is_k6_exception(const char *line, size_t n)
 {
-	static const char text[] = " source=stacktrace", json[] = "\"source\":\"stacktrace\"";
-
-	return memmem(line, n, text, strlen(text)) || memmem(line, n, json, strlen(json));
+	return after_text(line, n, " source=stacktrace") ||
+	       after_text(line, n, "\"source\":\"stacktrace\"") || after_text(line, n, IN_PROMISE);
 }
 
 int64_t results__k6_interrupted(const char *line, size_t n)

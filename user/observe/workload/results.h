@@ -36,6 +36,8 @@ struct result_parser {
 	bool has_http, has_grpc;      /* k6 has reported such a request */
 	bool names_calls;	      /* a gRPC call of k6 has had a name */
 	int64_t unnamed_failures;     /* those before it, which may be reflection */
+	int64_t iterations;	      /* that k6 has finished */
+	bool has_failed_check;	      /* of k6 */
 	bool has_results;	      /* a line had one of the formats */
 	int64_t malformed; /* invalid lines that have the key `ok`, or k6's key `metric` */
 };

@@ -172,6 +172,7 @@ struct history_workload {
 		bool too_long;	  /* an operation was older than the command */
 		bool buffered;	  /* its lines were read long after their operations */
 		bool overwritten; /* some of its results may not have been read */
+		bool unreported;  /* k6 may have left out gRPC calls */
 		int64_t exceptions;	 /* of a script of k6 */
 		int64_t malformed;	 /* lines of its results that could not be parsed */
 		int64_t unfinished;	 /* iterations that k6 gave up at its end */

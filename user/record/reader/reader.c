@@ -921,6 +921,7 @@ static void parse_command(struct event_parser *ep, struct history *h, const json
 	x->command.too_long = event__bool(ep, o, "too_long");
 	x->command.buffered = event__bool(ep, o, "buffered");
 	x->command.overwritten = event__bool(ep, o, "overwritten");
+	x->command.unreported = event__bool(ep, o, "unreported");
 	x->command.exceptions =
 		event__has(ep, o, "exceptions") ? event__int(ep, o, "exceptions") : 0;
 	x->command.malformed = event__has(ep, o, "malformed") ? event__int(ep, o, "malformed") : 0;

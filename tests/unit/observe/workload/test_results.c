@@ -175,6 +175,21 @@ static void k6_logs_a_failed_grpc_connection(void **state)
 	assert_int_equal(c.n, 2);
 }
 
+static void k6_logs_an_exception_of_an_async_function(void **state)
+{
+	static const char log[] =
+		"msg=\"Uncaught (in promise) GoError: desc = \\\"i/o timeout\\\"\\n\\tat default\"\n";
+	struct collected c = {0};
+	struct result_parser p = {.found = collect, .arg = &c, .has_grpc = true};
+
+	(void)state;
+	assert_true(results__is_k6_exception(log, strlen(log)));
+	results__parse_k6_log(&p, log, strlen(log), NOW_NS);
+	assert_int_equal(c.n, 1);
+	assert_int_equal(c.v[0].cause, CAUSE_TIMEOUT);
+	assert_string_equal(c.v[0].error, "desc = \"i/o timeout\"");
+}
+
 static void k6_logs_json_after_a_login(void **state)
 {
 	static const char log[] =
@@ -248,7 +263,7 @@ static void k6_reflection_is_no_request(void **state)
 	parse(&p, POINT("grpc_req_duration", 1, "\"status\":\"12\""));
 	assert_int_equal(p.malformed, 1);
 	parse(&p, POINT("grpc_req_duration", 1, "\"status\":\"12\",\"method\":\"Get\""));
-	parse(&p, POINT("grpc_req_duration", 1, "\"status\":\"12\""));
+	parse(&p, POINT("grpc_req_duration", 1, "\"status\":\"12\",\"service\":\"shop\""));
 	parse(&p, POINT("grpc_req_duration", 1, "\"status\":\"0\""));
 	assert_int_equal(p.malformed, 0);
 	assert_int_equal(c.n, 1);
@@ -332,6 +347,7 @@ int main(void)
 		cmocka_unit_test(k6_says_whether_it_ramped_down),
 		cmocka_unit_test(k6_without_times_or_tags),
 		cmocka_unit_test(k6_reflection_is_no_request),
+		cmocka_unit_test(k6_logs_an_exception_of_an_async_function),
 		cmocka_unit_test(junit),
 		cmocka_unit_test(junit_messages_outside_of_the_attribute),
 		cmocka_unit_test(truncated_junit),
