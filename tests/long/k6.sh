@@ -75,6 +75,6 @@ END
 sed -i -e "/^      web:/a\\      rpc: {run: /usr/bin/python3 $tmp/rpc.py, ready: {tcp: 50051, within: 90s}}" -e 's/isolate: web/isolate: rpc/' \
 	-e 's/run -q/run -q --log-format json/' e.yaml
 "$CHAOS" run e.yaml --out rpc >out 2>&1
-is "failed gRPC connections count, with a login in setup() and a JSON log" true \
-	"$(jq -s 'any(.type == "op" and .cause == "connection")' rpc/events.jsonl)" || diag "$(cat out)"
+is "gRPC connections that time out count, with a login in setup() and a JSON log" true \
+	"$(jq -s 'any(.type == "op" and .cause == "timeout")' rpc/events.jsonl)" || diag "$(cat out)"
 finish

@@ -64,8 +64,8 @@ struct command_run {
 	int64_t earlier;    /* operations in the files of `results` that precede the command */
 	int64_t exceptions; /* that k6 has logged */
 	int64_t given_up;   /* iterations, according to k6's log before any interruption */
-	int64_t iterations; /* that k6 has finished */
-	bool has_junit, has_tests, full_load, has_failed_check;
+	int64_t iterations, dropped, setup_requests, failed_checks; /* see struct result_parser */
+	bool has_junit, has_tests, full_load;
 	size_t logged;
 	char last_line[160];
 };
@@ -269,7 +269,9 @@ static void finish_stream(struct command_run *s, struct result_stream *in)
 	if (!in->is_output || in->parser.has_results)
 		s->malformed += s->interrupted_ns ? malformed : in->parser.malformed;
 	s->iterations += in->parser.iterations;
-	s->has_failed_check |= in->parser.has_failed_check;
+	s->dropped += in->parser.dropped;
+	s->setup_requests += in->parser.setup_requests;
+	s->failed_checks += in->parser.failed_checks;
 	s->full_load |= results__at_full_load(&in->parser);
 	if (!s->interrupted_ns)
 		s->unfinished += results__unfinished(&in->parser);
@@ -416,8 +418,11 @@ static int64_t active_until(const struct command_run *s, int64_t exited_ns)
 /* k6 writes no sample for a gRPC call whose own deadline has passed. */
 static bool lacks_grpc_calls(const struct command_run *s)
 {
-	return s->has_grpc && ((!s->has_http && s->iterations > s->operations) ||
-			       (s->has_failed_check && !s->job->shared->failures));
+	const int64_t calls = s->operations - s->dropped - s->setup_requests;
+	const int64_t failed = (int64_t)s->job->shared->failures - s->dropped;
+
+	return (!s->has_http && s->iterations > calls) ||
+	       (s->has_grpc && s->failed_checks > failed);
 }
 
 static void record_exit(const struct command_run *s, int64_t exited_ns, int status)

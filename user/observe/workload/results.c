@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "observe/workload/results.h"
+#include "lib/algo/hash.h"
 #include "lib/array.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
@@ -151,6 +152,18 @@ static bool is_reflection(struct result_parser *p, const json_t *tags)
 	return true;
 }
 
+/* A call may have several checks, so they are counted by name. Few scripts have more names than slots. */
+static void count_check(struct result_parser *p, const json_t *tags, double value)
+{
+	const char *name = json__text(tags, "check", "");
+	int64_t *n =
+		&p->by_check[hash__update(HASH_INIT, name, strlen(name)) % ARRAY_SIZE(p->by_check)];
+
+	*n += value == 0;
+	if (*n > p->failed_checks)
+		p->failed_checks = *n;
+}
+
 /* Completes the pending request with the sample that follows it. */
 static void complete_request(struct result_parser *p, const char *metric, double value)
 {
@@ -187,6 +200,9 @@ static void parse_k6_sample(struct result_parser *p, const char *metric, const j
 {
 	const json_t *tags = json_object_get(data, "tags");
 	const char *group = json__text(tags, "group", "");
+	/* A request of setup() is in the group "::setup" or below, and is not part of the load. */
+	const bool is_load = strcmp(group, "::setup") != 0 &&
+			     strncmp(group, "::setup::", strlen("::setup::")) != 0;
 	const double value = json__number(data, "value", 0);
 	struct result x = {parse_time(json__text(data, "time", ""), now_ns), ns_of(value / 1000)};
 
@@ -194,9 +210,8 @@ static void parse_k6_sample(struct result_parser *p, const char *metric, const j
 		complete_request(p, metric, value);
 	if (!strcmp(metric, "http_req_duration")) {
 		p->has_request = true;
-		/* A request of setup() is in the group "::setup" or below, and is not part of the load. */
-		p->has_http |= strcmp(group, "::setup") != 0 &&
-			       strncmp(group, "::setup::", strlen("::setup::")) != 0;
+		p->has_http |= is_load;
+		p->setup_requests += !is_load;
 		p->untagged = !json_object_get(tags, "status") &&
 			      !json_object_get(tags, "expected_response");
 		classify_http(tags, &x);
@@ -210,11 +225,12 @@ static void parse_k6_sample(struct result_parser *p, const char *metric, const j
 			return;
 		/* Without this tag, every call would seem to have succeeded. */
 		p->malformed += !json_object_get(tags, "status");
+		p->setup_requests += !is_load;
 		classify_grpc(tags, &x);
 		p->found(&x, p->arg);
 	} else if (!strcmp(metric, "dropped_iterations")) {
 		x = (struct result){x.end_ns, 0, CAUSE_NOT_SENT, 0, "not sent: k6 had no free VU"};
-		for (int i = 0; i < value && i < K6_DROPPED_MAX; i++)
+		for (int i = 0; i < value && i < K6_DROPPED_MAX; i++, p->dropped++)
 			p->found(&x, p->arg);
 	} else if (!strcmp(metric, "vus")) {
 		p->peak_vus = fmax(p->peak_vus, value);
@@ -225,7 +241,7 @@ static void parse_k6_sample(struct result_parser *p, const char *metric, const j
 		p->quiet_samples = 0;
 		p->iterations++;
 	} else if (!strcmp(metric, "checks")) {
-		p->has_failed_check |= value == 0;
+		count_check(p, tags, value);
 	}
 }
 

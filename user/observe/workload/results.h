@@ -37,8 +37,9 @@ struct result_parser {
 	bool names_calls;	      /* a gRPC call of k6 has had a name */
 	int64_t unnamed_failures;     /* those before it, which may be reflection */
 	int64_t iterations;	      /* that k6 has finished */
-	bool has_failed_check;	      /* of k6 */
-	bool has_results;	      /* a line had one of the formats */
+	int64_t dropped, setup_requests;      /* results of k6 that belong to no iteration */
+	int64_t by_check[256], failed_checks; /* the failures of each check, and the most of them */
+	bool has_results;		      /* a line had one of the formats */
 	int64_t malformed; /* invalid lines that have the key `ok`, or k6's key `metric` */
 };
 

@@ -269,6 +269,19 @@ static void k6_reflection_is_no_request(void **state)
 	assert_int_equal(c.n, 1);
 }
 
+static void k6_checks_are_counted_by_name(void **state)
+{
+	struct result_parser p = {0};
+
+	(void)state;
+	for (int i = 0; i < 2; i++) {
+		parse(&p, POINT("checks", 0, "\"check\":\"status\""));
+		parse(&p, POINT("checks", 0, "\"check\":\"body\""));
+		parse(&p, POINT("checks", 1, "\"check\":\"body\""));
+	}
+	assert_int_equal(p.failed_checks, 2);
+}
+
 static const char report[] =
 	"\xef\xbb\xbf<?xml version=\"1.0\"?><testsuite><!-- <testcase/> -->"
 	"<testcase classname='c' name='quick' time='1,25'/>"
@@ -348,6 +361,7 @@ int main(void)
 		cmocka_unit_test(k6_without_times_or_tags),
 		cmocka_unit_test(k6_reflection_is_no_request),
 		cmocka_unit_test(k6_logs_an_exception_of_an_async_function),
+		cmocka_unit_test(k6_checks_are_counted_by_name),
 		cmocka_unit_test(junit),
 		cmocka_unit_test(junit_messages_outside_of_the_attribute),
 		cmocka_unit_test(truncated_junit),
