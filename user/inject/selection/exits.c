@@ -102,6 +102,7 @@ static void follow_restart(struct server_exits *x, const struct snapshot *s,
 			   struct watched_server *w)
 {
 	_cleanup_(discover_match__reset) struct discover_match m = {0};
+	const bool may_be_client = w->may_be_client;
 	struct error err = {0};
 
 	if (discover__match(s, w->selector->query, &m, &err))
@@ -114,6 +115,7 @@ static void follow_restart(struct server_exits *x, const struct snapshot *s,
 			continue;
 		safe_close(w->pidfd);
 		*w = watch(p, w->selector, w->endpoint);
+		w->may_be_client = may_be_client;
 		journal__event(x->journal, EVENT_NODE, journal__now(x->journal),
 			       json_pack("{s:s,s:s}", "node", w->endpoint, "event", "started"));
 		return;
