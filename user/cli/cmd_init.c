@@ -148,22 +148,22 @@ static bool is_proxied(const struct survey *v, const struct app_service *x)
 /*
  * Appends a reset in place of the responses of @x, and returns when it ends. The request must have
  * arrived by then, so only segments with data count. On a new connection, such as that of a
- * retry, the first of them belong to TLS or to a login. Each is therefore hit by chance, if there
+ * retry, the first of them belong to TLS or to a login. Each is therefore hit at random, if there
  * are enough for some to be hit.
  */
 static int add_reset(struct text *t, const struct survey *v, const struct app_service *x,
 		     const char *prefix, int at, const char *callers)
 {
 	const bool called = callers || is_used(v, x);
-	const bool by_chance = is_busy(v, x) && 2 * rate_per_s(v) >= RATE_PER_S;
-	const int length = by_chance ? RANDOM_RESET_S : RESET_S;
+	const bool at_random = is_busy(v, x) && 2 * rate_per_s(v) >= RATE_PER_S;
+	const int length = at_random ? RANDOM_RESET_S : RESET_S;
 
 	text__add(t, "%s{name: %s-reset, at: %ds, for: %ds, ", prefix, x->name, at, length);
 	if (callers)
 		text__add(t, "from: [%s], ", callers);
 	text__add(t, "to: %s, %sreset: %s}\n", x->name,
 		  called ? "direction: from, match: {tcp_flags: psh}, " : "",
-		  by_chance ? "{probability: 20%, per: packet}" : "true");
+		  at_random ? "{probability: 20%, per: packet}" : "true");
 	return at + length;
 }
 

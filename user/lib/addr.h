@@ -8,6 +8,9 @@
 
 struct chaos_addr;
 
+/* The default of net.ipv4.ip_local_port_range, from which clients get their ports. */
+enum { EPHEMERAL_PORT_MIN = 32768, EPHEMERAL_PORT_MAX = 60999 };
+
 bool addr__is_v4(const struct chaos_addr *addr);
 bool addr__is_loopback(const struct chaos_addr *addr);
 

@@ -1,13 +1,12 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "explore/search/servers.h"
 
+#include "lib/addr.h"
 #include "lib/array.h"
 #include "lib/cleanup.h"
 #include "lib/json.h"
 
 #include <string.h>
-
-enum { EPHEMERAL_PORT_MIN = 32768 }; /* Linux's default */
 
 void servers__reset(struct trial_servers *p)
 {

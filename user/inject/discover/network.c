@@ -382,7 +382,7 @@ void snapshot__load(struct snapshot *s, enum snapshot_detail detail)
 		find_owners(s);
 }
 
-/* Each subscription takes a file descriptor, and each destroyed socket about 1 KiB of its buffer. */
+/* Each subscription takes a file descriptor. Its buffer holds what is destroyed between two snapshots. */
 enum { WATCHED_MAX = 100, CLOSED_BUFFER = 8 << 20 };
 
 static void watch_netns(const struct snapshot *s, struct discover_netns *n)

@@ -5,6 +5,7 @@
 #include "inject/selection/selection.h"
 #include "record/fields.h"
 #include "record/journal.h"
+#include "lib/addr.h"
 #include "lib/algo/hash.h"
 #include "lib/array.h"
 #include "lib/cleanup.h"
@@ -17,8 +18,6 @@
 
 /* This bounds the cost of polling if a selector matches a whole host. */
 enum { SERVERS_MAX = 256 };
-/* The UDP socket of a client need not have a peer, but by default it has a port from this one on. */
-enum { EPHEMERAL_PORT = 32768 };
 /* The init process of a container may take seconds to reap an orphan. */
 #define REAP_NS (10 * NS_PER_S)
 
@@ -129,8 +128,9 @@ static bool listens(const struct snapshot *s, pid_t pid)
 		const struct discover_owner *o = &s->owners[i];
 		const struct discover_socket *k = &s->netns[o->netns].sockets[o->socket];
 		const struct discover_process *p = &s->processes[o->process];
-		const bool serves = k->listening &&
-				    (k->proto == DISCOVER_TCP || k->local_port < EPHEMERAL_PORT);
+		/* The UDP socket of a client need not have a peer either. */
+		const bool serves = k->listening && (k->proto == DISCOVER_TCP ||
+						     k->local_port < EPHEMERAL_PORT_MIN);
 
 		/* The limit guards against a cycle of pids that were reused while they were read. */
 		for (int depth = 0; p && serves && depth < 32; depth++) {

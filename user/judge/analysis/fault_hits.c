@@ -2,6 +2,7 @@
 /* fault_hits.c: detects and explains faults that hit no packet. */
 #include "judge/analysis/fault_hits.h"
 #include "lib/array.h"
+#include "lib/compare.h"
 #include "judge/analysis/format.h"
 #include "record/reader/history.h"
 #include "lib/hits.h"
@@ -167,12 +168,7 @@ static bool began_in(const struct history *h, const struct history_fault *f, str
 	return false;
 }
 
-static int by_start(const void *a, const void *b)
-{
-	const struct window *x = a, *y = b;
-
-	return (x->start_ns > y->start_ns) - (x->start_ns < y->start_ns);
-}
+ORDER_BY(by_start, struct window, start_ns);
 
 struct windows fault__skipped(const struct history *h, const struct history_fault *f)
 {

@@ -138,7 +138,7 @@ static void classify_grpc(const json_t *tags, struct result *x)
  */
 static bool is_reflection(struct result_parser *p, const json_t *tags)
 {
-	/* The tag `service` is left out, because many scripts set it on all their samples. */
+	/* The tag `service` is left out, because a script may set it on all its samples. */
 	if (json_object_get(tags, "name") || json_object_get(tags, "method") ||
 	    json_object_get(tags, "url")) {
 		p->malformed -= p->names_calls ? 0 : p->unnamed_failures;
@@ -152,7 +152,7 @@ static bool is_reflection(struct result_parser *p, const json_t *tags)
 	return true;
 }
 
-/* A call may have several checks, so they are counted by name. Few scripts have more names than slots. */
+/* A call may have several checks, so they are counted by name. A collision can only overcount. */
 static void count_check(struct result_parser *p, const json_t *tags, double value)
 {
 	const char *name = json__text(tags, "check", "");
@@ -162,6 +162,14 @@ static void count_check(struct result_parser *p, const json_t *tags, double valu
 	*n += value == 0;
 	if (*n > p->failed_checks)
 		p->failed_checks = *n;
+}
+
+/* Returns whether @group is @parent or below it. */
+static bool is_in_group(const char *group, const char *parent)
+{
+	const size_t n = strlen(parent);
+
+	return !strncmp(group, parent, n) && (!group[n] || !strncmp(group + n, "::", 2));
 }
 
 /* Completes the pending request with the sample that follows it. */
@@ -200,9 +208,7 @@ static void parse_k6_sample(struct result_parser *p, const char *metric, const j
 {
 	const json_t *tags = json_object_get(data, "tags");
 	const char *group = json__text(tags, "group", "");
-	/* A request of setup() is in the group "::setup" or below, and is not part of the load. */
-	const bool is_load = strcmp(group, "::setup") != 0 &&
-			     strncmp(group, "::setup::", strlen("::setup::")) != 0;
+	const bool is_load = !is_in_group(group, "::setup") && !is_in_group(group, "::teardown");
 	const double value = json__number(data, "value", 0);
 	struct result x = {parse_time(json__text(data, "time", ""), now_ns), ns_of(value / 1000)};
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "spec/faults/match.h"
 #include "spec/parser/admission.h"
+#include "lib/addr.h"
 #include "lib/cleanup.h"
 #include "lib/units.h"
 
@@ -449,11 +450,10 @@ static bool next_gap(const struct port_list *p, uint32_t from, struct port_range
  */
 static int compile_server_ports(const struct port_list *p, struct chaos_match *ret)
 {
-	enum { EPHEMERAL_LO = 32768, EPHEMERAL_HI = 60999 }; /* net.ipv4.ip_local_port_range */
 	struct port_range gap;
 	uint32_t at = 1;
 
-	if (!p->n || (next_gap(p, EPHEMERAL_LO, &gap) && gap.lo <= EPHEMERAL_HI) ||
+	if (!p->n || (next_gap(p, EPHEMERAL_PORT_MIN, &gap) && gap.lo <= EPHEMERAL_PORT_MAX) ||
 	    !next_gap(p, at, &gap)) {
 		compile_ports(ret->port, &ret->n_port, p);
 		return 0;

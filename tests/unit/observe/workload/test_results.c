@@ -200,10 +200,12 @@ static void k6_logs_json_after_a_login(void **state)
 	(void)state;
 	parse(&p, POINT("http_req_duration", 1, "\"status\":\"200\",\"group\":\"::setup\""));
 	parse(&p, POINT("http_req_duration", 1, "\"status\":\"200\",\"group\":\"::setup::login\""));
+	parse(&p, POINT("http_req_duration", 1, "\"status\":\"200\",\"group\":\"::teardown\""));
 	parse(&p, POINT("grpc_req_duration", 1, "\"status\":\"0\""));
 	results__parse_k6_log(&p, log, strlen(log), NOW_NS);
-	assert_int_equal(c.n, 4);
-	assert_string_equal(c.v[3].error, "context deadline exceeded");
+	assert_int_equal(p.setup_requests, 3);
+	assert_int_equal(c.n, 5);
+	assert_string_equal(c.v[4].error, "context deadline exceeded");
 }
 
 static void k6_says_whether_it_ramped_down(void **state)
