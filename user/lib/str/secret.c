@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "lib/str/secret.h"
 
+#include "lib/algo/hash.h"
 #include "lib/array.h"
 #include "lib/cleanup.h"
 #include "lib/os/environment.h"
@@ -19,7 +20,7 @@
 enum {
 	SECRET_MIN = 4,
 	ABBREVIATED_MIN = 6,
-	PART_MIN = 10,
+	PIECE_BYTES = 10, /* shorter pieces of a secret are ordinary words in too many cases */
 	SECRET_MAX = 16384,
 	PEM_MAX = 4 << 20,
 	CHUNK_BYTES = 1 << 20
@@ -28,6 +29,9 @@ enum {
 static struct {
 	char **v; /* longest first, because a shorter one may be its prefix */
 	size_t n;
+	const char **pieces; /* into @v, at each offset that leaves PIECE_BYTES */
+	size_t n_pieces;
+	struct hash_index by_piece;
 } known;
 
 static const char *after(const char *s, const char *start)
@@ -35,6 +39,33 @@ static const char *after(const char *s, const char *start)
 	size_t n = strlen(start);
 
 	return s && !strncmp(s, start, n) ? s + n : NULL;
+}
+
+static uint64_t hash_piece(const char *s)
+{
+	return hash__update(HASH_INIT, s, PIECE_BYTES);
+}
+
+/* Returns whether the PIECE_BYTES bytes at @s occur in a secret. */
+static bool is_piece(const char *s)
+{
+	const uint64_t hash = hash_piece(s);
+	size_t at = 0;
+
+	for (uint32_t i; (i = hash_index__find(&known.by_piece, hash, &at)) != HASH_NONE;)
+		if (!memcmp(known.pieces[i], s, PIECE_BYTES))
+			return true;
+	return false;
+}
+
+static void add_pieces(const char *value)
+{
+	for (size_t left = strlen(value); left >= PIECE_BYTES; left--, value++) {
+		if (is_piece(value))
+			continue;
+		hash_index__add(&known.by_piece, hash_piece(value), (uint32_t)known.n_pieces);
+		*ARRAY_ADD(known.pieces, known.n_pieces) = value;
+	}
 }
 
 static void add_known(const char *value)
@@ -50,6 +81,7 @@ static void add_known(const char *value)
 	for (; slot > known.v && strlen(slot[-1]) < strlen(value); slot--)
 		*slot = slot[-1];
 	*slot = xstrdup(value);
+	add_pieces(*slot);
 }
 
 /*
@@ -121,7 +153,7 @@ static void add_as_latin1(const char *value)
 
 /*
  * A server may repeat a part of a header: the credentials without their scheme, one cookie, or one
- * parameter. Short parts are left alone, since they are ordinary words in most cases.
+ * parameter. As secrets of their own, these are also found if they are escaped.
  */
 static void add_parts(const char *line)
 {
@@ -135,7 +167,7 @@ static void add_parts(const char *line)
 			part += equals - part + 1;
 		else if (part == copy)
 			continue;
-		if (strlen(part) >= PART_MIN)
+		if (strlen(part) >= PIECE_BYTES)
 			add_with_base64(part);
 	}
 }
@@ -232,6 +264,25 @@ static bool overwrite_abbreviated(char *s, size_t n, size_t dots, const char *se
 	return found;
 }
 
+/* The diff of a failed test may show any part of a value. */
+static bool overwrite_pieces(char *s, size_t starts, size_t n)
+{
+	bool found = false;
+
+	for (size_t at = 0; known.n_pieces && at < starts && at + PIECE_BYTES <= n; at++) {
+		size_t len = PIECE_BYTES;
+
+		if (!is_piece(s + at))
+			continue;
+		while (at + len < n && is_piece(s + at + len + 1 - PIECE_BYTES))
+			len++;
+		memset(s + at, '*', len);
+		at += len - 1;
+		found = true;
+	}
+	return found;
+}
+
 /*
  * Overwrites the secrets that start in the first @starts of the @n bytes. Returns whether any did.
  */
@@ -256,7 +307,7 @@ static bool overwrite(char *s, size_t starts, size_t n)
 	     p += strlen(ELLIPSIS))
 		for (size_t i = 0; i < known.n; i++)
 			found |= overwrite_abbreviated(s, n, (size_t)(p - s), known.v[i]);
-	return found;
+	return overwrite_pieces(s, starts, n) || found;
 }
 
 void secret__redact(char *s, size_t n)

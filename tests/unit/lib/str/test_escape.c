@@ -83,6 +83,16 @@ static void test_part_of_a_header(void **state)
 		text, "****************** or ************, sessionid ************, lang en, ****");
 }
 
+static void test_piece_in_a_diff(void **state)
+{
+	char text[] = "- q7Vt3LmZ8pW\n+ 3LmZ8pWx2\n";
+
+	(void)state;
+	secret__register("pk_9Kq7Vt3LmZ8pWx2Rc5");
+	secret__redact(text, strlen(text));
+	assert_string_equal(text, "- ***********\n+ 3LmZ8pWx2\n");
+}
+
 static void test_abbreviated_secret(void **state)
 {
 	char text[] = "assert 'tok_Zq81xW...7Lp0Rr4e' == 'tok...4e', token... ...";
@@ -113,7 +123,7 @@ static void test_encoded_secret(void **state)
 		"dXNlOm[9wZW4+Pj5zZXNhbW]U=",
 		"the header had the password [swordfish]",
 		"as Latin-1: [cafÃ©-token] [caf\\u00c3\\u00a9-token]",
-		"p\"w/ &é😀z 50%of \\\\\\ %2 &# \\u",
+		"p\"w/ &é😀 50%of \\\\\\ %2 &# \\u",
 	};
 	char cut[] = "at p%22w%5C%2";
 
@@ -144,10 +154,12 @@ static void test_encoded_secret(void **state)
 
 int main(void)
 {
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(test_escape), cmocka_unit_test(test_secret),
-		cmocka_unit_test(test_part_of_a_header), cmocka_unit_test(test_abbreviated_secret),
-		cmocka_unit_test(test_encoded_secret)};
+	const struct CMUnitTest tests[] = {cmocka_unit_test(test_escape),
+					   cmocka_unit_test(test_secret),
+					   cmocka_unit_test(test_part_of_a_header),
+					   cmocka_unit_test(test_piece_in_a_diff),
+					   cmocka_unit_test(test_abbreviated_secret),
+					   cmocka_unit_test(test_encoded_secret)};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }
