@@ -64,7 +64,8 @@ struct command_run {
 	int64_t earlier;    /* operations in the files of `results` that precede the command */
 	int64_t exceptions; /* that k6 has logged */
 	int64_t given_up;   /* iterations, according to k6's log before any interruption */
-	int64_t iterations, dropped, setup_requests, failed_checks; /* see struct result_parser */
+	int64_t dropped, failed_checks; /* see struct result_parser */
+	int64_t lacking_calls;		/* iterations, less those for which k6's log has an error */
 	bool has_junit, has_tests, full_load;
 	size_t logged;
 	char last_line[160];
@@ -136,6 +137,7 @@ static void record_log_errors(struct command_run *s)
 		return;
 	for (size_t i = 0; i < s->n_log_errors; i++)
 		record_result(&s->log_errors[i], s);
+	s->lacking_calls -= (int64_t)s->n_log_errors;
 	s->n_log_errors = 0;
 }
 
@@ -268,9 +270,8 @@ static void finish_stream(struct command_run *s, struct result_stream *in)
 	 */
 	if (!in->is_output || in->parser.has_results)
 		s->malformed += s->interrupted_ns ? malformed : in->parser.malformed;
-	s->iterations += in->parser.iterations;
+	s->lacking_calls += results__lacking_calls(&in->parser, s->interrupted_ns);
 	s->dropped += in->parser.dropped;
-	s->setup_requests += in->parser.setup_requests;
 	s->failed_checks += in->parser.failed_checks;
 	s->full_load |= results__at_full_load(&in->parser);
 	if (!s->interrupted_ns)
@@ -418,11 +419,9 @@ static int64_t active_until(const struct command_run *s, int64_t exited_ns)
 /* k6 writes no sample for a gRPC call whose own deadline has passed. */
 static bool lacks_grpc_calls(const struct command_run *s)
 {
-	const int64_t calls = s->operations - s->dropped - s->setup_requests;
 	const int64_t failed = (int64_t)s->job->shared->failures - s->dropped;
 
-	return (!s->has_http && s->iterations > calls) ||
-	       (s->has_grpc && s->failed_checks > failed);
+	return s->lacking_calls > 0 || (s->has_grpc && s->failed_checks > failed);
 }
 
 static void record_exit(const struct command_run *s, int64_t exited_ns, int status)

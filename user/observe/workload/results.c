@@ -152,12 +152,15 @@ static bool is_reflection(struct result_parser *p, const json_t *tags)
 	return true;
 }
 
+static size_t slot_of(const json_t *tags, const char *tag)
+{
+	return hash__string(json__text(tags, tag, "")) % K6_SLOTS;
+}
+
 /* A call may have several checks, so they are counted by name. A collision can only overcount. */
 static void count_check(struct result_parser *p, const json_t *tags, double value)
 {
-	const char *name = json__text(tags, "check", "");
-	int64_t *n =
-		&p->by_check[hash__update(HASH_INIT, name, strlen(name)) % ARRAY_SIZE(p->by_check)];
+	int64_t *n = &p->by_check[slot_of(tags, "check")];
 
 	*n += value == 0;
 	if (*n > p->failed_checks)
@@ -209,6 +212,7 @@ static void parse_k6_sample(struct result_parser *p, const char *metric, const j
 	const json_t *tags = json_object_get(data, "tags");
 	const char *group = json__text(tags, "group", "");
 	const bool is_load = !is_in_group(group, "::setup") && !is_in_group(group, "::teardown");
+	struct k6_scenario *scenario = &p->scenarios[slot_of(tags, "scenario")];
 	const double value = json__number(data, "value", 0);
 	struct result x = {parse_time(json__text(data, "time", ""), now_ns), ns_of(value / 1000)};
 
@@ -217,7 +221,7 @@ static void parse_k6_sample(struct result_parser *p, const char *metric, const j
 	if (!strcmp(metric, "http_req_duration")) {
 		p->has_request = true;
 		p->has_http |= is_load;
-		p->setup_requests += !is_load;
+		scenario->has_http |= is_load;
 		p->untagged = !json_object_get(tags, "status") &&
 			      !json_object_get(tags, "expected_response");
 		classify_http(tags, &x);
@@ -231,7 +235,7 @@ static void parse_k6_sample(struct result_parser *p, const char *metric, const j
 			return;
 		/* Without this tag, every call would seem to have succeeded. */
 		p->malformed += !json_object_get(tags, "status");
-		p->setup_requests += !is_load;
+		scenario->calls += is_load;
 		classify_grpc(tags, &x);
 		p->found(&x, p->arg);
 	} else if (!strcmp(metric, "dropped_iterations")) {
@@ -245,7 +249,7 @@ static void parse_k6_sample(struct result_parser *p, const char *metric, const j
 		p->quiet_samples += p->quiet_samples < 2;
 	} else if (!strcmp(metric, "iterations")) {
 		p->quiet_samples = 0;
-		p->iterations++;
+		scenario->iterations++;
 	} else if (!strcmp(metric, "checks")) {
 		count_check(p, tags, value);
 	}
@@ -312,6 +316,24 @@ bool results__at_full_load(const struct result_parser *p)
 int64_t results__unfinished(const struct result_parser *p)
 {
 	return p->quiet_samples < 2 ? 0 : (int64_t)fmax(0, fmin(p->last_vus[0], INT32_MAX));
+}
+
+int64_t results__lacking_calls(const struct result_parser *p, bool interrupted)
+{
+	const int64_t cut_off = interrupted ? (int64_t)fmin(fmax(p->peak_vus, 1), INT32_MAX) : 0;
+	int64_t lacking = 0;
+
+	for (const struct k6_scenario *x = p->scenarios; x < p->scenarios + K6_SLOTS; x++) {
+		const int64_t begun = x->iterations + cut_off;
+		int64_t each;
+
+		if (!x->iterations || (!x->calls && (x->has_http || (p->has_http && !p->has_grpc))))
+			continue;
+		each = x->calls ? (x->calls + begun - 1) / begun : 1;
+		if (x->iterations > x->calls / each)
+			lacking += x->iterations - x->calls / each;
+	}
+	return lacking;
 }
 
 /* ---- lines of either format ---- */

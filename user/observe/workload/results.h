@@ -22,6 +22,14 @@ struct result {
 	bool is_test;		  /* a test case that a JSON line has named */
 };
 
+#define K6_SLOTS 256
+
+struct k6_scenario {
+	int64_t iterations; /* that have ended */
+	int64_t calls;	    /* of gRPC */
+	bool has_http;
+};
+
 struct result_parser {
 	void (*found)(const struct result *x, void *arg);
 	void *arg;
@@ -36,11 +44,12 @@ struct result_parser {
 	bool has_http, has_grpc;      /* k6 has reported such a request */
 	bool names_calls;	      /* a gRPC call of k6 has had a name */
 	int64_t unnamed_failures;     /* those before it, which may be reflection */
-	int64_t iterations;	      /* that k6 has finished */
-	int64_t dropped, setup_requests;      /* results of k6 that belong to no iteration */
-	int64_t by_check[256], failed_checks; /* the failures of each check, and the most of them */
-	bool has_results;		      /* a line had one of the formats */
-	int64_t malformed; /* invalid lines that have the key `ok`, or k6's key `metric` */
+	struct k6_scenario scenarios[K6_SLOTS]; /* by the hash of their names */
+	int64_t dropped;			/* iterations that k6 did not start */
+	int64_t by_check[K6_SLOTS],
+		failed_checks; /* the failures of each check, and the most of them */
+	bool has_results;      /* a line had one of the formats */
+	int64_t malformed;     /* invalid lines that have the key `ok`, or k6's key `metric` */
 };
 
 /*
@@ -69,6 +78,13 @@ bool results__at_full_load(const struct result_parser *p);
  * least a second. It reports no request of theirs that was in flight.
  */
 int64_t results__unfinished(const struct result_parser *p);
+
+/*
+ * k6 writes no sample for a gRPC call whose deadline has passed. Returns the least number of
+ * iterations that lack a call, if all of a scenario make equally many. With @interrupted, each
+ * virtual user may have made calls in an iteration that did not end.
+ */
+int64_t results__lacking_calls(const struct result_parser *p, bool interrupted);
 
 /* Returns whether a file that starts with @text is XML. */
 bool results__is_xml(const char *text);

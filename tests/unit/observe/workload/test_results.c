@@ -203,7 +203,7 @@ static void k6_logs_json_after_a_login(void **state)
 	parse(&p, POINT("http_req_duration", 1, "\"status\":\"200\",\"group\":\"::teardown\""));
 	parse(&p, POINT("grpc_req_duration", 1, "\"status\":\"0\""));
 	results__parse_k6_log(&p, log, strlen(log), NOW_NS);
-	assert_int_equal(p.setup_requests, 3);
+	assert_false(p.has_http);
 	assert_int_equal(c.n, 5);
 	assert_string_equal(c.v[4].error, "context deadline exceeded");
 }
@@ -269,6 +269,37 @@ static void k6_reflection_is_no_request(void **state)
 	parse(&p, POINT("grpc_req_duration", 1, "\"status\":\"0\""));
 	assert_int_equal(p.malformed, 0);
 	assert_int_equal(c.n, 1);
+}
+
+static void ignore(const struct result *x, void *arg)
+{
+	(void)x;
+	(void)arg;
+}
+
+static void iterate(struct result_parser *p, int calls)
+{
+	for (int i = 0; i < calls; i++)
+		parse(p, POINT("grpc_req_duration", 1, "\"status\":\"0\",\"scenario\":\"a\""));
+	parse(p, POINT("http_req_duration", 1, "\"status\":\"200\",\"scenario\":\"a\""));
+	parse(p, POINT("iterations", 1, "\"scenario\":\"a\""));
+	parse(p, POINT("http_req_duration", 1, "\"status\":\"200\",\"scenario\":\"b\""));
+	parse(p, POINT("iterations", 1, "\"scenario\":\"b\""));
+}
+
+static void k6_lacks_a_call_beside_other_requests(void **state)
+{
+	struct result_parser p = {.found = ignore};
+
+	(void)state;
+	for (int i = 0; i < 5; i++)
+		iterate(&p, 2);
+	assert_int_equal(results__lacking_calls(&p, false), 0);
+	/* This call belongs to an iteration that was interrupted. */
+	parse(&p, POINT("grpc_req_duration", 1, "\"status\":\"0\",\"scenario\":\"a\""));
+	assert_int_equal(results__lacking_calls(&p, true), 0);
+	iterate(&p, 0);
+	assert_int_equal(results__lacking_calls(&p, false), 1);
 }
 
 static void k6_checks_are_counted_by_name(void **state)
@@ -363,6 +394,7 @@ int main(void)
 		cmocka_unit_test(k6_without_times_or_tags),
 		cmocka_unit_test(k6_reflection_is_no_request),
 		cmocka_unit_test(k6_logs_an_exception_of_an_async_function),
+		cmocka_unit_test(k6_lacks_a_call_beside_other_requests),
 		cmocka_unit_test(k6_checks_are_counted_by_name),
 		cmocka_unit_test(junit),
 		cmocka_unit_test(junit_messages_outside_of_the_attribute),
