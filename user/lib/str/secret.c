@@ -26,10 +26,21 @@ enum {
 	CHUNK_BYTES = 1 << 20
 };
 
+struct piece {
+	char v[PIECE_BYTES];
+};
+
+/* The last characters of a text that have been read, without their escape sequences. */
+struct text_window {
+	struct piece piece;
+	size_t starts[PIECE_BYTES]; /* a ring of their offsets in the text */
+	size_t n, end;		    /* how many have been read, and the offset after them */
+};
+
 static struct {
 	char **v; /* longest first, because a shorter one may be its prefix */
 	size_t n;
-	const char **pieces; /* into @v, at each offset that leaves PIECE_BYTES */
+	struct piece *pieces; /* all that occur in @v */
 	size_t n_pieces;
 	struct hash_index by_piece;
 } known;
@@ -41,30 +52,42 @@ static const char *after(const char *s, const char *start)
 	return s && !strncmp(s, start, n) ? s + n : NULL;
 }
 
-static uint64_t hash_piece(const char *s)
+/* Moves @w forward by one character of the @n bytes at @s. Returns false at their end. */
+static bool slide(struct text_window *w, const char *s, size_t n)
 {
-	return hash__update(HASH_INIT, s, PIECE_BYTES);
+	if (w->end == n)
+		return false;
+	memmove(w->piece.v, w->piece.v + 1, PIECE_BYTES - 1);
+	w->starts[w->n++ % PIECE_BYTES] = w->end;
+	w->end += unescape__next(s + w->end, n - w->end, &w->piece.v[PIECE_BYTES - 1]);
+	return true;
 }
 
-/* Returns whether the PIECE_BYTES bytes at @s occur in a secret. */
-static bool is_piece(const char *s)
+static uint64_t hash_piece(const struct piece *x)
 {
-	const uint64_t hash = hash_piece(s);
+	return hash__update(HASH_INIT, x, sizeof(*x));
+}
+
+static bool is_known_piece(const struct piece *x)
+{
+	const uint64_t hash = hash_piece(x);
 	size_t at = 0;
 
 	for (uint32_t i; (i = hash_index__find(&known.by_piece, hash, &at)) != HASH_NONE;)
-		if (!memcmp(known.pieces[i], s, PIECE_BYTES))
+		if (!memcmp(&known.pieces[i], x, sizeof(*x)))
 			return true;
 	return false;
 }
 
 static void add_pieces(const char *value)
 {
-	for (size_t left = strlen(value); left >= PIECE_BYTES; left--, value++) {
-		if (is_piece(value))
+	const size_t n = strlen(value);
+
+	for (struct text_window w = {0}; slide(&w, value, n);) {
+		if (w.n < PIECE_BYTES || is_known_piece(&w.piece))
 			continue;
-		hash_index__add(&known.by_piece, hash_piece(value), (uint32_t)known.n_pieces);
-		*ARRAY_ADD(known.pieces, known.n_pieces) = value;
+		hash_index__add(&known.by_piece, hash_piece(&w.piece), (uint32_t)known.n_pieces);
+		*ARRAY_ADD(known.pieces, known.n_pieces) = w.piece;
 	}
 }
 
@@ -265,19 +288,16 @@ static bool overwrite_abbreviated(char *s, size_t n, size_t dots, const char *se
 }
 
 /* The diff of a failed test may show any part of a value. */
-static bool overwrite_pieces(char *s, size_t starts, size_t n)
+static bool overwrite_pieces(char *s, size_t n)
 {
 	bool found = false;
 
-	for (size_t at = 0; known.n_pieces && at < starts && at + PIECE_BYTES <= n; at++) {
-		size_t len = PIECE_BYTES;
+	for (struct text_window w = {0}; known.n_pieces && slide(&w, s, n);) {
+		const size_t start = w.starts[w.n % PIECE_BYTES];
 
-		if (!is_piece(s + at))
+		if (w.n < PIECE_BYTES || !is_known_piece(&w.piece))
 			continue;
-		while (at + len < n && is_piece(s + at + len + 1 - PIECE_BYTES))
-			len++;
-		memset(s + at, '*', len);
-		at += len - 1;
+		memset(s + start, '*', w.end - start);
 		found = true;
 	}
 	return found;
@@ -307,7 +327,7 @@ static bool overwrite(char *s, size_t starts, size_t n)
 	     p += strlen(ELLIPSIS))
 		for (size_t i = 0; i < known.n; i++)
 			found |= overwrite_abbreviated(s, n, (size_t)(p - s), known.v[i]);
-	return overwrite_pieces(s, starts, n) || found;
+	return overwrite_pieces(s, n) || found;
 }
 
 void secret__redact(char *s, size_t n)

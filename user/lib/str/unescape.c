@@ -128,6 +128,23 @@ static const char *consume_all(struct escaped_text *t, const char *wanted)
 	return wanted;
 }
 
+size_t unescape__next(const char *s, size_t n, char *ret)
+{
+	/* Encoders leave letters and digits as they are. */
+	static const char escaped[] = " !\"#$%&'()*+,-./:;<=>?@[]^_`{|}~\\";
+
+	*ret = *s == ' ' ? '+' : *s;
+	for (const char *c = escaped; *c && (*s == '%' || *s == '&' || *s == '\\'); c++) {
+		struct escaped_text t = {s, s + n};
+
+		if (*consume_all(&t, (const char[4]){*c}) || t.at == s + 1)
+			continue;
+		*ret = *c == ' ' ? '+' : *c;
+		return (size_t)(t.at - s);
+	}
+	return 1;
+}
+
 size_t unescape__match(const char *s, size_t n, const char *wanted)
 {
 	struct escaped_text t = {s, s + n};

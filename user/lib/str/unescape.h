@@ -25,6 +25,12 @@ static inline bool unescape__may_start(char c, const char *wanted)
 /* Returns the length of the form of @wanted with which the @n bytes at @s start, or 0. */
 size_t unescape__match(const char *s, size_t n, const char *wanted);
 
+/*
+ * Decodes the first character of the @n bytes at @s, where @n > 0, and returns the length of its
+ * form. Only ASCII punctuation is decoded, and a space becomes `+`, since it may be written so.
+ */
+size_t unescape__next(const char *s, size_t n, char *ret);
+
 /* Returns whether the @n bytes at @s are a form of @wanted that has been truncated. */
 bool unescape__is_prefix(const char *s, size_t n, const char *wanted);
 

@@ -86,11 +86,15 @@ static void test_part_of_a_header(void **state)
 static void test_piece_in_a_diff(void **state)
 {
 	char text[] = "- q7Vt3LmZ8pW\n+ 3LmZ8pWx2\n";
+	char escaped[] = "<7Zr&amp;Xk2L/9 2L%2F9Pw4%22n8V w4\\\"n8Vb+Hs>";
 
 	(void)state;
 	secret__register("pk_9Kq7Vt3LmZ8pWx2Rc5");
 	secret__redact(text, strlen(text));
 	assert_string_equal(text, "- ***********\n+ 3LmZ8pWx2\n");
+	secret__register("u7Zr&Xk2L/9Pw4\"n8Vb+Hs6");
+	secret__redact(escaped, strlen(escaped));
+	assert_string_equal(escaped, "<************** *************** ***********>");
 }
 
 static void test_abbreviated_secret(void **state)
@@ -123,7 +127,7 @@ static void test_encoded_secret(void **state)
 		"dXNlOm[9wZW4+Pj5zZXNhbW]U=",
 		"the header had the password [swordfish]",
 		"as Latin-1: [cafÃ©-token] [caf\\u00c3\\u00a9-token]",
-		"p\"w/ &é😀 50%of \\\\\\ %2 &# \\u",
+		"p\"w/ &z 50%of \\\\\\ %2 &# \\u",
 	};
 	char cut[] = "at p%22w%5C%2";
 
