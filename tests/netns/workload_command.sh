@@ -166,7 +166,7 @@ mv "my run" run
 is "the lines of an earlier run are ignored" ok "$(operations appends)"
 is "a failed connect of k6 counts with \`results\` too" "ok 200; unknown refused" "$(operations grpc)"
 like "iterations that k6's log calls interrupted are reported" 'workload .grpc. gave up at least 3 of' "$(cat run/summary.json)"
-like "and so are those without a gRPC call" 'workload .grpc. has iterations with fewer calls' "$(cat run/summary.json)"
+like "and so are those without a gRPC call" 'workload .grpc. may have had gRPC calls that timed out' "$(cat run/summary.json)"
 is "a shell gets a path without spaces" "ok <testcase/>" "$(operations space) $(cat run/workloads/space.results)"
 sed -i "s/'true'/absent-program/" e.yaml
 like "a program that is not installed is refused" 'e.yaml:[0-9:]+ .absent-program. is not in PATH' "$("$CHAOS" check e.yaml 2>&1)"

@@ -259,7 +259,7 @@ static void check_workloads(const struct history *h, struct evidence_gaps *d)
 		if (c->unreported)
 			add_reason(
 				d->workloads, "",
-				"the command%s has iterations with fewer calls than others, or more failed checks than failed requests, and k6 does not report a gRPC call that times out; make the same number of calls in each iteration of a scenario, use `system: grpc`, or write a JSON line for each call",
+				"the command%s may have had gRPC calls that timed out, which k6 does not report; expected the same number of calls in each iteration of a scenario, a check of the status of each, and no more failed checks than failed requests; otherwise use `system: grpc`, or write a JSON line for each call",
 				of);
 		/* A script may well throw once for each request that has failed. */
 		if (t[OP_REQUEST].n && c->exceptions > t[OP_REQUEST].n - t[OP_REQUEST].ok)

@@ -66,7 +66,7 @@ struct command_run {
 	int64_t given_up;   /* iterations, according to k6's log before any interruption */
 	int64_t dropped, failed_checks; /* see struct result_parser */
 	int64_t lacking_calls;		/* iterations, less those for which k6's log has an error */
-	bool has_junit, has_tests, full_load;
+	bool has_junit, has_tests, full_load, lacks_checks;
 	size_t logged;
 	char last_line[160];
 };
@@ -271,6 +271,7 @@ static void finish_stream(struct command_run *s, struct result_stream *in)
 	if (!in->is_output || in->parser.has_results)
 		s->malformed += s->interrupted_ns ? malformed : in->parser.malformed;
 	s->lacking_calls += results__lacking_calls(&in->parser, s->interrupted_ns);
+	s->lacks_checks |= results__lacks_checks(&in->parser, s->interrupted_ns);
 	s->dropped += in->parser.dropped;
 	s->failed_checks += in->parser.failed_checks;
 	s->full_load |= results__at_full_load(&in->parser);
@@ -416,12 +417,16 @@ static int64_t active_until(const struct command_run *s, int64_t exited_ns)
 	return s->has_junit || s->has_tests || s->last_ns > end_ns ? s->last_ns : end_ns;
 }
 
-/* k6 writes no sample for a gRPC call whose own deadline has passed. */
+/*
+ * k6 writes no sample for a gRPC call whose own deadline has passed. Either the checks or the
+ * iterations alone could add up by chance, so both must account for the calls.
+ */
 static bool lacks_grpc_calls(const struct command_run *s)
 {
 	const int64_t failed = (int64_t)s->job->shared->failures - s->dropped;
 
-	return s->lacking_calls > 0 || (s->has_grpc && s->failed_checks > failed);
+	return s->lacking_calls > 0 || s->lacks_checks ||
+	       (s->has_grpc && s->failed_checks > failed);
 }
 
 static void record_exit(const struct command_run *s, int64_t exited_ns, int status)

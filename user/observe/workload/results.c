@@ -162,6 +162,7 @@ static void count_check(struct result_parser *p, const json_t *tags, double valu
 {
 	int64_t *n = &p->by_check[slot_of(tags, "check")];
 
+	p->unchecked--;
 	*n += value == 0;
 	if (*n > p->failed_checks)
 		p->failed_checks = *n;
@@ -236,6 +237,7 @@ static void parse_k6_sample(struct result_parser *p, const char *metric, const j
 		/* Without this tag, every call would seem to have succeeded. */
 		p->malformed += !json_object_get(tags, "status");
 		scenario->calls += is_load;
+		p->unchecked += is_load;
 		classify_grpc(tags, &x);
 		p->found(&x, p->arg);
 	} else if (!strcmp(metric, "dropped_iterations")) {
@@ -318,13 +320,18 @@ int64_t results__unfinished(const struct result_parser *p)
 	return p->quiet_samples < 2 ? 0 : (int64_t)fmax(0, fmin(p->last_vus[0], INT32_MAX));
 }
 
+/* Returns how many iterations may have begun and not ended. */
+static int64_t cut_off(const struct result_parser *p, bool interrupted)
+{
+	return interrupted ? (int64_t)fmin(fmax(p->peak_vus, 1), INT32_MAX) : 0;
+}
+
 int64_t results__lacking_calls(const struct result_parser *p, bool interrupted)
 {
-	const int64_t cut_off = interrupted ? (int64_t)fmin(fmax(p->peak_vus, 1), INT32_MAX) : 0;
 	int64_t lacking = 0;
 
 	for (const struct k6_scenario *x = p->scenarios; x < p->scenarios + K6_SLOTS; x++) {
-		const int64_t begun = x->iterations + cut_off;
+		const int64_t begun = x->iterations + cut_off(p, interrupted);
 		int64_t each;
 
 		if (!x->iterations || (!x->calls && (x->has_http || (p->has_http && !p->has_grpc))))
@@ -334,6 +341,11 @@ int64_t results__lacking_calls(const struct result_parser *p, bool interrupted)
 			lacking += x->iterations - x->calls / each;
 	}
 	return lacking;
+}
+
+bool results__lacks_checks(const struct result_parser *p, bool interrupted)
+{
+	return p->unchecked > cut_off(p, interrupted);
 }
 
 /* ---- lines of either format ---- */

@@ -48,6 +48,7 @@ struct result_parser {
 	int64_t dropped;			/* iterations that k6 did not start */
 	int64_t by_check[K6_SLOTS],
 		failed_checks; /* the failures of each check, and the most of them */
+	int64_t unchecked;     /* gRPC calls less checks */
 	bool has_results;      /* a line had one of the formats */
 	int64_t malformed;     /* invalid lines that have the key `ok`, or k6's key `metric` */
 };
@@ -85,6 +86,8 @@ int64_t results__unfinished(const struct result_parser *p);
  * virtual user may have made calls in an iteration that did not end.
  */
 int64_t results__lacking_calls(const struct result_parser *p, bool interrupted);
+/* Returns whether the script has made fewer checks than gRPC calls. */
+bool results__lacks_checks(const struct result_parser *p, bool interrupted);
 
 /* Returns whether a file that starts with @text is XML. */
 bool results__is_xml(const char *text);

@@ -300,6 +300,10 @@ static void k6_lacks_a_call_beside_other_requests(void **state)
 	assert_int_equal(results__lacking_calls(&p, true), 0);
 	iterate(&p, 0);
 	assert_int_equal(results__lacking_calls(&p, false), 1);
+	for (int i = 0; i < 10; i++)
+		parse(&p, POINT("checks", 1, ""));
+	assert_true(results__lacks_checks(&p, false));
+	assert_false(results__lacks_checks(&p, true));
 }
 
 static void k6_checks_are_counted_by_name(void **state)
