@@ -36,6 +36,8 @@ spec:
             disable_update_check = true
             # An election starts after 2 to 4 s without a heartbeat; by default after 5 to 10 s.
             performance { raft_multiplier = 2 }
+            # Otherwise the follower may be removed, and rejoin only half a minute later.
+            autopilot { cleanup_dead_servers = false }
         disk: 200mb
         run: consul agent -config-file ${dir}/consul.hcl
         # This request needs a leader.
