@@ -85,5 +85,5 @@ result lock-alone '^unknown: only one client'
 result lock '^pass'
 result lock-renewals '^pass'
 result lock-forgetful '^fail: two clients held'
-result lock-forgetful-renewals '^fail: client . on node client lost lock-forgetful: its renewal was refused'
+result lock-forgetful-renewals '^fail: client . on node client lost lock-forgetful: its renewal or release was refused'
 finish

@@ -92,8 +92,10 @@ def lease(m):
     """
     Client 0 renews a lease of 1 s for 4 s, while client 1 tries to get the lock. The server may forget the lock, or ignore
     the renewals that it confirms. The holder may also pause for longer than its lease, which is no fault of the server.
+    It may learn of a loss from a release instead of a renewal.
     """
     how, contends = m.rng.choice(['sound', 'forgets', 'ignores', 'pauses']), m.rng.random() < 0.6
+    releases = m.rng.random() < 0.5
     holder, expires, renewed, stolen, lost, holds = 0, 1.5, 0.5, 0, 0, True
     m.declare('lock')
     m.op(0.5, 0, 'acquire', 1, lease_ns=ns(1), token=1)
@@ -105,13 +107,16 @@ def lease(m):
             m.op(at - 0.1, 1, 'acquire', 2, lease_ns=ns(10), token=2)
         if not holds or how == 'pauses' and 2 < at < 3.7:
             continue
-        if holder == 0:
+        if releases and at > 3 and holder != 0:
+            m.op(at, 0, 'release', 1, 'fail', cause='conflict')
+            holds, lost = False, int(at < renewed + 1)
+        elif holder == 0:
             m.op(at, 0, 'renew', 1, lease_ns=ns(1))
             renewed, expires = at, expires if how == 'ignores' else at + 1.1
         else:
             m.op(at, 0, 'renew', 1, 'fail', cause='conflict', lease_ns=ns(1))
             holds, lost = False, int(at < renewed + 1)
-    m.violations, m.pattern = {'w': stolen if holder == 1 else None, 'w-tokens': 0, 'w-renewals': lost}, 'its renewal was refused'
+    m.violations, m.pattern = {'w': stolen if holder == 1 else None, 'w-tokens': 0, 'w-renewals': lost}, 'or release was refused'
 
 
 MODELS = [session, bank, lease]
@@ -149,6 +154,9 @@ defect('models: a session may read an older value of another client', 'user/judg
        family='health', caught_by='models_are_checked')
 defect('models: the final total of a bank is not checked', 'user/judge/analysis/workload/checks.c',
        '!f || !f->ok || (!f->n_ranges && count_if_all_failed(c, VERB_TRANSFER) >= 0)', 'f || !f', family='health', caught_by='models_are_checked')
+defect('models: a refused release is no lost lock', 'user/judge/analysis/workload/checks.c',
+       '(o->verb == VERB_RENEW || o->verb == VERB_RELEASE) &&', 'o->verb == VERB_RENEW &&', family='health',
+       caught_by='models_are_checked')
 defect('models: a renewal does not extend a lease', 'user/judge/analysis/workload/checks.c',
        'return c->renewals[after - 1].until_ns;', 'return acquire->invoke_ns + lease_ns;', family='health',
        caught_by='models_are_checked')

@@ -477,7 +477,7 @@ static bool describe_lease(const struct description *t)
 	if (!granted || !refused)
 		return false;
 	put(t,
-	    "%c lost %k: its renewal was refused at %t, but its lease of %s had been granted or renewed at %t",
+	    "%c lost %k: its renewal or release was refused at %t, but its lease of %s had been granted or renewed at %t",
 	    refused, refused, refused, granted->arg, granted);
 	return true;
 }

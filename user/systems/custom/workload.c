@@ -113,7 +113,8 @@ static void custom_execute(void *store, const struct request *rq, struct respons
 	/* An aborted transaction does not show that the key had another value, or the lock was lost. */
 	if (resp->cause == CAUSE_CONFLICT && rq->action == ACTION_CAS)
 		resp->outcome = OUTCOME_UNKNOWN;
-	if (resp->cause == CAUSE_CONFLICT && rq->action == ACTION_RENEW)
+	if (resp->cause == CAUSE_CONFLICT &&
+	    (rq->action == ACTION_RENEW || rq->action == ACTION_RELEASE))
 		resp->cause = CAUSE_ERROR_RESPONSE;
 	/* In a check, a body that matches no pattern is an unknown outcome, and no wrong response. */
 	if (resp->outcome != OUTCOME_OK && x->via == VIA_HTTP &&

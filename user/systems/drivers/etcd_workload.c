@@ -313,6 +313,8 @@ static void revoke_lease(struct etcd *s, struct response *resp)
 	snprintf(json, sizeof(json), "{\"ID\":\"%" PRId64 "\"}", s->lease);
 	s->lease = 0;
 	json_decref(post(s, "/v3/lease/revoke", json, resp));
+	if (resp->outcome == OUTCOME_FAIL && strstr(resp->error, "requested lease not found"))
+		response__conflict(resp, REFUSED_LOCK_LOST);
 }
 
 /* The TTL in the response is missing or not positive if the lease no longer exists. */

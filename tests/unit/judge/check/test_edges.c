@@ -375,7 +375,7 @@ static void test_lease(void **state)
 	assert_int_equal(CHECK_VIOLATION, VERDICT(LEASE, ops));
 	assert_int_equal(2, res.n_witness);
 	assert_int_equal(1, res.witness[0]);
-	assert_non_null(strstr(res.message, "c0 lost key 0: its renewal was refused"));
+	assert_non_null(strstr(res.message, "c0 lost key 0: its renewal or release was refused"));
 	ops[1].outcome = CHECK_UNKNOWN;
 	assert_int_equal(CHECK_PASS, VERDICT(LEASE, ops));
 }

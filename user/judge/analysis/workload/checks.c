@@ -1106,7 +1106,8 @@ static void describe_pass(const struct checks *c, enum checker checker,
 	else if (checker == CHECKER_SESSION)
 		text__add(t, "no client read a value older than one that it had seen, over ");
 	else if (checker == CHECKER_LEASE)
-		text__add(t, "no renewal was refused before the end of its lease, over ");
+		text__add(t,
+			  "no renewal or release was refused before the end of its lease, over ");
 	else if (checker == CHECKER_FENCE)
 		text__add(t, "no token was accepted after a greater one, over ");
 	else if (checker == CHECKER_TOKEN)
@@ -1210,7 +1211,13 @@ static void check_tokens(const struct history *h, size_t w, bool accepted, json_
 		run_checker(&c, CHECKER_TOKEN, "-tokens", "token", out);
 }
 
-/* Checks the renewals that a lock refused, against the request before each that it granted. */
+/* Returns whether @o has shown that its client no longer held the lock. */
+static bool finds_lock_lost(const struct history_op *o)
+{
+	return (o->verb == VERB_RENEW || o->verb == VERB_RELEASE) && o->cause == CAUSE_CONFLICT;
+}
+
+/* Checks each request that found its lock lost, against the last one before it that was granted. */
 static void check_renewals(const struct history *h, size_t w, json_t *out)
 {
 	_cleanup_(cleanup_checks) struct checks c = checks__init(h, w, NULL);
@@ -1221,9 +1228,8 @@ static void check_renewals(const struct history *h, size_t w, json_t *out)
 		struct check_op op;
 		struct history_op o;
 
-		if (!read_op(&c, i, &o) || o.lease_ns == HISTORY_NONE ||
-		    o.invoke_ns == HISTORY_NONE ||
-		    (o.outcome != OP_OK && (o.verb != VERB_RENEW || o.cause != CAUSE_CONFLICT)))
+		if (!read_op(&c, i, &o) || o.invoke_ns == HISTORY_NONE ||
+		    (o.outcome == OP_OK ? o.lease_ns == HISTORY_NONE : !finds_lock_lost(&o)))
 			continue;
 		renews |= o.verb == VERB_RENEW;
 		op = to_check_op(h, &o);

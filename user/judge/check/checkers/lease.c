@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
  * lease.c: checks that a holder that renews its lease in time keeps it (Gray and Cheriton, "Leases",
- * 1989). The server cannot have started its timer before the request was sent. So a renewal must not
- * be refused until the duration of the lease has passed since the last successful request was sent.
+ * 1989). The server cannot have started its timer before the request was sent. So no renewal or
+ * release may be refused until the duration of the lease has passed since the last successful request was sent.
  */
 #include "judge/check/check.h"
 #include "judge/check/checkers/checker.h"
