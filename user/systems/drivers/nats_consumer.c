@@ -160,6 +160,18 @@ static bool receive(struct nats_consumer *c, int64_t timeout_ns, struct response
 	return false;
 }
 
+/* Nothing is pending either for a consumer whose leader has a replica of the stream that lags. */
+static bool is_at_end(struct nats_consumer *c, const json_t *state)
+{
+	struct response resp = {0};
+	json_auto_t *o = nats__api(&c->nats, "STREAM.INFO", NULL, "", OUTCOME_FAIL, &resp);
+
+	return o && !nats__error(o, OUTCOME_FAIL, &resp) &&
+	       nats__has_leader(o, "the stream", &resp) &&
+	       json__integer(json_object_get(state, "delivered"), "stream_seq", 0) >=
+		       json__integer(json_object_get(o, "state"), "last_seq", INT64_MAX);
+}
+
 /* Read the reply to a probe. After an error, the next poll checks that the consumer exists. */
 static void read_state(struct nats_consumer *c, struct response *resp)
 {
@@ -170,7 +182,7 @@ static void read_state(struct nats_consumer *c, struct response *resp)
 	c->nats.has_consumer = o && !nats__error(o, OUTCOME_FAIL, resp) &&
 			       nats__has_leader(o, "the consumer", resp);
 	c->fetch.drained = c->nats.store.draining && !json__integer(o, "num_pending", -1) &&
-			   !json__integer(o, "num_ack_pending", -1);
+			   !json__integer(o, "num_ack_pending", -1) && is_at_end(c, o);
 }
 
 static void read_message(struct nats_consumer *c, struct poll_result *ret, struct response *resp)
