@@ -658,6 +658,17 @@ run itself <<-'END'
 END
 expect "so does the connection to an isolated machine which is its own jump host" itself .status '"complete"'
 
+# The router resolves the address of the device, which is not that of the connection.
+on m1 sysctl -qw net.ipv4.conf.all.arp_announce=2
+"${controller[@]}" sysctl -qw net.ipv4.conf.all.arp_announce=2
+on m1 ip addr add 10.77.1.1/32 dev lo
+"${controller[@]}" ip addr add 10.77.1.254/32 dev lo
+on m1 ip route add 10.77.1.254 via 10.77.0.254 src 10.77.1.1
+"${controller[@]}" ip route add 10.77.1.1 via 10.77.0.1 src 10.77.1.254
+printf 'Host routed\nHostName 10.77.1.1\nHostKeyAlias 10.77.0.1\n' >>"$d/ssh_config"
+out=$(chaos inject partition --l2 --isolate ssh:routed -- sh -c 'ip neigh flush dev br0 && sleep 8 && ! ping -qc1 -W1 10.77.0.1')
+is "a routed connection survives a partition of the link layer" 0 $? || diag "$out"
+
 # A master connection would take the user's other sessions with it when the run ends.
 printf 'Host shared\nHostName 10.77.0.1\nControlMaster auto\nControlPersist 5\nControlPath %s/master\n' "$d" >>"$d/ssh_config"
 check "a machine is reached with ControlMaster" chaos status --ssh shared

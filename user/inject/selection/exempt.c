@@ -5,7 +5,9 @@
 #include "lib/cleanup.h"
 #include "lib/file.h"
 #include "lib/json.h"
+#include "lib/os/netlink.h"
 #include "lib/os/netns.h"
+#include "lib/os/rtnl.h"
 #include "inject/discover/discover.h"
 #include "inject/selection/members_file.h"
 #include "inject/selection/prefix.h"
@@ -64,6 +66,48 @@ static void add(struct dp_plan *plan, const char *addr, unsigned int port, uint8
 	x.proto = 0; /* ARP and IPv6 neighbour discovery, see chaos_abi.h */
 	snprintf(x.what, sizeof(x.what), "neighbour discovery of %.40s", addr);
 	append(plan, &x);
+}
+
+/* Returns whether @router can resolve an exempt address of this machine on their common link. */
+static bool has_exempt_neighbour(const struct dp_plan *plan, const struct netns_scan *own,
+				 const struct chaos_addr *router)
+{
+	for (const struct dp_exempt *x = plan->exempts; x < plan->exempts + plan->n_exempts; x++) {
+		const struct addr_info *a = x->proto ? NULL : netns_scan__address(own, &x->addr);
+
+		if (a && addr__in(router, &x->addr, a->prefixlen + (a->family == AF_INET ? 96 : 0)))
+			return true;
+	}
+	return false;
+}
+
+/*
+ * A connection through a router needs neighbour discovery with it, in which neither end of the
+ * connection need occur.
+ */
+static void add_routers(struct dp_plan *plan)
+{
+	_cleanup_close_ int self = netns__open_self();
+	_cleanup_(cleanup_mnl) struct mnl_socket *nl = NULL;
+	_cleanup_(netns_scan__reset) struct netns_scan own = {0};
+	const size_t end = plan->n_exempts;
+
+	if (!end || rtnl__open(self, &nl) || netns__scan(self, &own))
+		return;
+	for (size_t i = 0; i < end; i++) {
+		struct dp_exempt x = {.addr = plan->exempts[i].addr,
+				      .control = plan->exempts[i].control};
+		const bool v4 = addr__is_v4(&x.addr);
+		char text[INET6_ADDRSTRLEN];
+
+		if (!plan->exempts[i].port ||
+		    rtnl__next_hop(nl, v4 ? AF_INET : AF_INET6, &x.addr.w[v4 ? 3 : 0]) ||
+		    has_exempt_neighbour(plan, &own, &x.addr))
+			continue;
+		snprintf(x.what, sizeof(x.what), "neighbour discovery of %.40s",
+			 addr__format(&x.addr, text, sizeof(text)));
+		append(plan, &x);
+	}
 }
 
 /* Reads the client of the SSH session in which process @pid was started from its environment. */
@@ -133,9 +177,11 @@ void exempt__find(struct dp_plan *plan, bool host)
 	const char *port = getenv("KUBERNETES_SERVICE_PORT");
 
 	add_ssh(plan);
-	if (host)
-		add_name_servers(plan);
-	if (host && api)
+	if (!host)
+		return;
+	add_routers(plan);
+	add_name_servers(plan);
+	if (api)
 		add(plan, api, port ? (unsigned int)strtoul(port, NULL, 10) : 443, IPPROTO_TCP,
 		    "kubernetes api server");
 }
@@ -190,8 +236,10 @@ void exempt__control_connections(struct dp_plan *plan, const struct members_file
 		    !addr__parse(json__text(end, "address", ""), &addr))
 			append_ssh(plan, &addr, (uint16_t)port);
 	}
-	if (json_array_size(json_object_get(m->root, "ssh")))
-		add_ssh_hops(plan);
+	if (!json_array_size(json_object_get(m->root, "ssh")))
+		return;
+	add_ssh_hops(plan);
+	add_routers(plan);
 }
 
 /* ---- the node's own addresses ---- */
