@@ -11,14 +11,17 @@ metadata:
     setup: consul
     fails: availability.leaderless
   description: >-
-    Three Consul servers; a follower is isolated for 8 seconds. Clients of the others notice nothing. But the
+    Three Consul servers; a follower is isolated for 5 seconds. Clients of the others notice nothing. But the
     follower raises its term with each election that it starts, and when it returns, that term deposes the healthy
     leader: the outage comes after the heal.
   cure: >-
-    Raft's pre-vote, which Consul has from 1.20 on. It is another release and not a setting, so there is no variable
-    `cure`: put that release in PATH. `vault-leader-isolated --set follower=true` shows the same fault on the same
-    Raft library with pre-vote.
+    Raft's pre-vote, which Consul has from 1.20 on; `vault-leader-isolated --set follower=true` shows it on the same Raft
+    library. Before that release, an election timeout that is longer than the interruption, at the price of a slower
+    failover. `--set cure=true` applies that.
 spec:
+  vars:
+    cure: false
+    multiplier: {if: cure, then: 10, else: 2}
   duration: 32s
   lab:
     nodes:
@@ -34,8 +37,8 @@ spec:
             retry_join = ["${n1.ip}", "${n2.ip}", "${n3.ip}"]
             retry_interval = "1s"
             disable_update_check = true
-            # An election starts after 2 to 4 s without a heartbeat; by default after 5 to 10 s.
-            performance { raft_multiplier = 2 }
+            # An election starts after once to twice this many seconds without a heartbeat; the default is 5.
+            performance { raft_multiplier = ${multiplier} }
             # Otherwise the follower may be removed, and rejoin only half a minute later.
             autopilot { cleanup_dead_servers = false }
         disk: 200mb
@@ -46,7 +49,7 @@ spec:
       n2: *consul
       n3: *consul
   faults:
-    - {name: cut, at: 4s, for: 8s, partition: {isolate: {role: follower, random: 1}}}
+    - {name: cut, at: 4s, for: 5s, partition: {isolate: {role: follower, random: 1}}}
   observe:
     roles:
       - {resource: consul, system: consul, endpoints: [n1, n2, n3], every: 200ms}
