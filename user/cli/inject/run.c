@@ -127,6 +127,9 @@ static int execute(const struct experiment *e, struct run_options *opts,
 		cli__print_json(res.faults);
 	else if (res.faults && !cli_quiet)
 		print_hits(res.faults);
+	if (status == EXIT_RUNTIME && e->has_ssh && res.faults && !cli_quiet)
+		fputs("chaos: the counts may be too low, since not every machine may have reported them\n",
+		      stderr);
 	if (status == EXIT_INTERRUPTED && run->command && !inject_command__has_exited(run->command))
 		fprintf(stderr, "chaos: the fault was stopped before the command had ended\n");
 	else if (status == EXIT_INTERRUPTED && (run->endless || run->command))
