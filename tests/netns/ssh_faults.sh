@@ -588,6 +588,13 @@ like "so is one pair of them in a larger fault" '.a. and .b. are both known only
 sed -i 's/host: \([0-9.]*\)/cidr: \1/g; s/{halves: .*]}/{isolate: a}/' "$d/pair.yaml"
 like "and the isolation of one of them" '.a. and .b. are both known only by address' "$(chaos check "$d/pair.yaml")"
 
+experiment loopback <<-'END'
+	duration: 1s
+	endpoints: {app: {ssh: m3}, db: {cidr: 127.0.0.1}}
+	observe: {workloads: [{name: w, system: redis, check: set, endpoints: [app], target: db}]}
+END
+like "clients on a machine cannot use a loopback address" '.db. is a loopback address' "$(chaos check "$d/loopback.yaml")"
+
 # spared FAULT OBSERVE [ENDPOINT]: checks a fault on a server at an address.
 spared()
 {

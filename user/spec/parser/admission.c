@@ -68,7 +68,7 @@ json_t *admission__for_experiments(void)
 		{"systems", "variables.spec.?systems.orValue([])"},
 		{"roles", "variables.spec.?observe.?roles.orValue([])"},
 		{"workloads", "variables.spec.?observe.?workloads.orValue([])"},
-		{"template_names", "'" REQUEST_VARIABLES ", " OPERATION_VARIABLES ", ip, ip6, node, dir'.split(', ') + variables.endpoints.map(e, e + '.ip')"},
+		{"template_names", "'" REQUEST_VARIABLES ", " OPERATION_VARIABLES ", ip, node'.split(', ') + variables.endpoints.map(e, e + '.ip')"},
 	};
 	/* clang-format on */
 	json_t *policy = new_policy(variables, ARRAY_SIZE(variables));

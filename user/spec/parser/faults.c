@@ -12,6 +12,7 @@
 #include "spec/parser/context.h"
 #include "spec/parser/sections.h"
 #include "spec/parser/value.h"
+#include "lib/addr.h"
 #include "lib/array.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
@@ -860,11 +861,41 @@ void parse_check_kills(struct reader *r)
 	}
 }
 
+static bool is_loopback(const struct selector *s)
+{
+	_cleanup_free_ char *text = xstrndup(s->value, strcspn(s->value, "/"));
+	struct chaos_addr addr;
+
+	return addr__parse(text, &addr) ? selector__is_local(text) : addr__is_loopback(&addr);
+}
+
+/* Clients on another machine would use a server there, while the probes ask the one here. */
+static void check_loopback_server(struct reader *r, const struct workload *w, const char *name)
+{
+	const struct endpoint *server = name ? experiment__endpoint(r->e, name) : NULL;
+
+	if (!server || !endpoint__is_address(server) || !is_loopback(server->selectors))
+		return;
+	for (size_t i = 0; i < w->n_endpoints; i++) {
+		const struct endpoint *client = experiment__endpoint(r->e, w->endpoints[i]);
+
+		if (client && client->n_selectors && client->selectors->ssh)
+			return reader__error(
+				r, w->pos,
+				"`%s` is a loopback address, which is another server on each machine; expected an address that `%s` can reach, or `target: %s` for its own server",
+				name, client->name, client->name);
+	}
+}
+
 void parse_check_addresses(struct reader *r)
 {
 	const struct experiment *e = r->e;
 	bool any = false;
 
+	for (size_t i = 0; i < e->n_workloads && !reader__errors(r); i++) {
+		check_loopback_server(r, &e->workloads[i], e->workloads[i].target);
+		check_loopback_server(r, &e->workloads[i], e->workloads[i].read_from);
+	}
 	/* A fault can have a million edges, so they are built only if one can be wrong. */
 	for (size_t i = 0; i < e->n_endpoints; i++)
 		any |= is_only_addresses(e, i);

@@ -26,13 +26,14 @@
  */
 static const char *lookup_variable(const char *name, void *experiment)
 {
-	static const char *const builtin[] = {"ip", "ip6", "node", "dir"};
+	const struct experiment *e = experiment;
 	const char *dot = strrchr(name, '.');
 	_cleanup_free_ char *node = NULL;
 
-	for (size_t i = 0; i < ARRAY_SIZE(builtin); i++)
-		if (!strcmp(name, builtin[i]))
-			return "1";
+	if (!strcmp(name, "ip") || !strcmp(name, "node"))
+		return "1";
+	if (!strcmp(name, "ip6") || !strcmp(name, "dir"))
+		return e->n_nodes ? "1" : NULL;
 	if (!dot || (strcmp(dot, ".ip") && strcmp(dot, ".ip6")))
 		return NULL;
 	node = xstrndup(name, (size_t)(dot - name));
@@ -104,7 +105,7 @@ char *parse_expand_template(struct reader *r, const struct yaml_node *n, bool op
 			      operation && r->ctx->in_system ? OPERATION_VARIABLES ", "
 			      : r->ctx->in_command	     ? "results, "
 							     : "",
-			      "ip, ip6, node, dir, ENDPOINT.ip, or NODE.ip6 of a lab node");
+			      "ip, node, ENDPOINT.ip, or in a lab ip6, dir and NODE.ip6");
 	else if (operation)
 		require_braces(r, n);
 	return text;

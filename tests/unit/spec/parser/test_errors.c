@@ -141,13 +141,13 @@ static const struct error_case cases[] = {
 	 "f.yaml:6:33: found a list; expected the file's contents"},
 	{HEAD "  duration: 1s\n"
 	 "  lab: {nodes: {n1: {files: {a: '${ipp}'}}}}\n",
-	 "f.yaml:6:33: unknown `${ipp}`; `$${` gives a `${`; expected ip, ip6, node, dir, ENDPOINT.ip, or NODE.ip6 of a lab node"},
+	 "f.yaml:6:33: unknown `${ipp}`; `$${` gives a `${`; expected ip, node, ENDPOINT.ip, or in a lab ip6, dir and NODE.ip6"},
 	{HEAD "  duration: 1s\n"
 	 "  lab: {nodes: {n1: {files: {a: '${n2.ip}'}}}}\n",
-	 "f.yaml:6:33: unknown `${n2.ip}`; `$${` gives a `${`; expected ip, ip6, node, dir, ENDPOINT.ip, or NODE.ip6 of a lab node"},
+	 "f.yaml:6:33: unknown `${n2.ip}`; `$${` gives a `${`; expected ip, node, ENDPOINT.ip, or in a lab ip6, dir and NODE.ip6"},
 	{HEAD "  duration: 1s\n"
 	 "  lab: {nodes: {n1: {run: '${ip'}}}\n",
-	 "f.yaml:6:27: `${ip`: `${` without `}`; `$$` gives a `$`; expected ip, ip6, node, dir, ENDPOINT.ip, or NODE.ip6 of a lab node"},
+	 "f.yaml:6:27: `${ip`: `${` without `}`; `$$` gives a `$`; expected ip, node, ENDPOINT.ip, or in a lab ip6, dir and NODE.ip6"},
 	{HEAD "  duration: 1s\n"
 	 "  lab: {nodes: {n1: {run: []}}}\n",
 	 "f.yaml:6:27: empty list; expected a command line or a list of them"},
