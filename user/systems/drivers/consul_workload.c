@@ -360,11 +360,10 @@ static void release(struct consul *s, const char *key, struct response *resp)
 {
 	char path[PATH_MAX_SIZE];
 
-	if (!s->session[0])
-		return response__conflict(resp, REFUSED_LOCK_LOST);
 	snprintf(path, sizeof(path), "kv/%s?release=%s", key, s->session);
 	put(s, path, "", REFUSED_LOCK_LOST, resp);
-	if (resp->outcome != OUTCOME_UNKNOWN)
+	/* After another failure, a retry needs the session. */
+	if (resp->outcome == OUTCOME_OK || resp->cause == CAUSE_CONFLICT)
 		destroy_session(s);
 }
 

@@ -311,7 +311,6 @@ static void revoke_lease(struct etcd *s, struct response *resp)
 	char json[64];
 
 	snprintf(json, sizeof(json), "{\"ID\":\"%" PRId64 "\"}", s->lease);
-	s->lease = 0;
 	json_decref(post(s, "/v3/lease/revoke", json, resp));
 	if (resp->outcome == OUTCOME_FAIL && strstr(resp->error, "requested lease not found"))
 		response__conflict(resp, REFUSED_LOCK_LOST);
@@ -372,10 +371,8 @@ static void etcd_execute(void *store, const struct request *rq, struct response 
 		renew_lease(s, resp);
 	else if (rq->action != ACTION_RELEASE)
 		put(s, key, value, resp);
-	else if (s->lease)
-		revoke_lease(s, resp);
 	else
-		response__conflict(resp, REFUSED_LOCK_LOST);
+		revoke_lease(s, resp);
 }
 
 /* --- the store -------------------------------------------------------------------------------- */
