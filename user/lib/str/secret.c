@@ -288,11 +288,11 @@ static bool overwrite_abbreviated(char *s, size_t n, size_t dots, const char *se
 }
 
 /* The diff of a failed test may show any part of a value. */
-static bool overwrite_pieces(char *s, size_t n)
+static bool overwrite_pieces(char *s, const char *original, size_t n)
 {
 	bool found = false;
 
-	for (struct text_window w = {0}; known.n_pieces && slide(&w, s, n);) {
+	for (struct text_window w = {0}; slide(&w, original, n);) {
 		const size_t start = w.starts[w.n % PIECE_BYTES];
 
 		if (w.n < PIECE_BYTES || !is_known_piece(&w.piece))
@@ -308,6 +308,8 @@ static bool overwrite_pieces(char *s, size_t n)
  */
 static bool overwrite(char *s, size_t starts, size_t n)
 {
+	/* A piece may overlap a whole secret, which is overwritten first. */
+	_cleanup_free_ char *original = known.n_pieces && n ? memcpy(xcalloc(n, 1), s, n) : NULL;
 	bool found = false;
 
 	for (size_t i = 0; i < known.n; i++)
@@ -327,7 +329,7 @@ static bool overwrite(char *s, size_t starts, size_t n)
 	     p += strlen(ELLIPSIS))
 		for (size_t i = 0; i < known.n; i++)
 			found |= overwrite_abbreviated(s, n, (size_t)(p - s), known.v[i]);
-	return overwrite_pieces(s, n) || found;
+	return (original && overwrite_pieces(s, original, n)) || found;
 }
 
 void secret__redact(char *s, size_t n)

@@ -80,7 +80,7 @@ static void test_part_of_a_header(void **state)
 	secret__register("k3y5 ");
 	secret__redact(text, strlen(text));
 	assert_string_equal(
-		text, "****************** or ************, sessionid ************, lang en, ****");
+		text, "****************** or*************, sessionid ************, lang en, ****");
 }
 
 static void test_piece_in_a_diff(void **state)
