@@ -3841,7 +3841,7 @@ spec:
                               query:
                                 minLength: 1
                                 type: string
-                                description: "PromQL comparison. It succeeds if it is true for any series. With `expect`: an expression, all of whose series are compared. At the end, an invariant waits for the next scrape."
+                                description: "PromQL comparison. It succeeds if it is true for any series; with `bool` or without a comparison, if any is not 0. With `expect`: an expression, all of whose series are compared. At the end, an invariant waits for the next scrape."
                             required: [url, query]
                             type: object
                             description: Query to Prometheus or a compatible API.
@@ -4436,7 +4436,7 @@ spec:
                           query:
                             minLength: 1
                             type: string
-                            description: "PromQL comparison. It succeeds if it is true for any series. With `expect`: an expression, all of whose series are compared. At the end, an invariant waits for the next scrape."
+                            description: "PromQL comparison. It succeeds if it is true for any series; with `bool` or without a comparison, if any is not 0. With `expect`: an expression, all of whose series are compared. At the end, an invariant waits for the next scrape."
                         required: [url, query]
                         type: object
                         description: Query to Prometheus or a compatible API.

@@ -40,6 +40,9 @@ spec:
       - {name: text, http: "http://${web.ip}:8080/", ok: Directory listing, endpoints: web, timeout: 30s}
       - {name: holds, promql: {url: "http://${mon.ip}:9090", query: 'label_replace(vector(1), "a", "${mon.ip}", "", "") and label_replace(vector(1), "a", "10.99.0.2", "", "") < 2'}, endpoints: web, timeout: 30s}
       - {name: exceeded, promql: {url: "http://${mon.ip}:9090/", query: "vector(3) < 2"}, endpoints: web, timeout: 30s}
+      - {name: bool-false, promql: {url: "http://${mon.ip}:9090/", query: "count(vector(3) > 2) < bool 1"}, endpoints: web, timeout: 30s}
+      - {name: bool-true, promql: {url: "http://${mon.ip}:9090/", query: "1 < bool 2"}, endpoints: web, timeout: 30s}
+      - {name: zero, promql: {url: "http://${mon.ip}:9090/", query: "(vector(3) < bool 2) == 0"}, endpoints: web, timeout: 30s}
       - {name: absent, http: "http://nosuch.shop.svc/", endpoints: web, timeout: 30s}
       - {name: here, command: "test ${ip} = 127.0.0.1", timeout: 30s}
       - {name: later, command: "false", sh: true, at: 6s, for: 2s}
@@ -56,6 +59,9 @@ spec:
     - probes[text].verdict == pass
     - probes[holds].verdict == pass
     - probes[exceeded].verdict == fail
+    - probes[bool-false].verdict == fail
+    - probes[bool-true].verdict == pass
+    - probes[zero].verdict == pass
     - probes[absent].verdict == fail
     - probes[here].verdict == pass
     - probes[later].answers <= 2

@@ -20,6 +20,7 @@
 #include "systems/promql.h"
 
 #include <ctype.h>
+#include <limits.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -277,7 +278,7 @@ static const struct option_def promql_options[] = {
 	      .example = "http://prometheus.monitoring:9090", .help = "Base URL of the server."),
 	FIELD("query", STRING, promql, query, .required = true,
 	      .example = "rate(http_errors_total[1m]) < 5",
-	      .help = "PromQL comparison. It succeeds if it is true for any series. With `expect`: an expression, all of whose series are compared. At the end, an invariant waits for the next scrape."),
+	      .help = "PromQL comparison. It succeeds if it is true for any series; with `bool` or without a comparison, if any is not 0. With `expect`: an expression, all of whose series are compared. At the end, an invariant waits for the next scrape."),
 };
 
 /* clang-format off */
@@ -326,13 +327,46 @@ static void probe_promql(struct reader *r, const struct yaml_node *n, void *exch
 	free(q.query);
 }
 
-/* The response lists the series, each with its time and its value. A comparison filters them. */
-static void set_promql_patterns(struct custom_exchange *x)
+/* Returns whether the outermost comparison of the query @s leaves out series, as without `bool`. */
+static bool filters_series(const char *s)
+{
+	int depth = 0, outermost = INT_MAX;
+	bool filters = false, in_labels = false;
+
+	for (char quote = 0; *s; s++) {
+		if (quote && *s == '\\' && s[1]) {
+			s++;
+		} else if (quote) {
+			quote = (char)(*s == quote ? 0 : quote);
+		} else if (strchr("\"'`", *s)) {
+			quote = *s;
+		} else if (*s == '{' || *s == '}') {
+			in_labels = *s == '{';
+		} else if (!in_labels && strchr("<>=", *s) && depth <= outermost) {
+			const char *next = s + strspn(s, "<>= \t\n");
+
+			outermost = depth;
+			filters = strncasecmp(next, "bool", 4) || isalpha((unsigned char)next[4]) ||
+				  next[4] == '_';
+		} else {
+			depth += (*s == '(') - (*s == ')');
+		}
+	}
+	return filters;
+}
+
+/*
+ * The response lists the series, each with its time and its value. Unless a comparison has left out
+ * those that are false, they have the value 0.
+ */
+static void set_promql_patterns(struct custom_exchange *x, const struct yaml_node *query)
 {
 	if (x->comparison)
 		x->patterns[CUSTOM_VALUE] = xstrdup("\\[[0-9.]+, *\"([^\"]*)\"]");
-	else
+	else if (query && query->text && filters_series(query->text))
 		x->patterns[CUSTOM_OK] = xstrdup("\"value\": *\\[");
+	else
+		x->patterns[CUSTOM_OK] = xstrdup("\\[[0-9.]+, *\"[-+]?[0.]*[1-9I]");
 }
 
 /* --- SQL -------------------------------------------------------------------------------------- */
@@ -600,7 +634,7 @@ static void check_request(struct reader *r, const struct yaml_node *n, struct pr
 			r, n, yaml__get(n, "ok") ? "ok" : "value",
 			"cannot be combined with `promql`, whose comparison defines success");
 	else if (yaml__get(n, "promql"))
-		set_promql_patterns(x);
+		set_promql_patterns(x, yaml__get(yaml__get(n, "promql"), "query"));
 	else if (!x->comparison)
 		reader__reject_key(r, n, "value", "needs `expect`, e.g. \"== 0\"");
 	if (ok && yaml__is_string(ok) && comparison__apply(ok->text, 0) >= 0)
