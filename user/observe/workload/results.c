@@ -81,7 +81,6 @@ static bool parse_operation(struct result_parser *p, const json_t *o, int64_t no
 
 /* See "Error codes" in k6's documentation. */
 enum { K6_REQUEST_TIMEOUT = 1050, K6_DIAL_TIMEOUT = 1211 };
-#define K6_DROPPED_MAX 1000 /* in one sample */
 
 /* Parses RFC 3339 with a fraction, as Go writes it. Returns @otherwise for anything else. */
 static int64_t parse_time(const char *text, int64_t otherwise)
@@ -240,10 +239,11 @@ static void parse_k6_sample(struct result_parser *p, const char *metric, const j
 		p->unchecked += is_load;
 		classify_grpc(tags, &x);
 		p->found(&x, p->arg);
-	} else if (!strcmp(metric, "dropped_iterations")) {
+	} else if (!strcmp(metric, "dropped_iterations") && value == 1) {
+		/* A greater value is what a closed loop had left at its end, which was never due. */
 		x = (struct result){x.end_ns, 0, CAUSE_NOT_SENT, 0, "not sent: k6 had no free VU"};
-		for (int i = 0; i < value && i < K6_DROPPED_MAX; i++, p->dropped++)
-			p->found(&x, p->arg);
+		p->dropped++;
+		p->found(&x, p->arg);
 	} else if (!strcmp(metric, "vus")) {
 		p->peak_vus = fmax(p->peak_vus, value);
 		p->last_vus[1] = p->last_vus[0];

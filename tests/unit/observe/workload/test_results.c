@@ -138,7 +138,9 @@ static void k6(void **state)
 		POINT("http_req_blocked", 500, ""),
 		POINT("http_req_duration", 1000, "\"status\":\"0\",\"error_code\":\"1050\""),
 		POINT("grpc_req_duration", 1, "\"status\":\"14\""),
-		POINT("dropped_iterations", 2, ""),
+		POINT("dropped_iterations", 1, ""),
+		POINT("dropped_iterations", 1, ""),
+		POINT("dropped_iterations", 4884, ""),
 	};
 	struct collected c = {0};
 	struct result_parser p = {.found = collect, .arg = &c};
