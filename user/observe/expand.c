@@ -21,7 +21,9 @@ static const char *lookup(const struct instance *p, const char *name, struct err
 
 		return instance__address_of(p, endpoint, err);
 	}
-	return !strcmp(name, "node") ? p->name : NULL;
+	if (!strcmp(name, "node"))
+		return *p->name ? p->name : "localhost";
+	return NULL;
 }
 
 const char *instance__lookup(const char *name, void *instance)
