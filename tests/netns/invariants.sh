@@ -81,6 +81,7 @@ invariant cents "$(sql 'select 250.00'), ok: 0.00"
 invariant zero-cents "$(sql 'select 0.00'), ok: 0"
 invariant negative "$(sql 'select -1.50'), ok: -1.5"
 invariant footer "command: 'echo 2; echo 1 row', sh: true, ok: 1"
+invariant both "command: echo consistent=false up=true, ok: true"
 invariant mantissa "command: echo 1e-05, ok: 1"
 invariant exponent "command: echo 5e+1, ok: 1"
 invariant exponent-0 "command: echo size1.0e+00, ok: 1"
@@ -166,6 +167,7 @@ crlf fail
 quoted fail
 whole-lines fail
 footer unknown
+both unknown
 copy unknown
 each-row fail
 all-rows pass

@@ -227,6 +227,11 @@ static void evaluate(struct health_probe *probe, struct sample *s)
 			sample__fail(
 				s, CAUSE_OTHER,
 				"the response has several numbers; capture one with `value`, and use `expect`");
+		else if (c->purpose != PURPOSE_HEALTH && c->exchange->ok_is_boolean && response.v &&
+			 strcasestr(response.v, "true") && strcasestr(response.v, "false"))
+			sample__fail(
+				s, CAUSE_OTHER,
+				"the response has both true and false; name the field too, as in `ok: '\"paid\": *true'`");
 		return;
 	}
 	if (c->purpose != PURPOSE_HEALTH && is_violation(c->exchange, &match, &resp))

@@ -612,6 +612,7 @@ static void match_as_value(const struct yaml_node *n, struct custom_exchange *x)
 		free(*ok);
 		*ok = xstrdup(boolean);
 	} else {
+		x->ok_is_boolean = boolean;
 		x->ok_is_number = parse_match_as_value(n, ok);
 	}
 }
