@@ -115,4 +115,14 @@ is "a PromQL invariant waits for the next scrape" "end=fail always=fail drained=
 check "a result from before the heal does not count for \`within\`" jq -se --slurpfile s "$tmp/stale/summary.json" '
 	(map(select(.probe == "always" and .good).send_ns) | max // 0) / 1e9 - 1 <=
 	$s[0].faults[0].cleared_at_s + $s[0].invariants[3].time_s' "$tmp/stale/events.jsonl"
+
+sed -e 's/15s/1s/; s/duration: 1s/duration: 3s/' -e 's/sed -i y.01.10./rm/' -e '/^  invariants:/q' "$tmp/stale.yaml" >"$tmp/down.yaml"
+cat >>"$tmp/down.yaml" <<'END2'
+    - {name: lacking, promql: {url: "http://mon:9090", query: 'sum by (job) (duplicates{job=~"we{1}b"}) or vector(0)'}, expect: 0, timeout: 30s}
+    - {name: other, promql: {url: "http://mon:9090", query: 'sum(duplicates {job="db"} offset 1s) or vector(0)'}, expect: 0, timeout: 30s}
+END2
+"$CHAOS" run "$tmp/down.yaml" --out "$tmp/down" >"$tmp/out" 2>&1
+is "a failed scrape leaves no result if the query selects a series of that target" "null pass" \
+	"$(jq -r '[.invariants[] | "\(.verdict)"] | join(" ")' "$tmp/down/summary.json")" || diag "$(cat "$tmp/out")"
+like "and the reason names it" 'cannot scrape web:8080' "$(cat "$tmp/down/summary.json")"
 finish

@@ -207,7 +207,7 @@ static bool has_no_result(const struct custom_exchange *x, const struct match_re
 	return has_exit_status(x) && match->status && !is_violation(x, match, resp);
 }
 
-static void evaluate(struct health_probe *probe, struct sample *s)
+static void evaluate_exchange(struct health_probe *probe, struct sample *s)
 {
 	const struct probe_config *c = probe->role.config;
 	struct custom_store *custom = (struct custom_store *)probe->store;
@@ -244,6 +244,45 @@ static void evaluate(struct health_probe *probe, struct sample *s)
 		s->hash = hash__update(HASH_INIT, response.v, response.n);
 }
 
+static bool has_result(const struct sample *s)
+{
+	return s->role != PROBE_ERROR || s->cause == CAUSE_WRONG_RESPONSE;
+}
+
+/* Sends another query to the Prometheus of @probe. Returns whether there is a @response. */
+static bool ask_prometheus(struct health_probe *probe, char *url, struct text *response)
+{
+	const struct custom_exchange x = {
+		.via = VIA_HTTP, .text = url, .http = probe->role.config->exchange->http};
+	struct match_result match = {.response = response};
+	struct response resp = {0};
+
+	custom__exchange((struct custom_store *)probe->store, &x, &match, &resp);
+	return resp.outcome == OUTCOME_OK && response->n;
+}
+
+/* A failed scrape removes the series of its target, so that a sum or a minimum is that of the rest. */
+static void evaluate(struct health_probe *probe, struct sample *s)
+{
+	static const char label[] = "\"instance\":\"";
+	const struct probe_config *c = probe->role.config;
+	_cleanup_(cleanup_text) struct text response = {0};
+	const char *target;
+
+	evaluate_exchange(probe, s);
+	if (c->purpose == PURPOSE_HEALTH || !c->exchange->missing_targets || !has_result(s))
+		return;
+	if (!ask_prometheus(probe, c->exchange->missing_targets, &response))
+		return sample__fail(s, CAUSE_OTHER, "cannot query which scrapes have failed");
+	target = strstr(response.v, label);
+	if (!target)
+		return;
+	target += strlen(label);
+	sample__fail(s, CAUSE_OTHER,
+		     "Prometheus cannot scrape %.*s, so the result lacks its series",
+		     (int)strcspn(target, "\""), target);
+}
+
 /* This is max(time() - timestamp(up)). An age does not depend on the clock of the server. */
 #define SCRAPE_AGE_QUERY "max%28time%28%29-timestamp%28up%29%29"
 #define SCRAPE_AGE_MAX_S 86400
@@ -257,14 +296,10 @@ static int64_t scrape_age(struct health_probe *probe)
 	const struct custom_exchange *own = probe->role.config->exchange;
 	_cleanup_free_ char *url = xasprintf("%.*s%s", (int)(promql__query(own) - own->text),
 					     own->text, SCRAPE_AGE_QUERY);
-	const struct custom_exchange x = {.via = VIA_HTTP, .text = url, .http = own->http};
 	_cleanup_(cleanup_text) struct text response = {0};
-	struct match_result match = {.response = &response};
-	struct response resp = {0};
 	const char *value, *age;
 
-	custom__exchange((struct custom_store *)probe->store, &x, &match, &resp);
-	if (resp.outcome != OUTCOME_OK || !response.n)
+	if (!ask_prometheus(probe, url, &response))
 		return -EIO;
 	/* A series has the member "value": [TIME, "NUMBER"]. */
 	value = strstr(response.v, "\"value\"");
@@ -296,16 +331,14 @@ static void evaluate_after_scrape(struct health_probe *probe, struct sample *s)
 	const struct probe_config *c = probe->role.config;
 	const int64_t since_ns = c->earliest_ns + c->quiet_ns;
 	const int r = has_scraped_since(probe, since_ns, s);
-	bool has_result;
 
 	if (!probe->give_up_ns)
 		probe->give_up_ns =
 			(s->send_ns > since_ns ? s->send_ns : since_ns) + PROMQL_SCRAPE_MAX_NS;
 	evaluate(probe, s);
-	has_result = s->role != PROBE_ERROR || s->cause == CAUSE_WRONG_RESPONSE;
 	probe->scraped = r > 0;
 	probe->awaits_scrape = !r && s->send_ns < probe->give_up_ns;
-	if (r < 0 && has_result)
+	if (r < 0 && has_result(s))
 		sample__fail(s, CAUSE_OTHER, "cannot query the time of the last scrape");
 	else if (!r && !probe->awaits_scrape)
 		sample__fail(

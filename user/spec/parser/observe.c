@@ -293,13 +293,13 @@ static const struct option_table promql_table =
 	KEYS("a query", "Query to Prometheus or a compatible API.", promql_options,
 	     .policy = promql_policy);
 
-static char *promql_url(const struct promql *q)
+static char *promql_url(const char *url, const char *query)
 {
 	struct text t = {0};
-	size_t n = strlen(q->url);
+	size_t n = strlen(url);
 
-	text__add(&t, "%.*s" PROMQL_PATH, (int)(n && q->url[n - 1] == '/' ? n - 1 : n), q->url);
-	for (const char *c = q->query; *c; c++) {
+	text__add(&t, "%.*s" PROMQL_PATH, (int)(n && url[n - 1] == '/' ? n - 1 : n), url);
+	for (const char *c = query; *c; c++) {
 		/* A variable is expanded with the rest of the URL, so it must not be encoded. */
 		if (!strncmp(c, "${", 2) && strchr(c, '}')) {
 			text__put(&t, c, strcspn(c, "}") + 1);
@@ -312,6 +312,57 @@ static char *promql_url(const struct promql *q)
 	return text__take(&t);
 }
 
+#define BLANKS " \t\r\n"
+
+static bool is_name_char(char c)
+{
+	return isalnum((unsigned char)c) || c == '_' || c == ':';
+}
+
+/* Returns the length of the word, string, list of labels or other character at the start of @s. */
+static size_t token_length(const char *s)
+{
+	const char *c = s;
+	char quote = 0;
+
+	while (is_name_char(*c))
+		c++;
+	if (c > s || !strchr("{\"'`", *s))
+		return c > s ? (size_t)(c - s) : 1;
+	do {
+		if (quote && *c == '\\' && c[1])
+			c++;
+		else if (*c == quote || (!quote && strchr("\"'`", *c)))
+			quote = (char)(quote ? 0 : *c);
+		c++;
+	} while (*c && (quote || (*s == '{' && c[-1] != '}')));
+	return (size_t)(c - s);
+}
+
+/*
+ * Returns a query for the targets whose scrape has failed, and that recently had a series which the
+ * query @s selects; or NULL. Any word is taken for a metric, since a keyword matches none.
+ */
+static char *missing_targets_query(const char *s)
+{
+	_cleanup_(cleanup_text) struct text t = {0};
+
+	for (size_t n; *s; s += n) {
+		const char *labels;
+
+		n = token_length(s);
+		labels = s + n + strspn(s + n, BLANKS);
+		if (!is_name_char(*s) || isdigit((unsigned char)*s) || *labels == '(' ||
+		    (n == 2 && !strncmp(s, "up", 2)))
+			continue;
+		text__add(&t, "%slast_over_time({__name__=\"%.*s\",", t.n ? " or " : "", (int)n, s);
+		if (*labels == '{')
+			text__put(&t, labels + 1, token_length(labels) - 1);
+		text__add(&t, "%s[15m])", *labels == '{' ? "" : "}");
+	}
+	return t.n ? xasprintf("up == 0 and on (job, instance) (%s)", t.v) : NULL;
+}
+
 static void probe_promql(struct reader *r, const struct yaml_node *n, void *exchange)
 {
 	struct custom_exchange *x = exchange;
@@ -319,9 +370,12 @@ static void probe_promql(struct reader *r, const struct yaml_node *n, void *exch
 
 	x->via = VIA_HTTP;
 	if (reader__table(r, n, &promql_table, &q) && q.url && q.query) {
+		_cleanup_free_ char *missing = missing_targets_query(q.query);
+
 		parse_check_url(r, yaml__get(n, "url")->pos, q.url, "http://prometheus:9090");
 		free(parse_expand_template(r, yaml__get(n, "query"), true));
-		x->text = promql_url(&q);
+		x->text = promql_url(q.url, q.query);
+		x->missing_targets = missing ? promql_url(q.url, missing) : NULL;
 	}
 	free(q.url);
 	free(q.query);
@@ -331,25 +385,15 @@ static void probe_promql(struct reader *r, const struct yaml_node *n, void *exch
 static bool filters_series(const char *s)
 {
 	int depth = 0, outermost = INT_MAX;
-	bool filters = false, in_labels = false;
+	bool filters = false;
 
-	for (char quote = 0; *s; s++) {
-		if (quote && *s == '\\' && s[1]) {
-			s++;
-		} else if (quote) {
-			quote = (char)(*s == quote ? 0 : quote);
-		} else if (strchr("\"'`", *s)) {
-			quote = *s;
-		} else if (*s == '{' || *s == '}') {
-			in_labels = *s == '{';
-		} else if (!in_labels && strchr("<>=", *s) && depth <= outermost) {
-			const char *next = s + strspn(s, "<>= \t\n");
+	for (; *s; s += token_length(s)) {
+		depth += (*s == '(') - (*s == ')');
+		if (strchr("<>=", *s) && depth <= outermost) {
+			const char *next = s + strspn(s, "<>=" BLANKS);
 
 			outermost = depth;
-			filters = strncasecmp(next, "bool", 4) || isalpha((unsigned char)next[4]) ||
-				  next[4] == '_';
-		} else {
-			depth += (*s == '(') - (*s == ')');
+			filters = !*next || token_length(next) != 4 || strncasecmp(next, "bool", 4);
 		}
 	}
 	return filters;

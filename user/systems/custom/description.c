@@ -58,6 +58,7 @@ void custom_exchange__reset(struct custom_exchange *x)
 		free(x->patterns[i]);
 	http_options__reset(&x->http);
 	free(x->text);
+	free(x->missing_targets);
 	free(x->method);
 	free(x->body);
 	free(x->comparison);
