@@ -32,8 +32,7 @@ static void on_error(rd_kafka_t *rk, int error, const char *reason, void *arg)
 	struct kafka_consumer *c = arg;
 
 	(void)rk;
-	if (error != RD_KAFKA_RESP_ERR__ALL_BROKERS_DOWN)
-		library__copy_message(reason, c->why, sizeof(c->why));
+	kafka__note_error(&c->store.spec, error, reason, c->why);
 }
 
 static void on_rebalance(rd_kafka_t *rk, rd_kafka_resp_err_t event,

@@ -82,9 +82,7 @@ static void on_error(rd_kafka_t *rk, int error, const char *reason, void *arg)
 	struct kafka *k = arg;
 
 	(void)rk;
-	/* This error only summarizes those of the individual brokers. */
-	if (error != RD_KAFKA_RESP_ERR__ALL_BROKERS_DOWN)
-		library__copy_message(reason, k->why, sizeof(k->why));
+	kafka__note_error(&k->store.spec, error, reason, k->why);
 }
 
 static void on_delivery(rd_kafka_t *rk, const rd_kafka_message_t *m, void *arg)

@@ -87,6 +87,21 @@ static int set_security(rd_kafka_conf_t *conf, const struct store_spec *spec, ch
 	return 0;
 }
 
+void kafka__note_error(const struct store_spec *spec, int error, const char *reason, char *why)
+{
+	/* Earlier versions repeat the nonce of SCRAM, which Kafka 4 no longer accepts. */
+	enum { VERSION_2_6_1 = 0x020601ff };
+	const char *mechanism = spec->login->sasl_mechanism ?: "";
+
+	/* This error only summarizes those of the individual brokers. */
+	if (error == RD_KAFKA_RESP_ERR__ALL_BROKERS_DOWN)
+		return;
+	if (error == RD_KAFKA_RESP_ERR__AUTHENTICATION && strstr(mechanism, "SCRAM") &&
+	    rd.rd_kafka_version() < VERSION_2_6_1)
+		reason = "wrong password, or SCRAM on Kafka 4, which needs librdkafka 2.6.1";
+	library__copy_message(reason, why, KAFKA_MESSAGE_SIZE);
+}
+
 int kafka__configure(rd_kafka_conf_t *conf, const struct store_spec *spec, char *why)
 {
 	char address[SOCK_ADDRESS_SIZE];

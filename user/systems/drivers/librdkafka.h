@@ -11,6 +11,7 @@
 #include <librdkafka/rdkafka.h>
 
 #define KAFKA_FUNCTIONS(X)                             \
+	X(rd_kafka_version)                            \
 	X(rd_kafka_conf_new)                           \
 	X(rd_kafka_conf_destroy)                       \
 	X(rd_kafka_conf_set)                           \
@@ -88,6 +89,8 @@ struct kafka_setting {
 int kafka__set(rd_kafka_conf_t *conf, const struct kafka_setting *s, size_t n, char *why);
 /* The same for one duration. 0 keeps the default. */
 int kafka__set_ms(rd_kafka_conf_t *conf, const char *key, int64_t ns, char *why);
+/* Copies what the error callback has got to @why, unless it adds nothing. */
+void kafka__note_error(const struct store_spec *spec, int error, const char *reason, char *why);
 /* Set how to connect to the brokers of @spec. */
 int kafka__configure(rd_kafka_conf_t *conf, const struct store_spec *spec, char *why);
 /* Set the experiment's `client_config`. It replaces what was set before, so it comes last. */
