@@ -10,17 +10,19 @@ metadata:
     source: NATS documentation of JetStream, replication factor of a stream
     fails: availability.gap
   description: >-
-    Three NATS servers with JetStream; the leader of a stream is isolated for 25 seconds. A stream has one replica unless
+    Three NATS servers with JetStream; the leader of a stream is isolated for the last 25 seconds. A stream has one replica unless
     its creator asks for more, also in a cluster. So nothing can take over, and no message is stored or delivered until
     the server is back. The clients use a fourth server without JetStream, which is never cut off.
   cure: >-
     Three replicas of the stream (`--set cure=true`). The other two elect new leaders for the stream and its consumer within
-    seconds. When the old leader returns, there may be a second election.
+    seconds. `--set duration=55s` lets the old leader return under load, which causes a second election. In that, NATS 2.9
+    sometimes delivers a message and then gives its sequence number to another one, which the consumers never get.
 spec:
   vars:
     cure: false
     replicas: {if: cure, then: 3, else: 1}
-  duration: 55s
+    duration: 30s
+  duration: ${duration}
   lab:
     nodes:
       n1: &jetstream
@@ -64,7 +66,7 @@ spec:
     # The old leader goes on claiming the stream for some seconds. NATS before 2.11 reports no terms that would show this
     # to be harmless; the check of the log does.
     - split_brain.level
-    # With three replicas, the returning server causes a second election when its routes recover. availability.gap limits it.
+    # A server that returns causes a second election when its routes recover. availability.gap limits it.
     - availability.outage
     - availability.leaderless
     - consumers.outage
