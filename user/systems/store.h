@@ -187,6 +187,8 @@ struct store_ops {
 	bool marks;
 	/* An indeterminate pop may hide a message until the server closes its connection. */
 	bool requeues;
+	/* Returns whether @list removes the messages of this queue. NULL: it does not. */
+	bool (*drains)(const struct store_spec *spec);
 	bool routes;	    /* it chooses the server by itself, or follows redirections */
 	bool only_requests; /* http: it stores nothing, and the other members are unused */
 	bool ordered;	    /* a consumer: it receives each partition in order */

@@ -607,12 +607,17 @@ static void settling__end(struct settling *s)
 
 static int settling__init(struct settling *s, const struct load *l)
 {
+	struct store_spec spec;
+
 	if (!load__has_state(l))
 		return 0;
 	s->load = l;
 	s->readers = alloc_readers(l->n_instances);
 	s->last = xcalloc(l->n_instances, sizeof(*s->last));
-	if (l->object != OBJECT_QUEUE || !l->cfg.custom || !custom__drains(l->cfg.custom))
+	if (l->object != OBJECT_QUEUE || !l->ops->drains || !l->n_instances)
+		return 0;
+	spec = load__spec(l, l->instances, -1);
+	if (!l->ops->drains(&spec))
 		return 0;
 	s->popped_fd = memfd_create("popped", MFD_CLOEXEC);
 	return s->popped_fd < 0 || fcntl(s->popped_fd, F_SETFL, O_APPEND) < 0 ? -errno : 0;

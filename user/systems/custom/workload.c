@@ -242,7 +242,13 @@ int custom__setup(const struct store_spec *spec, int netns_fd, struct error *err
 	return r;
 }
 
+static bool drains(const struct store_spec *spec)
+{
+	return custom__drains(spec->custom);
+}
+
 const struct store_ops store_custom = {
+	.drains = drains,
 	.size = sizeof(struct custom_store),
 	.open = custom_open,
 	.close = custom_close,

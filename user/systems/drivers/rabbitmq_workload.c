@@ -495,8 +495,17 @@ static void rabbit_execute(void *store, const struct request *rq, struct respons
 	pthread_mutex_unlock(&q->lock);
 }
 
-/* Get all messages, then requeue them. */
-static bool read_all(struct rabbit *q, struct values *ret, struct response *resp)
+/*
+ * A quorum queue deletes a message that was requeued more often than its delivery limit, by default
+ * 20 since RabbitMQ 4. All of its reads go to one leader, so there are no replicas to compare.
+ */
+static bool drains(const struct store_spec *spec)
+{
+	return spec->login->queue_type && !strcmp(spec->login->queue_type, "quorum");
+}
+
+/* Get all messages, then acknowledge or requeue them. */
+static bool get_all(struct rabbit *q, struct values *ret, struct response *resp)
 {
 	uint64_t tag = 0;
 	int64_t value;
@@ -510,11 +519,22 @@ static bool read_all(struct rabbit *q, struct values *ret, struct response *resp
 		q->store.deadline_ns =
 			values__deadline(ret, ret->n - 1, q->store.deadline_ns, clock__now());
 	}
-	if (!r && tag && amqp.amqp_basic_nack(q->conn, CHANNEL, 0, 1, 1)) {
+	if (!r && tag &&
+	    (drains(&q->store.spec) ? amqp.amqp_basic_ack(q->conn, CHANNEL, tag, 1)
+				    : amqp.amqp_basic_nack(q->conn, CHANNEL, 0, 1, 1))) {
 		response__fail(resp, OUTCOME_FAIL, CAUSE_CONNECTION, "the connection is lost");
 		return false;
 	}
-	return !r && declare(q, true, OUTCOME_FAIL, resp);
+	return !r;
+}
+
+static bool read_all(struct rabbit *q, struct values *ret, struct response *resp)
+{
+	if (get_all(q, ret, resp))
+		return declare(q, true, OUTCOME_FAIL, resp);
+	/* These messages stay in the queue, so the next read would find them a second time. */
+	values__reset(ret);
+	return false;
 }
 
 static void rabbit_list(void *store, struct values *ret, struct response *resp)
@@ -597,6 +617,7 @@ static int load(struct error *err)
 
 const struct store_ops store_rabbitmq = {
 	.requeues = true,
+	.drains = drains,
 	.port = 5672,
 	.load = load,
 	.client_library = LIBRARY_RABBITMQ,
