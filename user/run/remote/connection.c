@@ -60,12 +60,13 @@ static const char *const bootstrap[] = {
 	"$s \"$c\" agent --stdio=\"$SSH_CONNECTION\" $o'",
 };
 /* clang-format on */
+/* Below this level, ssh does not say that it has accepted a key. */
+#define REPORT_HOST_KEYS "-oLogLevel=INFO"
 /*
  * Nothing may prompt, since many connections are opened at once: an unknown host key is an error,
  * unless the user's configuration says otherwise. The machine gets no access to the user's keys.
  * An existing master connection is used, but ours never becomes one: it is killed at the end, and
- * would take the user's other sessions with it. Below the level INFO, ssh does not say that it has
- * accepted a key.
+ * would take the user's other sessions with it.
  */
 static const char *const ssh_options[] = {
 	"-T",
@@ -75,7 +76,7 @@ static const char *const ssh_options[] = {
 	"-oClearAllForwardings=yes",
 	"-oRemoteCommand=none",
 	"-oControlMaster=no",
-	"-oLogLevel=INFO",
+	REPORT_HOST_KEYS,
 	"--",
 };
 
@@ -101,12 +102,21 @@ struct connection {
 static const char **ssh_argv(char **command, size_t n, const char *machine)
 {
 	const char **argv =
-		xcalloc(n + ARRAY_SIZE(ssh_options) + ARRAY_SIZE(bootstrap) + 2, sizeof(*argv));
+		xcalloc(n + ARRAY_SIZE(ssh_options) + ARRAY_SIZE(bootstrap) + 3, sizeof(*argv));
+	const bool is_ssh = !strcmp(basename(command[0]), "ssh");
+	size_t k = 0;
 
-	memcpy(argv, command, n * sizeof(*argv));
-	memcpy(argv + n, ssh_options, sizeof(ssh_options));
-	argv[n + ARRAY_SIZE(ssh_options)] = machine;
-	memcpy(argv + n + ARRAY_SIZE(ssh_options) + 1, bootstrap, sizeof(bootstrap));
+	argv[k++] = command[0];
+	/* The first value of an option counts. The arguments of a wrapper are not known. */
+	if (is_ssh)
+		argv[k++] = REPORT_HOST_KEYS;
+	for (size_t i = 1; i < n; i++)
+		if (!is_ssh || strcmp(command[i], "-q") != 0)
+			argv[k++] = command[i];
+	memcpy(argv + k, ssh_options, sizeof(ssh_options));
+	k += ARRAY_SIZE(ssh_options);
+	argv[k++] = machine;
+	memcpy(argv + k, bootstrap, sizeof(bootstrap));
 	return argv;
 }
 
