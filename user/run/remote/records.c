@@ -197,17 +197,27 @@ static int download(struct connection *c, const struct fetch *f, int fd, struct 
 	}
 }
 
+/* Returns the length of the file @path up to its first NUL, which a power failure may have left. */
+static off_t intact_length(const char *path)
+{
+	_cleanup_fclose_ FILE *f = fopen(path, "re");
+	off_t n = 0;
+
+	while (f && getc_unlocked(f) > 0)
+		n++;
+	return n;
+}
+
 /* The part that arrived during the run is replaced only by a whole record that is no shorter. */
 static int replace_record(struct connection *c, const struct fetch *f, const char *path,
 			  struct error *err)
 {
 	_cleanup_free_ char *tmp = xasprintf("%s" FILE_TMP_SUFFIX, path);
 	_cleanup_close_ int fd = create_file(tmp, err);
-	struct stat old = {0};
 	int r = fd < 0 ? fd : download(c, f, fd, err);
 
-	stat(path, &old);
-	if (!r && lseek(fd, 0, SEEK_CUR) >= old.st_size && (fsync(fd) < 0 || rename(tmp, path) < 0))
+	if (!r && intact_length(tmp) >= intact_length(path) &&
+	    (fsync(fd) < 0 || rename(tmp, path) < 0))
 		r = err__set(err, -errno, "cannot write `%s`: %m", path);
 	unlink(tmp);
 	return r;
