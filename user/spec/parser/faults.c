@@ -869,22 +869,36 @@ static bool is_loopback(const struct selector *s)
 	return addr__parse(text, &addr) ? selector__is_local(text) : addr__is_loopback(&addr);
 }
 
-/* Clients on another machine would use a server there, while the probes ask the one here. */
-static void check_loopback_server(struct reader *r, const struct workload *w, const char *name)
+/*
+ * The clients in the @n endpoints @names would use a server on their own machine. Where a client
+ * connects cannot be told from the file, so any of them is a reason to refuse.
+ */
+static void check_remote_clients(struct reader *r, const struct endpoint *loopback, struct pos pos,
+				 char *const *names, size_t n)
 {
-	const struct endpoint *server = name ? experiment__endpoint(r->e, name) : NULL;
-
-	if (!server || !endpoint__is_address(server) || !is_loopback(server->selectors))
-		return;
-	for (size_t i = 0; i < w->n_endpoints; i++) {
-		const struct endpoint *client = experiment__endpoint(r->e, w->endpoints[i]);
+	for (size_t i = 0; i < n && !reader__errors(r); i++) {
+		const struct endpoint *client = experiment__endpoint(r->e, names[i]);
 
 		if (client && client->n_selectors && client->selectors->ssh)
-			return reader__error(
-				r, w->pos,
-				"`%s` is a loopback address, which is another server on each machine; expected an address that `%s` can reach, or `target: %s` for its own server",
-				name, client->name, client->name);
+			reader__error(
+				r, pos,
+				"`%s` is a loopback address, which is another server on each machine, and this runs on `%s`; expected an address of `%s` that is the same on all machines",
+				loopback->name, client->name, loopback->name);
 	}
+}
+
+static void check_loopback(struct reader *r, const struct endpoint *ep)
+{
+	const struct experiment *e = r->e;
+
+	if (!endpoint__is_address(ep) || !is_loopback(ep->selectors))
+		return;
+	for (size_t i = 0; i < e->n_workloads; i++)
+		check_remote_clients(r, ep, e->workloads[i].pos, e->workloads[i].endpoints,
+				     e->workloads[i].n_endpoints);
+	for (size_t i = 0; i < e->n_probes; i++)
+		check_remote_clients(r, ep, e->probes[i].pos, e->probes[i].endpoints,
+				     e->probes[i].n_endpoints);
 }
 
 void parse_check_addresses(struct reader *r)
@@ -892,10 +906,8 @@ void parse_check_addresses(struct reader *r)
 	const struct experiment *e = r->e;
 	bool any = false;
 
-	for (size_t i = 0; i < e->n_workloads && !reader__errors(r); i++) {
-		check_loopback_server(r, &e->workloads[i], e->workloads[i].target);
-		check_loopback_server(r, &e->workloads[i], e->workloads[i].read_from);
-	}
+	for (size_t i = 0; i < e->n_endpoints && e->has_ssh && !reader__errors(r); i++)
+		check_loopback(r, &e->endpoints[i]);
 	/* A fault can have a million edges, so they are built only if one can be wrong. */
 	for (size_t i = 0; i < e->n_endpoints; i++)
 		any |= is_only_addresses(e, i);
