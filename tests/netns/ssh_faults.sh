@@ -591,7 +591,7 @@ like "and the isolation of one of them" '.a. and .b. are both known only by addr
 experiment loopback <<-'END'
 	duration: 1s
 	endpoints: {app: {ssh: m3}, db: {cidr: 127.0.0.1}}
-	observe: {workloads: [{name: w, system: redis, check: set, endpoints: [app], target: db}]}
+	observe: {workloads: [{name: w, system: http, url: 'http://db/', endpoints: [app]}]}
 END
 like "clients on a machine cannot use a loopback address" '.db. is a loopback address' "$(chaos check "$d/loopback.yaml")"
 
@@ -665,12 +665,13 @@ run itself <<-'END'
 END
 expect "so does the connection to an isolated machine which is its own jump host" itself .status '"complete"'
 
-# The router resolves the address of the device, which is not that of the connection.
+# The router resolves the address of the device, which is not that of the connection, and asks from another than the gateway.
 on m1 sysctl -qw net.ipv4.conf.all.arp_announce=2
 "${controller[@]}" sysctl -qw net.ipv4.conf.all.arp_announce=2
 on m1 ip addr add 10.77.1.1/32 dev lo
 "${controller[@]}" ip addr add 10.77.1.254/32 dev lo
-on m1 ip route add 10.77.1.254 via 10.77.0.254 src 10.77.1.1
+"${controller[@]}" ip addr add 10.77.0.253/24 dev br0
+on m1 ip route add 10.77.1.254 via 10.77.0.253 src 10.77.1.1
 "${controller[@]}" ip route add 10.77.1.1 via 10.77.0.1 src 10.77.1.254
 printf 'Host routed\nHostName 10.77.1.1\nHostKeyAlias 10.77.0.1\n' >>"$d/ssh_config"
 out=$(chaos inject partition --l2 --isolate ssh:routed -- sh -c 'ip neigh flush dev br0 && sleep 8 && ! ping -qc1 -W1 10.77.0.1')

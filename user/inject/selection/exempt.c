@@ -68,22 +68,38 @@ static void add(struct dp_plan *plan, const char *addr, unsigned int port, uint8
 	append(plan, &x);
 }
 
-/* Returns whether @router can resolve an exempt address of this machine on their common link. */
-static bool has_exempt_neighbour(const struct dp_plan *plan, const struct netns_scan *own,
-				 const struct chaos_addr *router)
+/* Returns whether an address of the device @ifindex is the end of an exempt connection. */
+static bool has_exempt_end(const struct dp_plan *plan, const struct netns_scan *own, int ifindex,
+			   bool v4)
 {
 	for (const struct dp_exempt *x = plan->exempts; x < plan->exempts + plan->n_exempts; x++) {
-		const struct addr_info *a = x->proto ? NULL : netns_scan__address(own, &x->addr);
+		const struct addr_info *a = x->port ? netns_scan__address(own, &x->addr) : NULL;
 
-		if (a && addr__in(router, &x->addr, a->prefixlen + (a->family == AF_INET ? 96 : 0)))
+		if (a && a->ifindex == ifindex && addr__is_v4(&x->addr) == v4)
 			return true;
 	}
 	return false;
 }
 
+static void add_neighbour(struct dp_plan *plan, struct chaos_addr addr, bool control)
+{
+	static const uint8_t solicited_node[13] = {0xff, 0x02, [11] = 0x01, 0xff};
+	struct dp_exempt x = {.addr = addr, .control = control};
+	char text[INET6_ADDRSTRLEN];
+
+	snprintf(x.what, sizeof(x.what), "neighbour discovery of %.40s",
+		 addr__format(&addr, text, sizeof(text)));
+	append(plan, &x);
+	if (addr__is_v4(&addr))
+		return;
+	/* The first solicitation goes to this multicast group (RFC 4291, 2.7.1). */
+	memcpy(&x.addr, solicited_node, sizeof(solicited_node));
+	append(plan, &x);
+}
+
 /*
- * A connection through a router needs neighbour discovery with it, in which neither end of the
- * connection need occur.
+ * A router resolves an address of the device that it is connected to. If the connection does not
+ * end there, it is not known which, so all of them are exempted.
  */
 static void add_routers(struct dp_plan *plan)
 {
@@ -95,18 +111,20 @@ static void add_routers(struct dp_plan *plan)
 	if (!end || rtnl__open(self, &nl) || netns__scan(self, &own))
 		return;
 	for (size_t i = 0; i < end; i++) {
-		struct dp_exempt x = {.addr = plan->exempts[i].addr,
-				      .control = plan->exempts[i].control};
-		const bool v4 = addr__is_v4(&x.addr);
-		char text[INET6_ADDRSTRLEN];
+		const struct dp_exempt peer = plan->exempts[i];
+		const int family = addr__is_v4(&peer.addr) ? AF_INET : AF_INET6;
+		struct chaos_addr next = peer.addr;
+		const int ifindex =
+			peer.port ? rtnl__next_hop(nl, family, &next.w[family == AF_INET ? 3 : 0])
+				  : 0;
 
-		if (!plan->exempts[i].port ||
-		    rtnl__next_hop(nl, v4 ? AF_INET : AF_INET6, &x.addr.w[v4 ? 3 : 0]) ||
-		    has_exempt_neighbour(plan, &own, &x.addr))
+		if (ifindex <= 0 || addr__equal(&next, &peer.addr) ||
+		    has_exempt_end(plan, &own, ifindex, family == AF_INET))
 			continue;
-		snprintf(x.what, sizeof(x.what), "neighbour discovery of %.40s",
-			 addr__format(&x.addr, text, sizeof(text)));
-		append(plan, &x);
+		for (size_t k = 0; k < own.n_addrs; k++)
+			if (own.addrs[k].ifindex == ifindex && own.addrs[k].family == family)
+				add_neighbour(plan, addr__from(family, own.addrs[k].addr),
+					      peer.control);
 	}
 }
 
@@ -194,8 +212,7 @@ static void append_ssh(struct dp_plan *plan, const struct chaos_addr *addr, uint
 	snprintf(x.what, sizeof(x.what), "ssh at %.46s", addr__format(addr, text, sizeof(text)));
 	append(plan, &x);
 	/* The connection also needs neighbour discovery, which may be that of a router. */
-	x.port = x.proto = 0;
-	append(plan, &x);
+	add_neighbour(plan, *addr, true);
 }
 
 /*

@@ -706,7 +706,7 @@ static bool is_routed_to(const struct member_pod *machine, const struct chaos_ad
 	struct chaos_addr next = *addr;
 
 	if (rtnl__open(own_fd, &nl) ||
-	    rtnl__next_hop(nl, v4 ? AF_INET : AF_INET6, &next.w[v4 ? 3 : 0]))
+	    rtnl__next_hop(nl, v4 ? AF_INET : AF_INET6, &next.w[v4 ? 3 : 0]) < 0)
 		return false;
 	for (size_t i = 0; i < machine->n_ips; i++)
 		if (addr__equal(&machine->ips[i], &next))

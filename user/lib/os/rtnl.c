@@ -127,15 +127,24 @@ bool rtnl__has_nsid(struct mnl_socket *nl, int netns_fd)
 	return !netlink__request(nl, h, on_nsid, &known) && known;
 }
 
-static int on_route(const struct nlmsghdr *h, void *gateway)
+struct next_hop {
+	void *gateway;
+	int ifindex;
+};
+
+static int on_route(const struct nlmsghdr *h, void *data)
 {
+	struct next_hop *x = data;
 	const struct rtmsg *m = mnl_nlmsg_get_payload(h);
 	const size_t len = m->rtm_family == AF_INET ? 4 : 16;
 	struct netlink_attrs a = {0};
 
-	if (mnl_attr_parse(h, sizeof(*m), netlink__on_attr, &a) >= 0 && a.v[RTA_GATEWAY] &&
-	    mnl_attr_get_payload_len(a.v[RTA_GATEWAY]) == len)
-		memcpy(gateway, mnl_attr_get_payload(a.v[RTA_GATEWAY]), len);
+	if (mnl_attr_parse(h, sizeof(*m), netlink__on_attr, &a) < 0)
+		return MNL_CB_OK;
+	if (a.v[RTA_GATEWAY] && mnl_attr_get_payload_len(a.v[RTA_GATEWAY]) == len)
+		memcpy(x->gateway, mnl_attr_get_payload(a.v[RTA_GATEWAY]), len);
+	if (a.v[RTA_OIF] && mnl_attr_get_payload_len(a.v[RTA_OIF]) == sizeof(uint32_t))
+		x->ifindex = (int)mnl_attr_get_u32(a.v[RTA_OIF]);
 	return MNL_CB_OK;
 }
 
@@ -143,11 +152,14 @@ int rtnl__next_hop(struct mnl_socket *nl, int family, void *addr)
 {
 	_cleanup_free_ struct nlmsghdr *h = request(RTM_GETROUTE, NLM_F_ACK);
 	struct rtmsg *m = mnl_nlmsg_put_extra_header(h, sizeof(*m));
+	struct next_hop x = {addr};
+	int r;
 
 	m->rtm_family = (uint8_t)family;
 	m->rtm_dst_len = family == AF_INET ? 32 : 128;
 	mnl_attr_put(h, RTA_DST, m->rtm_dst_len / 8, addr);
-	return netlink__request(nl, h, on_route, addr);
+	r = netlink__request(nl, h, on_route, &x);
+	return r ?: x.ifindex;
 }
 
 int rtnl__up(struct mnl_socket *nl, int ifindex)
