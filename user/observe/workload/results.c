@@ -81,6 +81,7 @@ static bool parse_operation(struct result_parser *p, const json_t *o, int64_t no
 
 /* See "Error codes" in k6's documentation. */
 enum { K6_REQUEST_TIMEOUT = 1050, K6_DIAL_TIMEOUT = 1211 };
+#define K6_LEFT_OVER_NS (5 * NS_PER_MS)
 
 /* Parses RFC 3339 with a fraction, as Go writes it. Returns @otherwise for anything else. */
 static int64_t parse_time(const char *text, int64_t otherwise)
@@ -167,6 +168,21 @@ static void count_check(struct result_parser *p, const json_t *tags, double valu
 		p->failed_checks = *n;
 }
 
+/*
+ * An arrival-rate executor reports each iteration that finds no free virtual user by itself. When a
+ * closed loop runs out of time, a virtual user ends its iteration and at once reports all that it
+ * has left, which were never due. One that is left looks the same, except for that moment.
+ */
+static void count_dropped(struct result_parser *p, struct k6_scenario *s, int64_t at_ns)
+{
+	const struct result x = {at_ns, 0, CAUSE_NOT_SENT, 0, "not sent: k6 had no free VU"};
+
+	s->is_open |= llabs(at_ns - s->ended_ns) > K6_LEFT_OVER_NS ||
+		      (double)s->left_over >= fmax(p->peak_vus, 1);
+	for (s->left_over++; s->is_open && s->left_over; s->left_over--, p->dropped++)
+		p->found(&x, p->arg);
+}
+
 /* Returns whether @group is @parent or below it. */
 static bool is_in_group(const char *group, const char *parent)
 {
@@ -240,10 +256,7 @@ static void parse_k6_sample(struct result_parser *p, const char *metric, const j
 		classify_grpc(tags, &x);
 		p->found(&x, p->arg);
 	} else if (!strcmp(metric, "dropped_iterations") && value == 1) {
-		/* A greater value is what a closed loop had left at its end, which was never due. */
-		x = (struct result){x.end_ns, 0, CAUSE_NOT_SENT, 0, "not sent: k6 had no free VU"};
-		p->dropped++;
-		p->found(&x, p->arg);
+		count_dropped(p, scenario, x.end_ns);
 	} else if (!strcmp(metric, "vus")) {
 		p->peak_vus = fmax(p->peak_vus, value);
 		p->last_vus[1] = p->last_vus[0];
@@ -252,6 +265,7 @@ static void parse_k6_sample(struct result_parser *p, const char *metric, const j
 	} else if (!strcmp(metric, "iterations")) {
 		p->quiet_samples = 0;
 		scenario->iterations++;
+		scenario->ended_ns = x.end_ns;
 	} else if (!strcmp(metric, "checks")) {
 		count_check(p, tags, value);
 	}

@@ -27,6 +27,9 @@ struct result {
 struct k6_scenario {
 	int64_t iterations; /* that have ended */
 	int64_t calls;	    /* of gRPC */
+	int64_t ended_ns;   /* the latest iteration */
+	int64_t left_over;  /* dropped iterations that do not count unless it is open */
+	bool is_open;	    /* its executor has an arrival rate */
 	bool has_http;
 };
 

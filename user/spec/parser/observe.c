@@ -319,12 +319,14 @@ static bool is_name_char(char c)
 	return isalnum((unsigned char)c) || c == '_' || c == ':';
 }
 
-/* Returns the length of the word, string, list of labels or other character at the start of @s. */
+/* Returns the length of the word, string, comment, list of labels or other character at the start of @s. */
 static size_t token_length(const char *s)
 {
 	const char *c = s;
 	char quote = 0;
 
+	if (*s == '#')
+		return strcspn(s, "\n");
 	while (is_name_char(*c))
 		c++;
 	if (c > s || !strchr("{\"'`", *s))

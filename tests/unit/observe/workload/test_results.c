@@ -273,6 +273,23 @@ static void k6_reflection_is_no_request(void **state)
 	assert_int_equal(c.n, 1);
 }
 
+static void k6_has_one_iteration_left(void **state)
+{
+	struct collected c = {0};
+	struct result_parser p = {.found = collect, .arg = &c};
+
+	(void)state;
+	parse(&p, POINT("vus", 2, ""));
+	for (int i = 0; i < 2; i++) {
+		parse(&p, POINT("iterations", 1, ""));
+		parse(&p, POINT("dropped_iterations", 1, ""));
+	}
+	assert_int_equal(c.n, 0);
+	/* A closed loop has one for each virtual user at most. */
+	parse(&p, POINT("dropped_iterations", 1, ""));
+	assert_int_equal(c.n, 3);
+}
+
 static void ignore(const struct result *x, void *arg)
 {
 	(void)x;
@@ -400,6 +417,7 @@ int main(void)
 		cmocka_unit_test(k6_without_times_or_tags),
 		cmocka_unit_test(k6_reflection_is_no_request),
 		cmocka_unit_test(k6_logs_an_exception_of_an_async_function),
+		cmocka_unit_test(k6_has_one_iteration_left),
 		cmocka_unit_test(k6_lacks_a_call_beside_other_requests),
 		cmocka_unit_test(k6_checks_are_counted_by_name),
 		cmocka_unit_test(junit),
