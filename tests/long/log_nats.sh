@@ -133,4 +133,8 @@ sed -i 's/storage: memory/retention: workqueue/' "$tmp/log.yaml"
 run_log workqueue
 check "a stream that deletes what it has delivered is no log" grep -q 'has retention=workqueue; expected limits' "$run.out"
 check "which stops the run too" refused
+
+sed -i -e 's/retention: workqueue/max_msgs_per_subject: 5/; s/check: log/check: register/' -e '/consumes:/d; /deduplicate: [$]/d; s/deduplicate: false, //' "$tmp/log.yaml"
+run_log history
+check "a register would be read at its oldest value" grep -q 'this check needs max_msgs_per_subject=1' "$run.out"
 finish

@@ -65,6 +65,26 @@ static bool has_value(const json_t *actual, json_t *wanted)
 	return true;
 }
 
+bool nats__suits_check(const struct store_spec *spec, struct response *resp)
+{
+	json_auto_t *given = given_config(spec->topic), *own = own_config(spec->object);
+	const char *key;
+	json_t *value;
+
+	json_object_foreach(own, key, value) {
+		_cleanup_free_ char *needs = format_value(value);
+
+		if (!json_object_get(given, key) || json_equal(json_object_get(given, key), value))
+			continue;
+		response__error(resp, OUTCOME_FAIL,
+				"this check needs %s=%s; remove that key from `topic_config`", key,
+				needs);
+		resp->non_retryable = true;
+		return false;
+	}
+	return true;
+}
+
 void nats__compare_config(json_t *wanted, const json_t *actual, struct response *resp)
 {
 	const char *key;
