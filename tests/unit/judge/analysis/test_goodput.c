@@ -153,6 +153,28 @@ static void every_heal_has_a_tail(void **state)
 	assert_number(s, "availability.first_ack_everywhere_s", 4);
 }
 
+static void one_slow_request_among_few_is_no_outage(void **state)
+{
+	_cleanup_json_ json_t *s = NULL;
+	struct ev_record e;
+
+	(void)state;
+	ev__run(&e, (struct ev_run){0});
+	ev__armed(&e, "cut", 8000);
+	ev__cleared(&e, "cut", 10000, 5);
+	for (int i = 0; i < 4; i++)
+		ev__add(&e, "n2", i, 2000 * i, 2000 * i + 5, "ok");
+	ev__add(&e, "n2", 4, 10070, 10080, "ok");
+	ev__add(&e, "n2", 5, 10270, 11100, "ok");
+	for (int i = 0; i < 6; i++)
+		ev__add(&e, "n2", 6 + i, 11470 + 3300 * i, 11475 + 3300 * i, "ok");
+	s = ev__until(&e, 30000, "final");
+	assert_string_not_equal(
+		json_string_value(json_object_get(at(s, "bounds"), "recovery.time_s")) ?: "",
+		"at least");
+	assert_number(s, "recovery.time_s", 1.1);
+}
+
 static void rare_requests_give_only_a_bound(void **state)
 {
 	_cleanup_json_ json_t *s = NULL;
@@ -370,6 +392,7 @@ int main(void)
 		cmocka_unit_test(the_drain_is_no_recovery),
 		cmocka_unit_test(the_wait_for_another_workload_is_no_outage),
 		cmocka_unit_test(every_heal_has_a_tail),
+		cmocka_unit_test(one_slow_request_among_few_is_no_outage),
 		cmocka_unit_test(rare_requests_give_only_a_bound),
 		cmocka_unit_test(a_longer_partition_hides_no_heal),
 		cmocka_unit_test(a_pause_is_no_relapse),

@@ -316,6 +316,7 @@ struct cusum {
 	double pause;		      /* by how much a pause may exceed the limit */
 	int64_t within_ns;	      /* when the deficit was last within the limit */
 	bool doubtful;		      /* the recovery rests on writes that were lost */
+	bool failed;		      /* a request has, since the heal */
 	bool healthy;		      /* it has recovered, and no request has failed since */
 };
 
@@ -345,6 +346,7 @@ static void cusum__add(struct cusum *c, const struct goodput_bin *b, int64_t at)
 	c->due += b->due;
 	c->served += b->served;
 	c->surplus -= change;
+	c->failed |= b->failed;
 	c->healthy &= !b->failed;
 	c->doubtful |= b->doubtful && !c->healthy;
 	if (c->deficit + change <= c->limit)
@@ -385,6 +387,10 @@ static double p_value_if_down(const struct cusum *c)
 static bool has_recovered(const struct cusum *c, int64_t now)
 {
 	if (c->healthy)
+		return true;
+	/* Rare requests are too few for the statistics, but here one of them was merely slow. */
+	if (!c->failed && c->served >= c->due && c->up_ns != HISTORY_NONE &&
+	    now - c->up_ns >= FINAL_NS)
 		return true;
 	return c->up_ns != HISTORY_NONE && p_value_if_down(c) < P_VALUE_RECOVERED &&
 	       now - c->up_ns >= c->longest_up_ns;
