@@ -677,6 +677,14 @@ printf 'Host routed\nHostName 10.77.1.1\nHostKeyAlias 10.77.0.1\n' >>"$d/ssh_con
 out=$(chaos inject partition --l2 --isolate ssh:routed -- sh -c 'ip neigh flush dev br0 && sleep 8 && ! ping -qc1 -W1 10.77.0.1')
 is "a routed connection survives a partition of the link layer" 0 $? || diag "$out"
 
+# A DHCP client renews its lease from port 68.
+on m1 timeout 100 python3 -c 'import socket as s; u = s.socket(type=s.SOCK_DGRAM); u.bind(("", 68)); u.sendto(*u.recvfrom(9))' &
+pid=$!
+wait_until 60 on m1 grep -q ':0044 ' /proc/net/udp
+out=$(chaos inject partition --isolate ssh:m1 -- sh -c "! ping -qc1 -W1 10.77.0.1 && python3 -c '
+import socket as s; u = s.socket(type=s.SOCK_DGRAM); u.settimeout(20); u.sendto(b\"x\", (\"10.77.0.1\", 68)); u.recv(9)'")
+is "an isolated machine keeps its DHCP lease" 0 $? || { diag "$out"; kill $pid; }
+
 # A master connection would take the user's other sessions with it when the run ends.
 printf 'Host shared\nHostName 10.77.0.1\nControlMaster auto\nControlPersist 5\nControlPath %s/master\n' "$d" >>"$d/ssh_config"
 check "a machine is reached with ControlMaster" chaos status --ssh shared

@@ -73,7 +73,8 @@ static bool has_exempt_end(const struct dp_plan *plan, const struct netns_scan *
 			   bool v4)
 {
 	for (const struct dp_exempt *x = plan->exempts; x < plan->exempts + plan->n_exempts; x++) {
-		const struct addr_info *a = x->port ? netns_scan__address(own, &x->addr) : NULL;
+		const struct addr_info *a =
+			x->proto == IPPROTO_TCP ? netns_scan__address(own, &x->addr) : NULL;
 
 		if (a && a->ifindex == ifindex && addr__is_v4(&x->addr) == v4)
 			return true;
@@ -97,11 +98,53 @@ static void add_neighbour(struct dp_plan *plan, struct chaos_addr addr, bool con
 	append(plan, &x);
 }
 
+/* A device loses its address or its route if a fault outlasts their lifetime. */
+static void add_autoconfiguration(struct dp_plan *plan, const struct addr_info *a, int family)
+{
+	enum { DHCP_CLIENT = 68, DHCPV6_CLIENT = 546 };
+	struct dp_exempt dhcp = {.addr = addr__from(a->family, a->addr),
+				 .port = family == AF_INET ? DHCP_CLIENT : DHCPV6_CLIENT,
+				 .proto = IPPROTO_UDP,
+				 .what = "DHCP"};
+	struct dp_exempt advertisements = {.what = "router advertisements"};
+
+	if (a->family != family || (family == AF_INET6 && !addr_info__is_link_local(a)))
+		return;
+	append(plan, &dhcp);
+	if (family == AF_INET6 && !addr__parse("ff02::1", &advertisements.addr))
+		append(plan, &advertisements);
+}
+
 /*
- * A router resolves an address of the device that it is connected to. If the connection does not
- * end there, it is not known which, so all of them are exempted.
+ * Exempts what keeps the device usable that carries the connection with @peer. A router resolves an
+ * address of that device. If the connection does not end there, it is not known which, nor of which
+ * family (RFC 8950), so all are exempted.
  */
-static void add_routers(struct dp_plan *plan)
+static void add_uplink(struct dp_plan *plan, struct mnl_socket *nl, const struct netns_scan *own,
+		       struct dp_exempt peer)
+{
+	const bool v4 = addr__is_v4(&peer.addr);
+	const int family = v4 ? AF_INET : AF_INET6;
+	struct chaos_addr next = peer.addr;
+	const struct link_info *link =
+		netns_scan__link(own, rtnl__next_hop(nl, family, &next.w[v4 ? 3 : 0]));
+	bool routed;
+
+	if (!link || link->loopback)
+		return;
+	routed = !addr__equal(&next, &peer.addr) && !has_exempt_end(plan, own, link->ifindex, v4);
+	for (size_t i = 0; i < own->n_addrs; i++) {
+		const struct addr_info *a = &own->addrs[i];
+
+		if (a->ifindex != link->ifindex)
+			continue;
+		add_autoconfiguration(plan, a, family);
+		if (routed)
+			add_neighbour(plan, addr__from(a->family, a->addr), peer.control);
+	}
+}
+
+static void add_uplinks(struct dp_plan *plan)
 {
 	_cleanup_close_ int self = netns__open_self();
 	_cleanup_(cleanup_mnl) struct mnl_socket *nl = NULL;
@@ -110,22 +153,9 @@ static void add_routers(struct dp_plan *plan)
 
 	if (!end || rtnl__open(self, &nl) || netns__scan(self, &own))
 		return;
-	for (size_t i = 0; i < end; i++) {
-		const struct dp_exempt peer = plan->exempts[i];
-		const int family = addr__is_v4(&peer.addr) ? AF_INET : AF_INET6;
-		struct chaos_addr next = peer.addr;
-		const int ifindex =
-			peer.port ? rtnl__next_hop(nl, family, &next.w[family == AF_INET ? 3 : 0])
-				  : 0;
-
-		if (ifindex <= 0 || addr__equal(&next, &peer.addr) ||
-		    has_exempt_end(plan, &own, ifindex, family == AF_INET))
-			continue;
-		for (size_t k = 0; k < own.n_addrs; k++)
-			if (own.addrs[k].ifindex == ifindex && own.addrs[k].family == family)
-				add_neighbour(plan, addr__from(family, own.addrs[k].addr),
-					      peer.control);
-	}
+	for (size_t i = 0; i < end; i++)
+		if (plan->exempts[i].proto == IPPROTO_TCP)
+			add_uplink(plan, nl, &own, plan->exempts[i]);
 }
 
 /* Reads the client of the SSH session in which process @pid was started from its environment. */
@@ -197,7 +227,7 @@ void exempt__find(struct dp_plan *plan, bool host)
 	add_ssh(plan);
 	if (!host)
 		return;
-	add_routers(plan);
+	add_uplinks(plan);
 	add_name_servers(plan);
 	if (api)
 		add(plan, api, port ? (unsigned int)strtoul(port, NULL, 10) : 443, IPPROTO_TCP,
@@ -256,7 +286,7 @@ void exempt__control_connections(struct dp_plan *plan, const struct members_file
 	if (!json_array_size(json_object_get(m->root, "ssh")))
 		return;
 	add_ssh_hops(plan);
-	add_routers(plan);
+	add_uplinks(plan);
 }
 
 /* ---- the node's own addresses ---- */

@@ -143,6 +143,8 @@ static int on_route(const struct nlmsghdr *h, void *data)
 		return MNL_CB_OK;
 	if (a.v[RTA_GATEWAY] && mnl_attr_get_payload_len(a.v[RTA_GATEWAY]) == len)
 		memcpy(x->gateway, mnl_attr_get_payload(a.v[RTA_GATEWAY]), len);
+	if (a.v[RTA_VIA])
+		memset(x->gateway, 0, len);
 	if (a.v[RTA_OIF] && mnl_attr_get_payload_len(a.v[RTA_OIF]) == sizeof(uint32_t))
 		x->ifindex = (int)mnl_attr_get_u32(a.v[RTA_OIF]);
 	return MNL_CB_OK;

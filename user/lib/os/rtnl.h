@@ -24,8 +24,9 @@ int rtnl__ifindex(struct mnl_socket *nl, const char *name);
 bool rtnl__has_nsid(struct mnl_socket *nl, int netns_fd);
 
 /*
- * Replaces @addr, of 4 or 16 bytes, by the gateway of the route to it, if that has one. Returns the
- * index of its device, or a negative errno if there is no route.
+ * Replaces @addr, of 4 or 16 bytes, by the gateway of the route to it, if that has one, or by zeros
+ * if the gateway is of the other family. Returns the index of its device, or a negative errno if
+ * there is no route.
  */
 int rtnl__next_hop(struct mnl_socket *nl, int family, void *addr);
 
