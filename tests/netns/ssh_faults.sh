@@ -587,6 +587,8 @@ END
 like "so is one pair of them in a larger fault" '.a. and .b. are both known only by address' "$(chaos check "$d/pair.yaml")"
 sed -i 's/host: \([0-9.]*\)/cidr: \1/g; s/{halves: .*]}/{isolate: a}/' "$d/pair.yaml"
 like "and the isolation of one of them" '.a. and .b. are both known only by address' "$(chaos check "$d/pair.yaml")"
+sed -i 's/partition: {isolate: a}/to: a, loss: 100%/' "$d/pair.yaml"
+like "and any fault on all peers of one" '.a. and .b. are both known only by address' "$(chaos check "$d/pair.yaml")"
 
 experiment loopback <<-'END'
 	duration: 1s

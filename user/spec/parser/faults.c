@@ -839,6 +839,31 @@ static void check_isolated_addresses(struct reader *r, size_t fault)
 			names[0], names[1], names[1]);
 }
 
+/* The same for any fault with one side, whose other side is everyone else. */
+static void check_address_peers(struct reader *r, const struct fault *f, const struct edges *edges)
+{
+	const struct experiment *e = r->e;
+	_cleanup_free_ bool *named = xcalloc(e->n_endpoints + 1, sizeof(*named));
+	const char *address = NULL;
+
+	for (size_t k = 0; k < edges->n; k++) {
+		const struct edge *x = &edges->v[k];
+		const size_t end = x->from == EDGE_ANY ? x->to : x->from;
+
+		if ((x->from == EDGE_ANY) == (x->to == EDGE_ANY))
+			continue;
+		named[end] = true;
+		address = is_only_addresses(e, end) ? e->endpoints[end].name : address;
+	}
+	for (size_t i = 0; address && i < e->n_endpoints; i++)
+		if (!named[i] && is_only_addresses(e, i) &&
+		    !names__contain(f->except.names, f->except.n, e->endpoints[i].name))
+			return reader__error(
+				r, f->pos,
+				"`%s` and `%s` are both known only by address, so the fault would spare the packets between them; expected both `from` and `to`, or `except: [%s]`",
+				address, e->endpoints[i].name, e->endpoints[i].name);
+}
+
 /*
  * A fault excuses the failed requests until its end. Outside a lab, a supervisor restarts what was
  * killed, so a kill that lasts for the rest of the run would excuse clients that never reconnect.
@@ -878,8 +903,11 @@ static void check_remote_clients(struct reader *r, const struct endpoint *loopba
 {
 	for (size_t i = 0; i < n && !reader__errors(r); i++) {
 		const struct endpoint *client = experiment__endpoint(r->e, names[i]);
+		bool is_remote = false;
 
-		if (client && client->n_selectors && client->selectors->ssh)
+		for (size_t k = 0; client && k < client->n_selectors; k++)
+			is_remote |= client->selectors[k].ssh != NULL;
+		if (is_remote)
 			reader__error(
 				r, pos,
 				"`%s` is a loopback address, which is another server on each machine, and this runs on `%s`; expected an address of `%s` that is the same on all machines",
@@ -924,8 +952,10 @@ void parse_check_addresses(struct reader *r)
 					"`%s` and `%s` are both known only by address, so no fault can act between them; expected one of them by `ssh` or on this machine, or `from` and `to` without this pair",
 					e->endpoints[edges.v[k].from].name,
 					e->endpoints[edges.v[k].to].name);
-		free(edges.v);
 		if (!reader__errors(r))
 			check_isolated_addresses(r, i);
+		if (!reader__errors(r))
+			check_address_peers(r, &e->faults[i], &edges);
+		free(edges.v);
 	}
 }
