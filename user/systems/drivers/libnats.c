@@ -308,6 +308,27 @@ bool nats__has_leader(const json_t *info, const char *what, struct response *res
 	return false;
 }
 
+/* A leader sends a heartbeat to its followers each second. */
+#define CONTACT_NS (3 * NS_PER_S)
+
+bool nats__is_from_leader(const json_t *info, struct response *resp)
+{
+	const json_t *replicas = json_object_get(json_object_get(info, "cluster"), "replicas"), *x;
+	size_t i, in_contact = 1;
+
+	if (!nats__has_leader(info, "the stream", resp))
+		return false;
+	json_array_foreach(replicas, i, x) {
+		const int64_t silent_ns = json__integer(x, "active", 0);
+
+		in_contact += silent_ns > 0 && silent_ns < CONTACT_NS;
+	}
+	if (2 * in_contact > json_array_size(replicas) + 1)
+		return true;
+	response__error(resp, OUTCOME_FAIL, "the leader of the stream has no quorum");
+	return false;
+}
+
 json_t *nats__api(struct nats_store *n, const char *what, const char *more, const char *body,
 		  enum outcome if_no_reply, struct response *resp)
 {

@@ -124,5 +124,7 @@ json_t *nats__api(struct nats_store *n, const char *what, const char *more, cons
  * client. Returns false, with an error about @what in @resp, if the reply @info shows that.
  */
 bool nats__has_leader(const json_t *info, const char *what, struct response *resp);
+/* The same for a stream, but also false if @info is from a leader that has been cut off. */
+bool nats__is_from_leader(const json_t *info, struct response *resp);
 
 #endif

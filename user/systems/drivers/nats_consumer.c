@@ -166,8 +166,7 @@ static bool is_at_end(struct nats_consumer *c, const json_t *state)
 	struct response resp = {0};
 	json_auto_t *o = nats__api(&c->nats, "STREAM.INFO", NULL, "", OUTCOME_FAIL, &resp);
 
-	return o && !nats__error(o, OUTCOME_FAIL, &resp) &&
-	       nats__has_leader(o, "the stream", &resp) &&
+	return o && !nats__error(o, OUTCOME_FAIL, &resp) && nats__is_from_leader(o, &resp) &&
 	       json__integer(json_object_get(state, "delivered"), "stream_seq", 0) >=
 		       json__integer(json_object_get(o, "state"), "last_seq", INT64_MAX);
 }

@@ -407,6 +407,32 @@ static void nats_execute(void *store, const struct request *rq, struct response 
 		append(n, rq->value, resp);
 }
 
+#define ASK_LEADER_MAX 30
+#define ASK_LEADER_NS (10 * NS_PER_MS)
+
+/*
+ * A replica that is cut off from the others replies too, with its old state. Only the first reply
+ * reaches the client, so ask until that is the leader's. Returns it, one with an error, or NULL.
+ */
+static json_t *ask_leader(struct nats_store *n, const char *body, struct response *resp)
+{
+	for (int i = 1;; i++) {
+		json_auto_t *o = nats__api(n, "STREAM.INFO", NULL, body, OUTCOME_FAIL, resp);
+
+		if (!o || json_object_get(o, "error") || nats__is_from_leader(o, resp))
+			return TAKE_PTR(o);
+		if (i == ASK_LEADER_MAX ||
+		    clock__now() + 2 * ASK_LEADER_NS >= n->store.deadline_ns) {
+			response__error(
+				resp, OUTCOME_FAIL,
+				"the first reply was always from a replica without a leader or a quorum");
+			return NULL;
+		}
+		*resp = (struct response){0};
+		clock__sleep_until(clock__now() + ASK_LEADER_NS);
+	}
+}
+
 /* Read one page of the stream's subjects from its leader. Returns false with the error in @resp. */
 static bool list_page(struct nats_store *n, int64_t offset, struct values *ret, int64_t *ret_n,
 		      int64_t *ret_total, struct response *resp)
@@ -417,7 +443,7 @@ static bool list_page(struct nats_store *n, int64_t offset, struct values *ret, 
 
 	*ret_n = *ret_total = 0;
 	snprintf(body, sizeof(body), "{\"subjects_filter\":\">\",\"offset\":%" PRId64 "}", offset);
-	o = nats__api(n, "STREAM.INFO", NULL, body, OUTCOME_FAIL, resp);
+	o = ask_leader(n, body, resp);
 	if (!o)
 		return false;
 	code = nats__error(o, OUTCOME_FAIL, resp);
