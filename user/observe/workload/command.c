@@ -67,6 +67,8 @@ struct command_run {
 	int64_t dropped, failed_checks; /* see struct result_parser */
 	int64_t lacking_calls;		/* iterations, less those for which k6's log has an error */
 	bool has_junit, has_tests, full_load, lacks_checks;
+	bool has_progress;	   /* k6's log has progress lines */
+	bool lacked_vus[K6_SLOTS]; /* according to that log, by scenario */
 	size_t logged;
 	char last_line[160];
 };
@@ -146,12 +148,17 @@ static void log_line(struct command_run *s, char *line, size_t n)
 	const struct result_parser log = {
 		.found = keep_log_error, .arg = s, .has_grpc = true, .has_http = s->has_http};
 	const size_t blanks = strspn(line, " \t\r\n");
+	const int scenario = results__k6_lacks_vus(line, n);
+	const int64_t given_up = results__k6_interrupted(line, n);
 
 	results__parse_k6_log(&log, line, n, clock__realtime());
 	record_log_errors(s);
 	s->exceptions += results__is_k6_exception(line, n);
-	if (!s->interrupted_ns)
-		s->given_up = results__k6_interrupted(line, n) ?: s->given_up;
+	if (scenario >= 0)
+		s->lacked_vus[scenario] = true;
+	s->has_progress |= given_up >= 0;
+	if (!s->interrupted_ns && given_up > 0)
+		s->given_up = given_up;
 	secret__redact(line, n);
 	if (blanks < n)
 		snprintf(s->last_line, sizeof(s->last_line), "%.*s",
@@ -270,6 +277,9 @@ static void finish_stream(struct command_run *s, struct result_stream *in)
 	 */
 	if (!in->is_output || in->parser.has_results)
 		s->malformed += s->interrupted_ns ? malformed : in->parser.malformed;
+	for (size_t i = 0; i < K6_SLOTS; i++)
+		if (s->lacked_vus[i])
+			results__set_open(&in->parser, i);
 	s->lacking_calls += results__lacking_calls(&in->parser, s->interrupted_ns);
 	s->lacks_checks |= results__lacks_checks(&in->parser, s->interrupted_ns);
 	s->dropped += in->parser.dropped;
@@ -498,8 +508,11 @@ void command__run(void *arg)
 	read_files(&s);
 	record_log_errors(&s);
 	free(s.log_errors);
-	/* The samples do not show what one scenario has given up while another ran on. */
-	if ((s.has_http || s.has_grpc) && s.given_up > s.unfinished)
+	/*
+	 * The samples do not show what one scenario has given up while another ran on, and a virtual
+	 * user that waits for its minIterationDuration looks like one that hangs.
+	 */
+	if ((s.has_http || s.has_grpc) && s.has_progress)
 		s.unfinished = s.given_up;
 	record_exit(&s, exited_ns, status);
 }

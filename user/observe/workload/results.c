@@ -81,7 +81,6 @@ static bool parse_operation(struct result_parser *p, const json_t *o, int64_t no
 
 /* See "Error codes" in k6's documentation. */
 enum { K6_REQUEST_TIMEOUT = 1050, K6_DIAL_TIMEOUT = 1211 };
-#define K6_LEFT_OVER_NS (5 * NS_PER_MS)
 
 /* Parses RFC 3339 with a fraction, as Go writes it. Returns @otherwise for anything else. */
 static int64_t parse_time(const char *text, int64_t otherwise)
@@ -168,19 +167,38 @@ static void count_check(struct result_parser *p, const json_t *tags, double valu
 		p->failed_checks = *n;
 }
 
+/* Reports the iterations that @s has dropped, now that its executor is known to have an arrival rate. */
+static void report_dropped(struct result_parser *p, struct k6_scenario *s)
+{
+	const int64_t step_ns =
+		s->dropped > 1 ? (s->last_dropped_ns - s->first_dropped_ns) / (s->dropped - 1) : 0;
+
+	s->is_open = true;
+	for (int64_t i = 0; i < s->dropped; i++, p->dropped++)
+		p->found(&(struct result){s->first_dropped_ns + i * step_ns, 0, CAUSE_NOT_SENT, 0,
+					  "not sent: k6 had no free VU"},
+			 p->arg);
+	s->dropped = 0;
+}
+
 /*
  * An arrival-rate executor reports each iteration that finds no free virtual user by itself. When a
- * closed loop runs out of time, a virtual user ends its iteration and at once reports all that it
- * has left, which were never due. One that is left looks the same, except for that moment.
+ * closed loop runs out of time, each virtual user reports how many it has left, which were never
+ * due. One that is left looks the same, but then no further iteration starts.
  */
 static void count_dropped(struct result_parser *p, struct k6_scenario *s, int64_t at_ns)
 {
-	const struct result x = {at_ns, 0, CAUSE_NOT_SENT, 0, "not sent: k6 had no free VU"};
+	s->first_dropped_ns = s->dropped++ ? s->first_dropped_ns : at_ns;
+	s->last_dropped_ns = at_ns;
+	if (s->is_open || (double)s->dropped > fmax(p->peak_vus, 1))
+		report_dropped(p, s);
+}
 
-	s->is_open |= llabs(at_ns - s->ended_ns) > K6_LEFT_OVER_NS ||
-		      (double)s->left_over >= fmax(p->peak_vus, 1);
-	for (s->left_over++; s->is_open && s->left_over; s->left_over--, p->dropped++)
-		p->found(&x, p->arg);
+void results__set_open(struct result_parser *p, size_t scenario)
+{
+	report_dropped(p, &p->scenarios[scenario]);
+	/* `systemTags` may have left out the name. */
+	report_dropped(p, &p->scenarios[slot_of(NULL, "scenario")]);
 }
 
 /* Returns whether @group is @parent or below it. */
@@ -257,6 +275,9 @@ static void parse_k6_sample(struct result_parser *p, const char *metric, const j
 		p->found(&x, p->arg);
 	} else if (!strcmp(metric, "dropped_iterations") && value == 1) {
 		count_dropped(p, scenario, x.end_ns);
+	} else if (!strcmp(metric, "iteration_duration")) {
+		if (scenario->dropped && x.end_ns - x.duration_ns > scenario->first_dropped_ns)
+			report_dropped(p, scenario);
 	} else if (!strcmp(metric, "vus")) {
 		p->peak_vus = fmax(p->peak_vus, value);
 		p->last_vus[1] = p->last_vus[0];
@@ -265,7 +286,6 @@ static void parse_k6_sample(struct result_parser *p, const char *metric, const j
 	} else if (!strcmp(metric, "iterations")) {
 		p->quiet_samples = 0;
 		scenario->iterations++;
-		scenario->ended_ns = x.end_ns;
 	} else if (!strcmp(metric, "checks")) {
 		count_check(p, tags, value);
 	}
@@ -306,6 +326,19 @@ void results__parse_k6_log(const struct result_parser *p, const char *line, size
 	p->found(&x, p->arg);
 }
 
+int results__k6_lacks_vus(const char *line, size_t n)
+{
+	const char *name =
+		after_text(line, n, " scenario=") ?: after_text(line, n, "\"scenario\":\"");
+	size_t len = 0;
+
+	if (!name || !after_text(line, n, "Insufficient VUs, reached"))
+		return -1;
+	while (name + len < line + n && !strchr(" \"\r\n", name[len]))
+		len++;
+	return (int)(hash__update(HASH_INIT, name, len) % K6_SLOTS);
+}
+
 bool results__is_k6_exception(const char *line, size_t n)
 {
 	return after_text(line, n, " source=stacktrace") ||
@@ -320,7 +353,7 @@ int64_t results__k6_interrupted(const char *line, size_t n)
 
 	return start && end && start < end
 		       ? CLAMP(strtoll(start + strlen(before), NULL, 10), 0, INT32_MAX)
-		       : 0;
+		       : -1;
 }
 
 bool results__at_full_load(const struct result_parser *p)

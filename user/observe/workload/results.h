@@ -27,9 +27,9 @@ struct result {
 struct k6_scenario {
 	int64_t iterations; /* that have ended */
 	int64_t calls;	    /* of gRPC */
-	int64_t ended_ns;   /* the latest iteration */
-	int64_t left_over;  /* dropped iterations that do not count unless it is open */
-	bool is_open;	    /* its executor has an arrival rate */
+	int64_t dropped;    /* iterations that are not reported until it is known to be open */
+	int64_t first_dropped_ns, last_dropped_ns;
+	bool is_open; /* its executor has an arrival rate */
 	bool has_http;
 };
 
@@ -71,8 +71,13 @@ void results__parse_k6_log(const struct result_parser *p, const char *line, size
 
 /* Returns whether the @n bytes of @line, from the log of k6, are an exception that ended an iteration. */
 bool results__is_k6_exception(const char *line, size_t n);
-/* Returns the number of interrupted iterations if @line is k6's progress line, else 0. */
+/* Returns the number of interrupted iterations if @line is k6's progress line, else -1. */
 int64_t results__k6_interrupted(const char *line, size_t n);
+
+/* Returns the slot of the scenario if @line is k6's warning that it has too few virtual users, else -1. */
+int results__k6_lacks_vus(const char *line, size_t n);
+/* Reports the dropped iterations of that @scenario, also if no sample has shown that they were due. */
+void results__set_open(struct result_parser *p, size_t scenario);
 
 /* Returns whether k6 ended with nearly as many virtual users as it had at any time. */
 bool results__at_full_load(const struct result_parser *p);

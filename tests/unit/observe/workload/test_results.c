@@ -290,6 +290,21 @@ static void k6_has_one_iteration_left(void **state)
 	assert_int_equal(c.n, 3);
 }
 
+static void k6_drops_its_last_arrival(void **state)
+{
+	static const char log[] =
+		"level=warning msg=\"Insufficient VUs, reached 2 active VUs\" executor=constant-arrival-rate scenario=b\n";
+	struct collected c = {0};
+	struct result_parser p = {.found = collect, .arg = &c};
+
+	(void)state;
+	parse(&p, POINT("dropped_iterations", 1, "\"scenario\":\"a\""));
+	parse(&p, POINT("dropped_iterations", 1, "\"scenario\":\"b\""));
+	assert_int_equal(c.n, 0);
+	results__set_open(&p, (size_t)results__k6_lacks_vus(log, strlen(log)));
+	assert_int_equal(c.n, 1);
+}
+
 static void ignore(const struct result *x, void *arg)
 {
 	(void)x;
@@ -418,6 +433,7 @@ int main(void)
 		cmocka_unit_test(k6_reflection_is_no_request),
 		cmocka_unit_test(k6_logs_an_exception_of_an_async_function),
 		cmocka_unit_test(k6_has_one_iteration_left),
+		cmocka_unit_test(k6_drops_its_last_arrival),
 		cmocka_unit_test(k6_lacks_a_call_beside_other_requests),
 		cmocka_unit_test(k6_checks_are_counted_by_name),
 		cmocka_unit_test(junit),
