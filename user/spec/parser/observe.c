@@ -319,7 +319,7 @@ static bool is_name_char(char c)
 	return isalnum((unsigned char)c) || c == '_' || c == ':';
 }
 
-/* Returns the length of the word, string, comment, list of labels or other character at the start of @s. */
+/* Returns the length of the word, string, comment, list of labels or character that starts @s. */
 static size_t token_length(const char *s)
 {
 	const char *c = s;

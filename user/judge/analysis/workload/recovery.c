@@ -316,7 +316,7 @@ struct cusum {
 	double pause;		      /* by how much a pause may exceed the limit */
 	int64_t within_ns;	      /* when the deficit was last within the limit */
 	bool doubtful;		      /* the recovery rests on writes that were lost */
-	bool failed;		      /* a request has, since the heal */
+	bool failed;		      /* a request has failed since the heal */
 	bool healthy;		      /* it has recovered, and no request has failed since */
 };
 

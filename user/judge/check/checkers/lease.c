@@ -2,7 +2,8 @@
 /*
  * lease.c: checks that a holder that renews its lease in time keeps it (Gray and Cheriton, "Leases",
  * 1989). The server cannot have started its timer before the request was sent. So no renewal or
- * release may be refused until the duration of the lease has passed since the last successful request was sent.
+ * release may be refused until the duration of the lease has passed since the last successful
+ * request was sent.
  */
 #include "judge/check/check.h"
 #include "judge/check/checkers/checker.h"
