@@ -504,14 +504,27 @@ static bool drains(const struct store_spec *spec)
 	return spec->login->queue_type && !strcmp(spec->login->queue_type, "quorum");
 }
 
-/* Get all messages, then acknowledge or requeue them. */
-static bool get_all(struct rabbit *q, struct values *ret, struct response *resp)
+static bool is_sent(int status, struct response *resp)
 {
+	if (status)
+		response__fail(resp, OUTCOME_FAIL, CAUSE_CONNECTION, "the connection is lost");
+	return !status;
+}
+
+/*
+ * Get all messages, and either remove each or requeue them. Only the reply to the next get shows
+ * that a quorum queue has applied an acknowledgement; of many at once, it would defer some.
+ */
+static bool read_all(struct rabbit *q, struct values *ret, struct response *resp)
+{
+	const bool removes = drains(&q->store.spec);
 	uint64_t tag = 0;
 	int64_t value;
 	int r;
 
 	while ((r = get(q, &tag, &value, resp)) > 0) {
+		if (removes && !is_sent(amqp.amqp_basic_ack(q->conn, CHANNEL, tag, 0), resp))
+			return false;
 		if (values__add(ret, value)) {
 			response__errno(resp, -EMSGSIZE, false);
 			return false;
@@ -519,22 +532,10 @@ static bool get_all(struct rabbit *q, struct values *ret, struct response *resp)
 		q->store.deadline_ns =
 			values__deadline(ret, ret->n - 1, q->store.deadline_ns, clock__now());
 	}
-	if (!r && tag &&
-	    (drains(&q->store.spec) ? amqp.amqp_basic_ack(q->conn, CHANNEL, tag, 1)
-				    : amqp.amqp_basic_nack(q->conn, CHANNEL, 0, 1, 1))) {
-		response__fail(resp, OUTCOME_FAIL, CAUSE_CONNECTION, "the connection is lost");
+	if (!r && tag && !removes &&
+	    !is_sent(amqp.amqp_basic_nack(q->conn, CHANNEL, 0, 1, 1), resp))
 		return false;
-	}
-	return !r;
-}
-
-static bool read_all(struct rabbit *q, struct values *ret, struct response *resp)
-{
-	if (get_all(q, ret, resp))
-		return declare(q, true, OUTCOME_FAIL, resp);
-	/* These messages stay in the queue, so the next read would find them a second time. */
-	values__reset(ret);
-	return false;
+	return !r && declare(q, true, OUTCOME_FAIL, resp);
 }
 
 static void rabbit_list(void *store, struct values *ret, struct response *resp)
