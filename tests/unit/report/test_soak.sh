@@ -20,12 +20,21 @@ peak()
 	EOF
 }
 
+# baseline [ARG...]: the same for a short run. It includes pages of the program's file, of which the kernel maps fewer if
+# it has just reclaimed them. That would count as memory of the long run, so take the highest of three.
+baseline()
+{
+	for _ in 1 2 3; do
+		peak 20000 "$@"
+	done | sort -n | tail -n 1
+}
+
 value()
 {
 	jq -r "$1" "$dir/run/summary.json"
 }
 
-few=$(peak 20000)
+few=$(baseline)
 many=$(peak 300000)
 each=$(((many - few) / 280000))
 diag "$each bytes for each operation"
@@ -35,7 +44,7 @@ peak 100000 --lose 77 >/dev/null
 is "one lost write among 100,000 is found" "fail 1 1" \
 	"$(value '"\(.verdict) \(.writes.lost) \(.checks[0].violations)"')"
 
-few=$(peak 20000 --check register --retry)
+few=$(baseline --check register --retry)
 many=$(peak 300000 --check register --retry)
 each=$(((many - few) / 280000))
 valid_peak=$many
@@ -43,7 +52,7 @@ diag "$each bytes for each operation on a register"
 check "80 bytes are enough for registers too" test "$each" -le 80
 is "the register history passes" "pass 0" "$(value '"\(.verdict) \(.checks[0].violations)"')"
 for check in counter queue; do
-	few=$(peak 20000 --check $check)
+	few=$(baseline --check $check)
 	many=$(peak 300000 --check $check)
 	each=$(((many - few) / 280000))
 	diag "$each bytes for each operation on a $check"
