@@ -140,8 +140,13 @@ static void sample_clock(const struct transfer *t)
 	    !curl_easy_header(t->easy, "Age", 0, CURLH_HEADER, -1, &age))
 		return;
 	date_s = curl_getdate(date->value, NULL);
-	/* The round trip starts after name resolution and the handshakes. */
-	curl_easy_getinfo(t->easy, CURLINFO_PRETRANSFER_TIME_T, &before_us);
+	/*
+	 * The round trip starts after name resolution and the handshakes. libcurl may take its
+	 * pretransfer time after it has sent the request, which is too late for a bound.
+	 */
+	curl_easy_getinfo(t->easy, CURLINFO_APPCONNECT_TIME_T, &before_us);
+	if (!before_us)
+		curl_easy_getinfo(t->easy, CURLINFO_CONNECT_TIME_T, &before_us);
 	if (date_s > 0)
 		skew__add(&t->transport->skew, t->sent_ns + before_us * NS_PER_US, clock__now(),
 			  date_s);
