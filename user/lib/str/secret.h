@@ -24,8 +24,8 @@ bool secret__any(void);
 
 /*
  * Overwrite each secret in @s with asterisks, also if it is escaped (unescape.h), in base64,
- * or abbreviated with three dots, and any ten consecutive characters of it. Secrets of fewer than four characters are left alone, because
- * they would match everywhere.
+ * or abbreviated with three dots, and any ten consecutive characters of it. Secrets of fewer than
+ * four characters are left alone, because they would match everywhere.
  */
 void secret__redact(char *s, size_t n);
 
