@@ -20,43 +20,38 @@ peak()
 	EOF
 }
 
-# baseline [ARG...]: the same for a short run. It includes pages of the program's file, of which the kernel maps fewer if
-# it has just reclaimed them. That would count as memory of the long run, so take the highest of three.
-baseline()
-{
-	for _ in 1 2 3; do
-		peak 20000 "$@"
-	done | sort -n | tail -n 1
-}
+# The program needs 76 to 81 bytes. The figure varies by about 3 from run to run, because the kernel counts resident pages
+# in batches for each CPU. The limit is five times that above the highest, and a second copy of each operation (32 bytes) exceeds it.
+limit=96
 
 value()
 {
 	jq -r "$1" "$dir/run/summary.json"
 }
 
-few=$(baseline)
+few=$(peak 20000)
 many=$(peak 300000)
 each=$(((many - few) / 280000))
 diag "$each bytes for each operation"
-check "80 bytes for each operation are enough" test "$each" -le 80
+check "$limit bytes for each operation are enough" test "$each" -le $limit
 is "nothing was lost" "pass 0" "$(value '"\(.verdict) \(.writes.lost)"')"
 peak 100000 --lose 77 >/dev/null
 is "one lost write among 100,000 is found" "fail 1 1" \
 	"$(value '"\(.verdict) \(.writes.lost) \(.checks[0].violations)"')"
 
-few=$(baseline --check register --retry)
+few=$(peak 20000 --check register --retry)
 many=$(peak 300000 --check register --retry)
 each=$(((many - few) / 280000))
 valid_peak=$many
 diag "$each bytes for each operation on a register"
-check "80 bytes are enough for registers too" test "$each" -le 80
+check "$limit bytes are enough for registers too" test "$each" -le $limit
 is "the register history passes" "pass 0" "$(value '"\(.verdict) \(.checks[0].violations)"')"
 for check in counter queue; do
-	few=$(baseline --check $check)
+	few=$(peak 20000 --check $check)
 	many=$(peak 300000 --check $check)
 	each=$(((many - few) / 280000))
 	diag "$each bytes for each operation on a $check"
-	check "80 bytes are enough for a $check" test "$each" -le 80
+	check "$limit bytes are enough for a $check" test "$each" -le $limit
 	is "the history passes" "pass 0" "$(value '"\(.verdict) \(.checks[0].violations)"')"
 done
 invalid_peak=$(peak 300000 --check register --stale 270000)
