@@ -48,7 +48,8 @@ asyncio.run(main())
 END
 
 # store.py [VALUES]: stores the objects of all workloads. A workload's name selects the bug that its object
-# occasionally has. With that many VALUES the store crashes, and its parent takes over at once, empty.
+# occasionally has; a lock that shares does so always, since not all of its requests are contended.
+# With that many VALUES the store crashes, and its parent takes over at once, empty.
 cat >"$tmp/store.py" <<'END'
 import asyncio, collections, os, socket, sys, time
 class Store:
@@ -85,11 +86,15 @@ def respond(workload, verb, *args):
         return "v " + (s.values[0] if is_broken("twice") else s.values.pop(0)) if s.values else "none"
     if verb == "lock":
         s.holders = {who: until for who, until in s.holders.items() if until > time.monotonic()}
-        if s.holders and not is_broken("shares"):
+        if s.holders and broken != "shares":
             return "busy"
         s.holders[key] = time.monotonic() + int(value) / 1000
         s.count += 1
         return "v %d" % s.count
+    if verb == "renew":
+        if key not in s.holders:
+            return "busy"
+        s.holders[key] = time.monotonic() + int(value) / 1000
     if verb == "unlock":
         return "done" if s.holders.pop(key, None) else "busy"
     if verb == "has":
@@ -145,6 +150,7 @@ spec:
           list: {send: '\${workload} list \${id}\n', value: '^v ([0-9]+)', ok: '^end \${id}'}
         lock:
           acquire: {send: '\${workload} lock \${client} \${lease_ms}\n', ok: '^v ([0-9]+)', fail: ^busy}
+          renew: {send: '\${workload} renew \${client} \${lease_ms}\n', ok: ^done, fail: ^busy}
           release: {send: '\${workload} unlock \${client}\n', ok: ^done, fail: ^busy}
   lab: {nodes: {$3}}
   observe: {$4}
@@ -159,10 +165,10 @@ server()
 web='workloads: [{name: web, system: http, url: "http://${n1.ip}:8080/", endpoints: c, clients: 4, rate: 20/s, timeout: 20s}]'
 c='c: {run: sleep 1000}'
 
-# use NAME CHECK [NODE]: a workload on a store
+# use NAME CHECK [NODE [KEYS]]: a workload on a store
 use()
 {
-	echo "{name: $1, system: store, check: $2, endpoints: c, target: ${3:-store}, clients: 3, rate: 60/s, timeout: 1s}"
+	echo "{name: $1, system: store, check: $2, endpoints: c, target: ${3:-store}, clients: 3, rate: 60/s, timeout: 1s${4:+, $4}}"
 }
 
 # verdict NAME VERDICT DEFAULT: checks the verdict, and which default expectations failed.
@@ -192,11 +198,13 @@ start two 5s "$(server n1 sound), $(server n2 sound)" 'roles: [{resource: db, sy
 start ages 2s "store: {run: 'python3 $tmp/store.py', ready: {tcp: 8080, within: 60s}}, $c" "workloads: [$(use ages set)]"
 start forgets 8s 'n1: {sh: true, run: [redis-server --protected-mode no, "'"$(await forgets outcome.:.ok)"'; redis-cli flushall; sleep 1000"], ready: {tcp: 6379, within: 60s}}' \
 	'workloads: [{name: set, system: redis, check: set, endpoints: n1, clients: 2, rate: 40/s, timeout: 20s}]'
+wait
+# One Python process serves 14 workloads here, so it gets the CPU time of this test for itself.
 start store 6s "store: {run: 'python3 $tmp/store.py', ready: {tcp: 8080, within: 60s}},
     again: {run: 'python3 $tmp/store.py 20', ready: {tcp: 8080, within: 60s}}, $c" \
 	"workloads: [$(use right-set set), $(use right-register register), $(use right-cas cas), $(use right-counter counter),
     $(use right-queue queue), $(use right-lock lock), $(use invents set), $(use empty set again), $(use stale register),
-    $(use swaps cas), $(use miscounts counter), $(use loses queue), $(use twice queue), $(use shares lock)]" \
+    $(use swaps cas), $(use miscounts counter), $(use loses queue), $(use twice queue), $(use shares lock store 'hold: 1s')]" \
 	'requests.failed, availability, "checks[loses].lost"' # The crash breaks the connections to one store.
 wait
 verdict sound pass ""
