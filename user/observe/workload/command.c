@@ -6,6 +6,7 @@
 #include "lib/file.h"
 #include "lib/str/secret.h"
 #include "lib/text.h"
+#include "observe/workload/junit.h"
 #include "observe/workload/results.h"
 #include "record/fields.h"
 #include "systems/transport/program.h"
@@ -30,7 +31,6 @@
 /* So many lines in one read, after so long a silence, have been waiting in a buffer. */
 #define BATCH_LINES 10
 #define BATCH_SILENCE_NS NS_PER_S
-#define LOG_ERRORS_MAX 100000
 #define CLOCK_ERROR_MAX_NS (3600 * NS_PER_S)
 
 /* The output of the command, or a file of results. */
@@ -49,26 +49,18 @@ struct result_stream {
 struct command_run {
 	const struct command_job *job;
 	struct program program;
-	bool has_http, has_grpc;   /* k6 has reported such a request, in any stream */
-	struct result *log_errors; /* from k6's log, until it is known whether they count */
-	size_t n_log_errors;
+	struct k6_run k6;
 	int64_t started_ns;
 	int64_t realtime_offset_ns; /* CLOCK_REALTIME minus CLOCK_MONOTONIC */
 	int64_t interrupted_ns;	    /* 0: it was not interrupted */
-	int64_t operations, malformed, unfinished, first_ns, last_ns;
+	int64_t operations, malformed, first_ns, last_ns;
 	/* These count the lines without `start`, and those of them that came in batches. */
 	int64_t by_arrival, batched;
 	int64_t arrived_ns; /* when the latest of them was read, or 0 */
 	bool too_long;	    /* an operation claims to be older than the command */
 	bool overwritten;   /* ${results} has lost its earlier contents */
 	int64_t earlier;    /* operations in the files of `results` that precede the command */
-	int64_t exceptions; /* that k6 has logged */
-	int64_t given_up;   /* iterations, according to k6's log before any interruption */
-	int64_t dropped, failed_checks; /* see struct result_parser */
-	int64_t lacking_calls;		/* iterations, less those for which k6's log has an error */
-	bool has_junit, has_tests, full_load, lacks_checks;
-	bool has_progress;	   /* k6's log has progress lines */
-	bool lacked_vus[K6_SLOTS]; /* according to that log, by scenario */
+	bool has_junit, has_tests;
 	size_t logged;
 	char last_line[160];
 };
@@ -124,41 +116,12 @@ static void record_result(const struct result *x, void *arg)
 	journal__append(j, EVENT_OP, end, o);
 }
 
-static void keep_log_error(const struct result *x, void *arg)
-{
-	struct command_run *s = arg;
-
-	if (s->n_log_errors < LOG_ERRORS_MAX)
-		*ARRAY_ADD(s->log_errors, s->n_log_errors) = *x;
-}
-
-/* The samples that show a script to have only gRPC calls may be read long after its log. */
-static void record_log_errors(struct command_run *s)
-{
-	if (!s->has_grpc || s->has_http)
-		return;
-	for (size_t i = 0; i < s->n_log_errors; i++)
-		record_result(&s->log_errors[i], s);
-	s->lacking_calls -= (int64_t)s->n_log_errors;
-	s->n_log_errors = 0;
-}
-
 static void log_line(struct command_run *s, char *line, size_t n)
 {
-	const struct result_parser log = {
-		.found = keep_log_error, .arg = s, .has_grpc = true, .has_http = s->has_http};
 	const size_t blanks = strspn(line, " \t\r\n");
-	const int scenario = results__k6_lacks_vus(line, n);
-	const int64_t given_up = results__k6_interrupted(line, n);
 
-	results__parse_k6_log(&log, line, n, clock__realtime());
-	record_log_errors(s);
-	s->exceptions += results__is_k6_exception(line, n);
-	if (scenario >= 0)
-		s->lacked_vus[scenario] = true;
-	s->has_progress |= given_up >= 0;
-	if (!s->interrupted_ns && given_up > 0)
-		s->given_up = given_up;
+	k6_run__parse_log(&s->k6, &(struct result_sink){record_result, s}, line, n,
+			  clock__realtime());
 	secret__redact(line, n);
 	if (blanks < n)
 		snprintf(s->last_line, sizeof(s->last_line), "%.*s",
@@ -183,8 +146,7 @@ static void consume_lines(struct command_run *s, struct result_stream *in, bool 
 		if (!results__parse_line(&in->parser, t->v + at, n, clock__realtime()) &&
 		    in->is_output)
 			log_line(s, t->v + at, n);
-		s->has_http |= in->parser.has_http;
-		s->has_grpc |= in->parser.has_grpc;
+		k6_run__note_protocols(&s->k6, &in->parser.k6);
 		at += n;
 	}
 	t->n -= at;
@@ -246,7 +208,7 @@ static ssize_t read_chunk(struct command_run *s, struct result_stream *in)
 	if (in->pending.n < XML_MAX_BYTES)
 		text__put(&in->pending, buf, (size_t)n);
 	if (!in->has_data && !in->is_output)
-		in->is_xml = results__is_xml(in->pending.v);
+		in->is_xml = junit__is_xml(in->pending.v);
 	in->has_data = true;
 	if (!in->is_xml)
 		consume_lines(s, in, false);
@@ -257,36 +219,27 @@ static ssize_t read_chunk(struct command_run *s, struct result_stream *in)
 static struct result_stream new_stream(struct command_run *s, int fd, bool is_output)
 {
 	return (struct result_stream){
-		.fd = fd, .is_output = is_output, .parser = {.found = record_result, .arg = s}};
+		.fd = fd, .is_output = is_output, .parser.sink = {record_result, s}};
 }
 
 /* Parses what is left of the data that was read. */
 static void finish_stream(struct command_run *s, struct result_stream *in)
 {
-	const int64_t malformed = in->parser.malformed;
+	const int64_t malformed = in->parser.sink.malformed;
 
 	s->has_junit |= in->is_xml;
 	if (!in->is_xml)
 		consume_lines(s, in, true);
 	else
-		results__parse_junit(&in->parser, in->pending.v,
-				     s->started_ns + s->realtime_offset_ns, in->modified_ns);
+		junit__parse(&in->parser.sink, in->pending.v, s->started_ns + s->realtime_offset_ns,
+			     in->modified_ns);
 	/*
 	 * An interruption may cut off the last line. Output without any result is only a log, which
 	 * may well quote a response such as {"ok": true}.
 	 */
 	if (!in->is_output || in->parser.has_results)
-		s->malformed += s->interrupted_ns ? malformed : in->parser.malformed;
-	for (size_t i = 0; i < K6_SLOTS; i++)
-		if (s->lacked_vus[i])
-			results__set_open(&in->parser, i);
-	s->lacking_calls += results__lacking_calls(&in->parser, s->interrupted_ns);
-	s->lacks_checks |= results__lacks_checks(&in->parser, s->interrupted_ns);
-	s->dropped += in->parser.dropped;
-	s->failed_checks += in->parser.failed_checks;
-	s->full_load |= results__at_full_load(&in->parser);
-	if (!s->interrupted_ns)
-		s->unfinished += results__unfinished(&in->parser);
+		s->malformed += s->interrupted_ns ? malformed : in->parser.sink.malformed;
+	k6_run__add(&s->k6, &in->parser.sink, &in->parser.k6);
 	free(in->pending.v);
 }
 
@@ -337,7 +290,7 @@ static void read_file(struct command_run *s, const char *path)
 	struct result_stream in = new_stream(s, fd, false);
 
 	in.parser.needs_start = true;
-	in.parser.found = record_unless_earlier;
+	in.parser.sink.found = record_unless_earlier;
 	if (fd >= 0)
 		read_rest(s, &in);
 }
@@ -411,6 +364,7 @@ static void follow(struct command_run *s, struct result_stream *output, struct r
 		if (!s->interrupted_ns && !p[0].revents &&
 		    (clock__now() >= job->until_ns || halt__is_set(job->halt))) {
 			s->interrupted_ns = clock__now();
+			s->k6.interrupted = true;
 			kill(-s->program.pid, SIGINT);
 		}
 	}
@@ -425,18 +379,6 @@ static int64_t active_until(const struct command_run *s, int64_t exited_ns)
 	const int64_t end_ns = s->interrupted_ns ?: exited_ns;
 
 	return s->has_junit || s->has_tests || s->last_ns > end_ns ? s->last_ns : end_ns;
-}
-
-/*
- * k6 writes no sample for a gRPC call whose own deadline has passed. Either the checks or the
- * iterations alone could add up by chance, so both must account for the calls.
- */
-static bool lacks_grpc_calls(const struct command_run *s)
-{
-	const int64_t failed = (int64_t)s->job->shared->failures - s->dropped;
-
-	return s->lacking_calls > 0 || s->lacks_checks ||
-	       (s->has_grpc && s->failed_checks > failed);
 }
 
 static void record_exit(const struct command_run *s, int64_t exited_ns, int status)
@@ -456,7 +398,7 @@ static void record_exit(const struct command_run *s, int64_t exited_ns, int stat
 	}
 	if (s->has_tests)
 		fields__bool(o, "tests", true);
-	if (s->full_load)
+	if (s->k6.full_load)
 		fields__bool(o, "full_load", true);
 	if (s->too_long && !s->has_junit)
 		fields__bool(o, "too_long", true);
@@ -465,12 +407,12 @@ static void record_exit(const struct command_run *s, int64_t exited_ns, int stat
 		fields__bool(o, "buffered", true);
 	if (s->overwritten)
 		fields__bool(o, "overwritten", true);
-	if (lacks_grpc_calls(s))
+	if (k6_run__lacks_calls(&s->k6, (int64_t)s->job->shared->failures))
 		fields__bool(o, "unreported", true);
-	if (s->exceptions)
-		fields__int(o, "exceptions", s->exceptions);
-	if (s->unfinished)
-		fields__int(o, "unfinished", s->unfinished);
+	if (s->k6.exceptions)
+		fields__int(o, "exceptions", s->k6.exceptions);
+	if (s->k6.unfinished)
+		fields__int(o, "unfinished", s->k6.unfinished);
 	if (s->malformed)
 		fields__int(o, "malformed", s->malformed);
 	journal__append(j, EVENT_COMMAND, exited_ns, o);
@@ -506,13 +448,6 @@ void command__run(void *arg)
 	if (file.fd >= 0)
 		close(file.fd);
 	read_files(&s);
-	record_log_errors(&s);
-	free(s.log_errors);
-	/*
-	 * The samples do not show what one scenario has given up while another ran on, and a virtual
-	 * user that waits for its minIterationDuration looks like one that hangs.
-	 */
-	if ((s.has_http || s.has_grpc) && s.has_progress)
-		s.unfinished = s.given_up;
+	k6_run__finish(&s.k6, &(struct result_sink){record_result, &s});
 	record_exit(&s, exited_ns, status);
 }

@@ -2,6 +2,7 @@
 /* The results of commands: JSON lines, the output of k6, and JUnit XML. */
 #include "lib/cleanup.h"
 #include "lib/clock.h"
+#include "observe/workload/junit.h"
 #include "observe/workload/results.h"
 
 #include <setjmp.h>
@@ -45,7 +46,7 @@ static void start_in_whole_seconds(void **state)
 {
 	static const char whole[] = "{\"ok\": false, \"duration\": 0, \"start\": 7}";
 	struct collected c = {0};
-	struct result_parser p = {.found = collect, .arg = &c};
+	struct result_parser p = {.sink = {collect, &c}};
 
 	(void)state;
 	assert_true(results__parse_line(&p, whole, strlen(whole), 7800 * NS_PER_MS));
@@ -61,7 +62,7 @@ static void start_in_whole_seconds(void **state)
 static void json_lines(void **state)
 {
 	struct collected c = {0};
-	struct result_parser p = {.found = collect, .arg = &c};
+	struct result_parser p = {.sink = {collect, &c}};
 
 	(void)state;
 	assert_true(parse(&p, "{\"ok\": true, \"duration\": 0.25, \"status\": 200}\n"));
@@ -70,7 +71,7 @@ static void json_lines(void **state)
 	assert_true(parse(&p, "{\"ok\": false, \"duration\": 0, \"error\": \"bad\\u0000byte\"}"));
 	assert_true(parse(&p, "{\"ok\": false, \"duration\": 1e30, \"id\": 18446744073709551616}"));
 	assert_int_equal(c.n, 4);
-	assert_int_equal(p.malformed, 0);
+	assert_int_equal(p.sink.malformed, 0);
 	assert_int_equal(c.v[0].cause, CAUSE_NONE);
 	assert_int_equal(c.v[0].status, 200);
 	assert_int_equal(c.v[0].end_ns, NOW_NS);
@@ -90,7 +91,7 @@ static void json_lines(void **state)
 	p.has_results = false;
 	assert_false(parse(&p, "{\"ok\": true, \"duration\": 1}"));
 	assert_true(p.has_results);
-	assert_int_equal(p.malformed, 3);
+	assert_int_equal(p.sink.malformed, 3);
 }
 
 static void malformed_lines_are_counted(void **state)
@@ -117,9 +118,10 @@ static void malformed_lines_are_counted(void **state)
 	(void)state;
 	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
 		struct collected c = {0};
-		struct result_parser p = {.found = collect, .arg = &c};
+		struct result_parser p = {.sink = {collect, &c}};
 
-		if (parse(&p, cases[i].line) || p.malformed != cases[i].malformed || p.has_results)
+		if (parse(&p, cases[i].line) || p.sink.malformed != cases[i].malformed ||
+		    p.has_results)
 			fail_msg("%s", cases[i].line);
 		assert_int_equal(c.n, 0);
 	}
@@ -143,7 +145,7 @@ static void k6(void **state)
 		POINT("dropped_iterations", 4884, ""),
 	};
 	struct collected c = {0};
-	struct result_parser p = {.found = collect, .arg = &c};
+	struct result_parser p = {.sink = {collect, &c}};
 
 	(void)state;
 	for (size_t i = 0; i < ARRAY_SIZE(lines); i++)
@@ -159,21 +161,33 @@ static void k6(void **state)
 		assert_false(parse_prefix(&p, lines[1], n));
 }
 
+/* Returns what k6 has shown if it ends now, with this line in its @log. */
+static struct k6_run totals(struct result_parser *p, const char *log, bool interrupted)
+{
+	struct k6_run run = {.interrupted = interrupted};
+
+	k6_run__parse_log(&run, &p->sink, log, strlen(log), NOW_NS);
+	k6_run__note_protocols(&run, &p->k6);
+	k6_run__add(&run, &p->sink, &p->k6);
+	k6_run__finish(&run, &p->sink);
+	return run;
+}
+
 static void k6_logs_a_failed_grpc_connection(void **state)
 {
 	static const char log[] =
 		"time=\"…\" level=error msg=\"GoError: context deadline exceeded\\n\\tat default\" source=stacktrace\n";
 	struct collected c = {0};
-	struct result_parser p = {.found = collect, .arg = &c};
+	struct result_parser p = {.sink = {collect, &c}};
 
 	(void)state;
 	assert_true(parse(&p, POINT("grpc_req_duration", 1, "\"status\":\"0\"")));
-	results__parse_k6_log(&p, log, strlen(log), NOW_NS);
+	totals(&p, log, false);
 	assert_int_equal(c.n, 2);
 	assert_string_equal(c.v[1].error, "context deadline exceeded");
 	/* With HTTP, the request that made the script throw has a sample of its own. */
 	assert_true(parse(&p, POINT("http_req_duration", 1, "\"status\":\"0\"")));
-	results__parse_k6_log(&p, log, strlen(log), NOW_NS);
+	totals(&p, log, false);
 	assert_int_equal(c.n, 2);
 }
 
@@ -182,11 +196,13 @@ static void k6_logs_an_exception_of_an_async_function(void **state)
 	static const char log[] =
 		"msg=\"Uncaught (in promise) GoError: desc = \\\"i/o timeout\\\"\\n\\tat default\"\n";
 	struct collected c = {0};
-	struct result_parser p = {.found = collect, .arg = &c, .has_grpc = true};
+	struct result_parser p = {.sink = {collect, &c}};
+	struct k6_run run = {.has_grpc = true};
 
 	(void)state;
-	assert_true(results__is_k6_exception(log, strlen(log)));
-	results__parse_k6_log(&p, log, strlen(log), NOW_NS);
+	k6_run__parse_log(&run, &p.sink, log, strlen(log), NOW_NS);
+	k6_run__finish(&run, &p.sink);
+	assert_int_equal(run.exceptions, 1);
 	assert_int_equal(c.n, 1);
 	assert_int_equal(c.v[0].cause, CAUSE_TIMEOUT);
 	assert_string_equal(c.v[0].error, "desc = \"i/o timeout\"");
@@ -197,15 +213,15 @@ static void k6_logs_json_after_a_login(void **state)
 	static const char log[] =
 		"{\"level\":\"error\",\"msg\":\"GoError: context deadline exceeded\\n\\tat default\"}\n";
 	struct collected c = {0};
-	struct result_parser p = {.found = collect, .arg = &c};
+	struct result_parser p = {.sink = {collect, &c}};
 
 	(void)state;
 	parse(&p, POINT("http_req_duration", 1, "\"status\":\"200\",\"group\":\"::setup\""));
 	parse(&p, POINT("http_req_duration", 1, "\"status\":\"200\",\"group\":\"::setup::login\""));
 	parse(&p, POINT("http_req_duration", 1, "\"status\":\"200\",\"group\":\"::teardown\""));
 	parse(&p, POINT("grpc_req_duration", 1, "\"status\":\"0\""));
-	results__parse_k6_log(&p, log, strlen(log), NOW_NS);
-	assert_false(p.has_http);
+	totals(&p, log, false);
+	assert_false(p.k6.has_http);
 	assert_int_equal(c.n, 5);
 	assert_string_equal(c.v[4].error, "context deadline exceeded");
 }
@@ -213,19 +229,19 @@ static void k6_logs_json_after_a_login(void **state)
 static void k6_says_whether_it_ramped_down(void **state)
 {
 	struct collected c = {0};
-	struct result_parser p = {.found = collect, .arg = &c};
+	struct result_parser p = {.sink = {collect, &c}};
 
 	(void)state;
-	assert_false(results__at_full_load(&p));
+	assert_false(totals(&p, "", false).full_load);
 	assert_true(parse(&p, POINT("vus", 10, "")));
 	assert_true(parse(&p, POINT("vus", 4, "")));
-	assert_true(results__at_full_load(&p));
+	assert_true(totals(&p, "", false).full_load);
 	assert_true(parse(&p, POINT("vus", 2, "")));
-	assert_false(results__at_full_load(&p));
-	assert_int_equal(results__unfinished(&p), 2);
+	assert_false(totals(&p, "", false).full_load);
+	assert_int_equal(totals(&p, "", false).unfinished, 2);
 	assert_true(parse(&p, POINT("iterations", 1, "")));
 	assert_true(parse(&p, POINT("vus", 2, "")));
-	assert_int_equal(results__unfinished(&p), 0);
+	assert_int_equal(totals(&p, "", false).unfinished, 0);
 }
 
 static void k6_without_times_or_tags(void **state)
@@ -243,7 +259,7 @@ static void k6_without_times_or_tags(void **state)
 		POINT("http_req_duration", 2000, "\"status\":\"0\""),
 	};
 	struct collected c = {0};
-	struct result_parser p = {.found = collect, .arg = &c};
+	struct result_parser p = {.sink = {collect, &c}};
 
 	(void)state;
 	for (size_t i = 0; i < ARRAY_SIZE(lines); i++)
@@ -253,30 +269,30 @@ static void k6_without_times_or_tags(void **state)
 	assert_int_equal(c.v[2].cause, CAUSE_NONE);
 	assert_int_equal(c.v[3].cause, CAUSE_OTHER);
 	/* One has no outcome, and two failures may have been timeouts. */
-	assert_int_equal(p.malformed, 3);
+	assert_int_equal(p.sink.malformed, 3);
 	assert_true(parse(&p, POINT("grpc_req_duration", 1, "")));
-	assert_int_equal(p.malformed, 4);
+	assert_int_equal(p.sink.malformed, 4);
 }
 
 static void k6_reflection_is_no_request(void **state)
 {
 	struct collected c = {0};
-	struct result_parser p = {.found = collect, .arg = &c};
+	struct result_parser p = {.sink = {collect, &c}};
 
 	(void)state;
 	parse(&p, POINT("grpc_req_duration", 1, "\"status\":\"12\""));
-	assert_int_equal(p.malformed, 1);
+	assert_int_equal(p.sink.malformed, 1);
 	parse(&p, POINT("grpc_req_duration", 1, "\"status\":\"12\",\"method\":\"Get\""));
 	parse(&p, POINT("grpc_req_duration", 1, "\"status\":\"12\",\"service\":\"shop\""));
 	parse(&p, POINT("grpc_req_duration", 1, "\"status\":\"0\""));
-	assert_int_equal(p.malformed, 0);
+	assert_int_equal(p.sink.malformed, 0);
 	assert_int_equal(c.n, 1);
 }
 
 static void k6_has_one_iteration_left(void **state)
 {
 	struct collected c = {0};
-	struct result_parser p = {.found = collect, .arg = &c};
+	struct result_parser p = {.sink = {collect, &c}};
 
 	(void)state;
 	parse(&p, POINT("vus", 2, ""));
@@ -295,13 +311,13 @@ static void k6_drops_its_last_arrival(void **state)
 	static const char log[] =
 		"level=warning msg=\"Insufficient VUs, reached 2 active VUs\" executor=constant-arrival-rate scenario=b\n";
 	struct collected c = {0};
-	struct result_parser p = {.found = collect, .arg = &c};
+	struct result_parser p = {.sink = {collect, &c}};
 
 	(void)state;
 	parse(&p, POINT("dropped_iterations", 1, "\"scenario\":\"a\""));
 	parse(&p, POINT("dropped_iterations", 1, "\"scenario\":\"b\""));
 	assert_int_equal(c.n, 0);
-	results__set_open(&p, (size_t)results__k6_lacks_vus(log, strlen(log)));
+	totals(&p, log, false);
 	assert_int_equal(c.n, 1);
 }
 
@@ -323,21 +339,21 @@ static void iterate(struct result_parser *p, int calls)
 
 static void k6_lacks_a_call_beside_other_requests(void **state)
 {
-	struct result_parser p = {.found = ignore};
+	struct result_parser p = {.sink = {ignore}};
 
 	(void)state;
 	for (int i = 0; i < 5; i++)
 		iterate(&p, 2);
-	assert_int_equal(results__lacking_calls(&p, false), 0);
+	assert_int_equal(totals(&p, "", false).lacking_calls, 0);
 	/* This call belongs to an iteration that was interrupted. */
 	parse(&p, POINT("grpc_req_duration", 1, "\"status\":\"0\",\"scenario\":\"a\""));
-	assert_int_equal(results__lacking_calls(&p, true), 0);
+	assert_int_equal(totals(&p, "", true).lacking_calls, 0);
 	iterate(&p, 0);
-	assert_int_equal(results__lacking_calls(&p, false), 1);
+	assert_int_equal(totals(&p, "", false).lacking_calls, 1);
 	for (int i = 0; i < 10; i++)
 		parse(&p, POINT("checks", 1, ""));
-	assert_true(results__lacks_checks(&p, false));
-	assert_false(results__lacks_checks(&p, true));
+	assert_true(totals(&p, "", false).lacks_checks);
+	assert_false(totals(&p, "", true).lacks_checks);
 }
 
 static void k6_checks_are_counted_by_name(void **state)
@@ -350,7 +366,7 @@ static void k6_checks_are_counted_by_name(void **state)
 		parse(&p, POINT("checks", 0, "\"check\":\"body\""));
 		parse(&p, POINT("checks", 1, "\"check\":\"body\""));
 	}
-	assert_int_equal(p.failed_checks, 2);
+	assert_int_equal(p.k6.failed_checks, 2);
 }
 
 static const char report[] =
@@ -365,12 +381,12 @@ static const char report[] =
 static void junit(void **state)
 {
 	struct collected c = {0};
-	struct result_parser p = {.found = collect, .arg = &c};
+	struct result_parser p = {.sink = {collect, &c}};
 
 	(void)state;
-	assert_true(results__is_xml(report));
-	assert_false(results__is_xml("{}"));
-	results__parse_junit(&p, report, 0, NOW_NS);
+	assert_true(junit__is_xml(report));
+	assert_false(junit__is_xml("{}"));
+	junit__parse(&p.sink, report, 0, NOW_NS);
 	assert_int_equal(c.n, 3);
 	assert_int_equal(c.v[0].end_ns, 97 * NS_PER_S);
 	assert_int_equal(c.v[0].duration_ns, 1250 * NS_PER_MS);
@@ -388,10 +404,10 @@ static void junit_messages_outside_of_the_attribute(void **state)
 		"<testcase name='c'><failure type='Timeout'/>text</testcase>"
 		"<testcase name='d'><failure></failure></testcase></testsuite>";
 	struct collected c = {0};
-	struct result_parser p = {.found = collect, .arg = &c};
+	struct result_parser p = {.sink = {collect, &c}};
 
 	(void)state;
-	results__parse_junit(&p, xml, 0, NOW_NS);
+	junit__parse(&p.sink, xml, 0, NOW_NS);
 	assert_string_equal(c.v[0].error, "a: 1 > '2'");
 	assert_string_equal(c.v[1].error, "b: &lt; <");
 	assert_string_equal(c.v[2].error, "c: Timeout");
@@ -400,7 +416,7 @@ static void junit_messages_outside_of_the_attribute(void **state)
 		_cleanup_free_ char *part = strndup(xml, n);
 
 		c.n = 0;
-		results__parse_junit(&p, part, 0, NOW_NS);
+		junit__parse(&p.sink, part, 0, NOW_NS);
 	}
 }
 
@@ -410,10 +426,10 @@ static void truncated_junit(void **state)
 	for (size_t n = 0; n < sizeof(report); n++) {
 		_cleanup_free_ char *xml = strndup(report, n);
 		struct collected c = {0};
-		struct result_parser p = {.found = collect, .arg = &c};
+		struct result_parser p = {.sink = {collect, &c}};
 
-		results__parse_junit(&p, xml, NOW_NS - NS_PER_S, NOW_NS);
-		assert_int_equal(p.malformed, n < strlen(report));
+		junit__parse(&p.sink, xml, NOW_NS - NS_PER_S, NOW_NS);
+		assert_int_equal(p.sink.malformed, n < strlen(report));
 		for (size_t i = 0; i < c.n; i++)
 			assert_in_range(c.v[i].end_ns, NOW_NS - NS_PER_S, NOW_NS);
 	}
