@@ -129,6 +129,41 @@ is "a workload's command sees the same pids, and is neither paused nor killed" "
 	"$(jq -r 'select(.type == "command") | "\(.status) \(.last)"' "$tmp/daemon/events.jsonl")"
 is "a daemon ends with the run" "0 gone" "$(action daemon stays .status) $(nothing_runs && echo gone)"
 
+# Each node but the last loses a server. On `quiet`, a job finishes, and the worker of a server that an action kills fails.
+cat >"$tmp/crashes.yaml" <<'END'
+apiVersion: netchaos.dev/v1alpha1
+kind: Experiment
+spec:
+  vars: {redis: 'redis-server --save "" --daemonize yes --protected-mode no', up: "until redis-cli ping; do sleep 0.05; done"}
+  duration: 60s
+  lab:
+    nodes:
+      forks: {run: "${redis} --enable-debug-command yes", ready: {command: redis-cli ping, within: 60s}}
+      started: {}
+      exits: {}
+      quiet: {sh: true, run: "echo $$$$ >pid; (touch up; while kill -0 $$$$; do sleep 0.05; done; sleep 2; exit 1) & wait",
+              ready: {command: test -e up, within: 60s}}
+  faults:
+    - {name: start, at: 0s, to: started, command: {sh: true, run: "cd ${dir}; ${redis} --enable-debug-command yes; ${up}"}}
+    - {name: exit, at: 0s, to: exits, command: {sh: true, run: "(until [ -e ${dir}/stop ]; do sleep 0.05; done; exit 3) &"}}
+    - {name: kill, at: 100ms, to: quiet, command: {sh: true, run: "kill $$(cat ${dir}/pid); sleep 2 &"}}
+  observe:
+    workloads:
+      - name: crash
+        sh: true
+        command: >-
+          until [ $$(grep -c '"type":"action"' ${dir}/../../events.jsonl) = 3 ]; do sleep 0.1; done; sleep 1.5;
+          redis-cli -h forks debug segfault; redis-cli -h started debug segfault; touch ${dir}/../exits/stop;
+          until [ $$(grep -c server_exit ${dir}/../../events.jsonl) -ge 4 ]; do sleep 0.1; done; sleep 1
+END
+"$CHAOS" run --out "$tmp/crashes" "$tmp/crashes.yaml" >"$tmp/out" 2>&1 &
+wait_until 60 grep -qs '"type":"command"' "$tmp/crashes/events.jsonl"
+kill -TERM $!
+wait $!
+is "daemons are watched like the commands of a node" "exits sh exit status 3,forks redis-server SIGSEGV,started redis-server SIGSEGV" \
+	"$(jq -r '[.servers.exits[] | select(.fault == null) | "\(.node) \(.command) \(.status)"] | sort | join(",")' "$tmp/crashes/summary.json")" ||
+	diag "$(cat "$tmp/out")"
+
 # The daemon writes more than a pipe holds, once the run has ended.
 cat >"$tmp/server" <<END
 timeout 120 sh -c 'until [ -e $tmp/ended ]; do sleep 0.1; done'

@@ -16,6 +16,7 @@
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 #include "lib/os/environment.h"
+#include "lib/os/process.h"
 #include "lib/os/resolver.h"
 #include "lib/os/wait.h"
 #include "lib/os/worker.h"
@@ -40,6 +41,14 @@
 #define GRACE_NS (1 * NS_PER_S)
 /* How long processes get to exit after SIGKILL. */
 #define KILL_NS (2 * NS_PER_S)
+/* What a program leaves behind for less than this is taken for its worker, and not for a daemon. */
+#define DAEMON_MIN_NS (1 * NS_PER_S)
+
+/* A process that a command or an action has left running, and that the init has adopted. */
+struct lab_daemon {
+	struct lab_command c; /* its text is the name of the process; its log is borrowed */
+	int64_t adopted_ns;
+};
 
 struct lab {
 	const struct experiment *e; /* borrowed */
@@ -53,6 +62,8 @@ struct lab {
 	int event;	/* an eventfd that is set while there is an unreported exit */
 	struct lab_action **actions;
 	size_t n_actions;
+	struct lab_daemon **daemons;
+	size_t n_daemons;
 	lab_progress_fn *progress;
 	void *progress_arg;
 };
@@ -120,14 +131,82 @@ static void record_exit(struct lab *lab, struct lab_command *c, int status)
 	(void)!write(lab->event, &one, sizeof(one));
 }
 
-/* Record the exit of the command @ns_pid, or of all if it is 0. Daemons' exits are ignored. */
+/* Returns the commands of `run` and then the daemons, or NULL after the last. */
+static struct lab_command *server_at(const struct lab *lab, size_t i)
+{
+	if (i < lab->nodes->n_commands)
+		return &lab->nodes->commands[i];
+	i -= lab->nodes->n_commands;
+	return i < lab->n_daemons ? &lab->daemons[i]->c : NULL;
+}
+
+static bool is_watched(const struct lab *lab, const struct running_node *n, pid_t ns_pid)
+{
+	const struct lab_command *c;
+
+	for (size_t i = 0; (c = server_at(lab, i)); i++)
+		if (c->running && c->ns_pid == ns_pid)
+			return true;
+	for (size_t i = 0; i < lab->n_actions; i++)
+		if (lab->actions[i]->running && lab->actions[i]->ns_pid == ns_pid)
+			return true;
+	return n->ready.ns_pid == ns_pid;
+}
+
+/*
+ * Watches what a process of @n has left running. An older orphan than @since_ns is not its own, but
+ * e.g. the worker of a server that it has killed.
+ */
+static void adopt_daemons(struct lab *lab, struct running_node *n, int64_t since_ns, char *log)
+{
+	_cleanup_free_ struct lab_process *v = NULL;
+	const size_t count = procs__children(&lab->pidns, &n->id, since_ns, &v);
+
+	for (const struct lab_process *p = v; p < v + count; p++) {
+		struct lab_daemon *d;
+
+		if (is_watched(lab, n, p->ns_pid))
+			continue;
+		d = xmalloc(sizeof(*d));
+		*d = (struct lab_daemon){{.node = n,
+					  .text = xstrdup(p->comm),
+					  .log = log,
+					  .pid = p->pid,
+					  .ns_pid = p->ns_pid,
+					  .started_ns = since_ns,
+					  .running = true},
+					 clock__now()};
+		*ARRAY_ADD(lab->daemons, lab->n_daemons) = d;
+	}
+}
+
+/* Only a failure is reported, because a daemon may just as well be a job that has finished. */
+static void record_daemon_exit(struct lab *lab, struct lab_daemon *d, int status)
+{
+	d->c.running = false;
+	if (!status)
+		adopt_daemons(lab, d->c.node, d->c.started_ns, d->c.log);
+	else if (process__crashed(status) || clock__now() - d->adopted_ns >= DAEMON_MIN_NS)
+		record_exit(lab, &d->c, status);
+}
+
+/* Record the exit of the process @ns_pid, or of all if it is 0. */
 static void record_exits(struct lab *lab, pid_t ns_pid, int status)
 {
+	for (size_t i = 0; i < lab->n_daemons; i++) {
+		struct lab_daemon *d = lab->daemons[i];
+
+		if (d->c.running && (!ns_pid || d->c.ns_pid == ns_pid))
+			record_daemon_exit(lab, d, status);
+	}
 	for (size_t i = 0; i < lab->nodes->n_commands; i++) {
 		struct lab_command *c = &lab->nodes->commands[i];
 
-		if (c->running && (!ns_pid || c->ns_pid == ns_pid))
-			record_exit(lab, c, status);
+		if (!c->running || (ns_pid && c->ns_pid != ns_pid))
+			continue;
+		record_exit(lab, c, status);
+		if (!status && lab->ready)
+			adopt_daemons(lab, c->node, c->started_ns, c->log);
 	}
 	for (size_t i = 0; i < lab->e->n_nodes; i++) {
 		struct lab_command *ready = &lab->nodes->v[i].ready;
@@ -144,6 +223,7 @@ static void record_exits(struct lab *lab, pid_t ns_pid, int status)
 			a->running = false;
 			a->status = status;
 			a->exit_ns = clock__now();
+			adopt_daemons(lab, a->node, a->started_ns, a->log);
 		}
 	}
 }
@@ -169,6 +249,7 @@ static int run_command(struct lab *lab, const struct spawn *s, struct lab_comman
 	int r;
 
 	collect_exits(lab);
+	c->started_ns = clock__boottime();
 	r = spawn__run(&lab->pidns, s, &c->pid, &c->ns_pid, err);
 	c->running = !r;
 	c->met_action = false;
@@ -254,7 +335,11 @@ int lab__start_action(struct lab *lab, const char *node, char *const *argv,
 	for (size_t k = 0; k < n->spec->n_run; k++)
 		n->commands[k].met_action |= n->commands[k].running;
 	a = xmalloc(sizeof(*a));
-	*a = (struct lab_action){.log = TAKE_PTR(log), .ns_pid = c.ns_pid, .running = true};
+	*a = (struct lab_action){.log = TAKE_PTR(log),
+				 .node = n,
+				 .ns_pid = c.ns_pid,
+				 .started_ns = c.started_ns,
+				 .running = true};
 	*ret = *ARRAY_ADD(lab->actions, lab->n_actions) = a;
 	return 0;
 }
@@ -287,12 +372,11 @@ const char *exit__describe(int status, char *buf, size_t size)
 
 int lab__next_exit(struct lab *lab, struct lab_exit *ret)
 {
+	struct lab_command *c;
 	uint64_t n_exits;
 
 	collect_exits(lab);
-	for (size_t i = 0; i < lab->nodes->n_commands; i++) {
-		struct lab_command *c = &lab->nodes->commands[i];
-
+	for (size_t i = 0; (c = server_at(lab, i)); i++) {
 		if (!c->unreported)
 			continue;
 		c->unreported = false;
@@ -378,10 +462,11 @@ static int wait_terminated(struct lab *lab, const struct running_node *n, const 
 
 	for (;;) {
 		bool remaining = procs__kill(&lab->pidns, &n->id, comm, SIGKILL) != 0;
+		const struct lab_command *c;
 
 		collect_exits(lab);
-		for (size_t k = 0; k < n->spec->n_run; k++)
-			remaining |= n->commands[k].running && !procs__is_alive(n->commands[k].pid);
+		for (size_t i = 0; (c = server_at(lab, i)); i++)
+			remaining |= c->node == n && c->running && !procs__is_alive(c->pid);
 		if (!remaining)
 			return 0;
 		if (clock__now() > until)
@@ -722,6 +807,11 @@ static void teardown(struct lab *lab, bool keep_files)
 		free(lab->actions[i]);
 	}
 	free(lab->actions);
+	for (size_t i = 0; i < lab->n_daemons; i++) {
+		free(lab->daemons[i]->c.text);
+		free(lab->daemons[i]);
+	}
+	free(lab->daemons);
 	safe_close(lab->epoll);
 	safe_close(lab->event);
 	safe_close(lab->bridge_netns);
@@ -1251,5 +1341,8 @@ int lab__wait_ready(struct lab *lab, const _Atomic int *stop,
 			return r;
 	}
 	lab->ready = true;
+	for (struct running_node *n = lab->nodes->v; n < lab->nodes->v + lab->e->n_nodes; n++)
+		if (n->spec->n_run)
+			adopt_daemons(lab, n, 0, n->commands[n->spec->n_run - 1].log);
 	return 0;
 }

@@ -90,7 +90,9 @@ int lab__next_exit(struct lab *lab, struct lab_exit *ret);
 /* An operator's action. The lab owns it. */
 struct lab_action {
 	char *log; /* path of its output, and of that of its daemons */
+	struct running_node *node;
 	pid_t ns_pid;
+	int64_t started_ns; /* CLOCK_BOOTTIME */
 	bool running;
 	int status;	 /* as from waitpid */
 	int64_t exit_ns; /* CLOCK_MONOTONIC */

@@ -19,7 +19,8 @@ struct lab_command {
 	char *text;  /* as it would be typed in a shell */
 	char **argv; /* NULL-terminated, each string owned */
 	char *log;
-	pid_t pid, ns_pid; /* in our pid namespace and in the lab's; 0 if not started */
+	pid_t pid, ns_pid;  /* in our pid namespace and in the lab's; 0 if not started */
+	int64_t started_ns; /* CLOCK_BOOTTIME */
 	bool running;
 	bool met_action; /* it was running when an action began, which may have replaced it */
 	bool unreported; /* exited, and lab__next_exit() has not returned it yet */

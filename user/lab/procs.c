@@ -3,6 +3,7 @@
 
 #include "lib/array.h"
 #include "lib/cleanup.h"
+#include "lib/clock.h"
 #include "lib/file.h"
 
 #include <ctype.h>
@@ -81,6 +82,61 @@ int procs__each(const struct pidns *ns, procs_fn *fn, void *arg)
 	return 0;
 }
 
+struct child_search {
+	const struct netns_id *netns;
+	pid_t init;
+	int64_t since_ticks;
+	struct lab_process *v;
+	size_t n;
+};
+
+static char *read_proc(pid_t pid, const char *name)
+{
+	_cleanup_free_ char *path = xasprintf("/proc/%d/%s", pid, name);
+	char *text = NULL;
+	size_t len;
+
+	return file__read_at(AT_FDCWD, path, 65536, true, &text, &len) < 0 ? NULL : text;
+}
+
+static void add_child(pid_t pid, int pidfd, const struct netns_id *netns, void *arg)
+{
+	enum { FIELD_COMM = 2, FIELD_PARENT = 4, FIELD_START = 22 }; /* of stat; see proc(5) */
+	struct child_search *s = arg;
+	_cleanup_free_ char *stat =
+		netns_id__equal(netns, s->netns) ? read_proc(pid, "stat") : NULL;
+	_cleanup_free_ char *status = stat ? read_proc(pid, "status") : NULL;
+	const char *comm = status ? strchr(stat, '(') : NULL,
+		   *end = comm ? strrchr(comm, ')') : NULL;
+	char *pids = end ? strstr(status, "\nNSpid:") : NULL;
+	int64_t fields[FIELD_START + 1] = {0};
+	struct lab_process *p;
+	const char *c = end;
+
+	(void)pidfd;
+	if (!pids)
+		return;
+	for (int i = FIELD_COMM + 1; i <= FIELD_START && (c = strchr(c + 1, ' ')); i++)
+		fields[i] = strtoll(c, NULL, 10);
+	if (fields[FIELD_PARENT] != s->init || fields[FIELD_START] < s->since_ticks)
+		return;
+	/* The last number of the line is that in the innermost namespace. */
+	*strchrnul(pids + 1, '\n') = '\0';
+	p = ARRAY_ADD(s->v, s->n);
+	*p = (struct lab_process){pid, (pid_t)strtol(strrchr(pids, '\t') ?: "", NULL, 10)};
+	snprintf(p->comm, sizeof(p->comm), "%.*s", (int)(end - comm - 1), comm + 1);
+}
+
+size_t procs__children(const struct pidns *ns, const struct netns_id *netns, int64_t since_ns,
+		       struct lab_process **ret)
+{
+	struct child_search s = {netns, ns->init, since_ns / (NS_PER_S / sysconf(_SC_CLK_TCK))};
+
+	procs__each(ns, add_child, &s);
+	*ret = s.v;
+	return s.n;
+}
+
 bool procs__is_alive(pid_t pid)
 {
 	char path[64];
@@ -92,10 +148,9 @@ bool procs__is_alive(pid_t pid)
 
 static bool has_comm(pid_t pid, const char *comm)
 {
-	_cleanup_free_ char *path = xasprintf("/proc/%d/comm", pid), *actual = NULL;
-	size_t len;
+	_cleanup_free_ char *actual = read_proc(pid, "comm");
 
-	if (file__read_at(AT_FDCWD, path, TASK_COMM_LEN, true, &actual, &len) < 0)
+	if (!actual)
 		return false;
 	actual[strcspn(actual, "\n")] = '\0';
 	/* The kernel keeps 15 characters. */

@@ -24,6 +24,19 @@ int procs__each(const struct pidns *ns, procs_fn *fn, void *arg);
  */
 int procs__kill(const struct pidns *ns, const struct netns_id *netns, const char *comm, int sig);
 
+struct lab_process {
+	pid_t pid, ns_pid;
+	char comm[16];
+};
+
+/*
+ * Finds the children of the init of @ns that are in @netns, and that started at or after @since_ns
+ * of CLOCK_BOOTTIME, which is rounded down to a clock tick. The caller frees *@ret. Returns their
+ * number.
+ */
+size_t procs__children(const struct pidns *ns, const struct netns_id *netns, int64_t since_ns,
+		       struct lab_process **ret);
+
 /* Does the process @pid exist, other than as a zombie? */
 bool procs__is_alive(pid_t pid);
 

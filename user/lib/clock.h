@@ -39,6 +39,15 @@ static inline int64_t clock__realtime(void)
 	return timespec_ns(&ts);
 }
 
+/* The clock by which the kernel dates the start of a process. */
+static inline int64_t clock__boottime(void)
+{
+	struct timespec ts;
+
+	clock_gettime(CLOCK_BOOTTIME, &ts);
+	return timespec_ns(&ts);
+}
+
 /* The CPU time of this thread. It does not include waiting for a CPU. */
 static inline int64_t clock__cpu(void)
 {

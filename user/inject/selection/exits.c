@@ -11,6 +11,7 @@
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 #include "lib/memory.h"
+#include "lib/os/process.h"
 
 #include <string.h>
 #include <sys/ioctl.h>
@@ -244,12 +245,6 @@ void server_exits__attribute(struct server_exits *x, pid_t pid, const char *faul
 		w->fault = fault;
 }
 
-static bool is_crash(int signal)
-{
-	return signal == SIGSEGV || signal == SIGABRT || signal == SIGBUS || signal == SIGILL ||
-	       signal == SIGFPE;
-}
-
 /* @status is as from waitpid(), or -1 if it is unknown. */
 static void record(struct server_exits *x, struct watched_server *w, int status)
 {
@@ -258,7 +253,7 @@ static void record(struct server_exits *x, struct watched_server *w, int status)
 	fields__string(o, "command", w->comm);
 	fields__exit_status(o, status);
 	/* These signals come from a bug, which matters in any program of the endpoint. */
-	if (w->may_be_client && !(status >= 0 && WIFSIGNALED(status) && is_crash(WTERMSIG(status))))
+	if (w->may_be_client && !(status >= 0 && process__crashed(status)))
 		json_object_set_new(o, "may_be_client", json_true());
 	journal__event(x->journal, EVENT_SERVER_EXIT,
 		       w->gone ? w->gone_ns : journal__now(x->journal), o);

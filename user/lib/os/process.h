@@ -4,6 +4,7 @@
 #define CHAOS_PROCESS_H
 
 #include <signal.h>
+#include <stdbool.h>
 #include <stddef.h>
 #include <sys/types.h>
 
@@ -68,5 +69,8 @@ int process__set_death_signal(int sig, pid_t parent);
  * Async-signal-safe.
  */
 void process__mount_proc(void);
+
+/* Returns whether the @status of waitpid() has a signal that a bug causes, such as SIGSEGV. */
+bool process__crashed(int status);
 
 #endif
