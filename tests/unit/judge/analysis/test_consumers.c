@@ -260,6 +260,29 @@ static void a_skipped_message_fails_the_run(void **state)
 	}
 }
 
+/* As in Kafka 3, when the ISR stays below its minimum. The two that were overtaken may be lost. */
+static void hidden_messages_wait(void **state)
+{
+	_cleanup_json_ json_t *s = NULL;
+	struct ev_record e;
+
+	(void)state;
+	start(&e, GROUP, NULL);
+	event(&e, 0, 0, "started", "");
+	receive(&e, 0, 1, 9, 0);
+	receive(&e, 0, 12, 30, 0);
+	ev__phase(&e, 60000, "final");
+	ev__line(
+		&e,
+		"{\"t_ns\":60100000000,\"type\":\"final\",\"workload\":\"set\",\"node\":\"n1\",\"ok\":true,\"values\":[[1,9],[12,30]],\"hidden\":\"the ISR is small\"}");
+	event(&e, 0, 61010, "stopped", "");
+	s = ev__complete(&e, 62000);
+	assert_number(s, "consumers.0.stall_s", 30);
+	assert_number(s, "consumers.0.lag", MESSAGES - 30);
+	assert_string_equal(bound(s, "consumers[c].missed"), "at most");
+	assert_string_at(s, "verdict", "fail");
+}
+
 static void duplicates_after_a_rebalance_are_reported(void **state)
 {
 	(void)state;
@@ -364,6 +387,7 @@ int main(void)
 		cmocka_unit_test(a_member_that_left_has_not_drained_the_log),
 		cmocka_unit_test(a_single_replica_is_pointed_out),
 		cmocka_unit_test(a_skipped_message_fails_the_run),
+		cmocka_unit_test(hidden_messages_wait),
 		cmocka_unit_test(duplicates_after_a_rebalance_are_reported),
 		cmocka_unit_test(each_subscription_needs_all_messages),
 		cmocka_unit_test(a_consumed_message_must_stay),

@@ -6,7 +6,7 @@
  * A subscription is a group, or a consumer that is in none. It must receive each message at least
  * once. Counts are summed over the subscriptions; of times, lag and rebalances the highest counts.
  * A message waits from its acknowledgement until the subscription first receives it, unless the log
- * has lost it or the subscription has missed it.
+ * has lost it or the subscription has missed it. One that the server hides from all readers waits too.
  *
  *   missed      acknowledged, still in the log, and never received, although the subscription has
  *               passed it: if delivery is ordered, it has a later message of every partition;
@@ -270,6 +270,11 @@ static int pending_in(const struct subscription *s, const struct sent_message *m
 	return ordered ? silent_partition(s) : any;
 }
 
+static bool may_be_hidden(const struct finals *f, const struct sent_message *m)
+{
+	return f->hidden && m->acked_ns >= f->hidden_from_ns;
+}
+
 static void find_undelivered(struct subscription *s)
 {
 	const struct log_analysis *l = s->log;
@@ -277,10 +282,12 @@ static void find_undelivered(struct subscription *s)
 
 	for (size_t i = 0; i < l->n_messages; i++) {
 		const struct sent_message *m = &l->messages[i];
+		const bool absent =
+			l->finals->responded && !range_set__has(&l->finals->any, m->value);
 		int partition;
 
 		if (m->received || m->acked_ns == HISTORY_NEVER ||
-		    (l->finals->responded && !range_set__has(&l->finals->any, m->value)))
+		    (absent && !may_be_hidden(l->finals, m)))
 			continue;
 		partition = pending_in(s, m);
 		if (partition >= 0) {
@@ -288,7 +295,7 @@ static void find_undelivered(struct subscription *s)
 			*ARRAY_ADD(s->deliveries, s->n_deliveries) = (struct first_delivery){
 				m, NULL, partition, s->partitions[partition].latest_sent_ns,
 				HISTORY_NEVER};
-		} else if (!x->missed++ || m->acked_ns < x->first_missed_ns) {
+		} else if (!absent && (!x->missed++ || m->acked_ns < x->first_missed_ns)) {
 			x->first_missed = m->value;
 			x->first_missed_ns = m->acked_ns;
 		}
