@@ -136,6 +136,36 @@ static void equal_totals_prove_no_convergence(void **state)
 	assert_true(json_is_true(at(different, "writes.diverged")));
 }
 
+/* Neither the clients nor the final read find an account of a bank in this @system. */
+static json_t *bank_without_accounts(const char *system)
+{
+	_cleanup_free_ char *workload = xasprintf(
+		"{\"name\":\"set\",\"system\":\"%s\",\"check\":\"bank\",\"total\":500,\"nodes\":[\"n1\"],\"clients\":2}",
+		system);
+	struct ev_record e;
+
+	ev__run(&e, (struct ev_run){.workloads = workload});
+	for (int i = 0; i < 2; i++)
+		ev__line(
+			&e,
+			"{\"t_ns\":2000,\"type\":\"op\",\"workload\":\"set\",\"client\":%d,\"node\":\"n1\",\"op\":%s,"
+			"\"intended_ns\":1000,\"invoke_ns\":1000,\"return_ns\":2000,\"outcome\":\"ok\"}",
+			i,
+			i ? "\"read\",\"value\":null,\"found\":false" : "\"transfer\",\"value\":1");
+	ev__final(&e, "n1", 1, 30000, true, "");
+	return ev__complete(&e, 31000);
+}
+
+static void a_pattern_that_never_matches_proves_no_empty_bank(void **state)
+{
+	_cleanup_json_ json_t *driver = bank_without_accounts("mysql");
+	_cleanup_json_ json_t *described = bank_without_accounts("shop");
+
+	(void)state;
+	assert_string_at(driver, "checks.0.verdict", "fail");
+	assert_string_at(described, "checks.0.verdict", "unknown");
+}
+
 static void add_register_op(struct ev_record *e, const char *op, int value, int ms)
 {
 	ev__line(e,
@@ -548,6 +578,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(planted_losses),
 		cmocka_unit_test(what_was_not_measured_is_null),
+		cmocka_unit_test(a_pattern_that_never_matches_proves_no_empty_bank),
 		cmocka_unit_test(equal_totals_prove_no_convergence),
 		cmocka_unit_test(a_kill_may_truncate_a_read),
 		cmocka_unit_test(a_write_in_flight_is_no_violation),

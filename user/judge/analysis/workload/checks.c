@@ -621,10 +621,12 @@ static int64_t *accounts_due(const struct checks *c)
 /*
  * A read that finds no account at all happened before the accounts were created, or went to a
  * replica that does not have them yet. But accounts that a node has read must not vanish, and at
- * the end they must exist if a transfer has succeeded.
+ * the end they must exist if a transfer has succeeded, unless the pattern for them may be wrong.
  */
 static void add_bank(struct checks *c)
 {
+	const bool must_exist = count_if_all_failed(c, VERB_TRANSFER) < 0 &&
+				!(c->by_patterns && no_read_found_accounts(c));
 	_cleanup_free_ int64_t *due = accounts_due(c);
 	struct history_op o;
 
@@ -639,7 +641,7 @@ static void add_bank(struct checks *c)
 	for (size_t i = 0; c->finals && c->finals->responded && i < c->h->nodes.n; i++) {
 		const struct history_final *f = c->finals->last[i];
 
-		if (!f || !f->ok || (!f->n_ranges && count_if_all_failed(c, VERB_TRANSFER) >= 0))
+		if (!f || !f->ok || (!f->n_ranges && !must_exist))
 			continue;
 		/* The message gives this time, and the workload may have ended long before. */
 		c->after_ns = f->t_ns > c->after_ns ? f->t_ns : c->after_ns + 1;
@@ -1525,7 +1527,10 @@ static void check_workload(const struct history *h, size_t w, const struct claim
 	if (checker == CHECKER_BANK && count_if_all_failed(&c, VERB_TRANSFER) >= 0)
 		untested = "no transfer succeeded";
 	else if (checker == CHECKER_BANK && no_read_found_accounts(&c))
-		untested = "no read of the clients found any account";
+		untested =
+			c.by_patterns
+				? "no read of the clients found any account; does `value` match the response?"
+				: "no read of the clients found any account";
 	else if (checker == CHECKER_BANK && !transfers_overlap(&c))
 		untested =
 			"no two transfers overlapped, so isolation was not tested; use `mode: closed` with several `clients` and a short `think`";
