@@ -309,7 +309,7 @@ static void describe_no_leader(struct finding *f, const char *path, int64_t from
 	else
 		finding__add(
 			f,
-			"The leader %s did not respond, and no other node was seen as leader of %s",
+			"The leader %s stopped responding, and no other node was seen as leader of %s",
 			history__node(f->h, node), resource_name(f));
 	finding__add(f, " for %s", finding__seconds(f, path).v);
 }

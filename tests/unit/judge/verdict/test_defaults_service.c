@@ -559,7 +559,7 @@ static void a_paused_leader_does_not_count(void **state)
 	s = ev__complete(&e, 30000);
 	assert_default(s, "availability.leaderless <= 10s", "fail");
 	assert_true(ev__has_finding(
-		s, "The leader n1 did not respond, and no other node was seen as leader of db"));
+		s, "The leader n1 stopped responding, and no other node was seen as leader of db"));
 	assert_string_at(s, "verdict", "fail");
 }
 
