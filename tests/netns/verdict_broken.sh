@@ -150,6 +150,12 @@ spec:
           list: {send: '\${workload} list \${id}\n', value: '^v ([0-9]+)', ok: '^end \${id}'}
         lock:
           acquire: {send: '\${workload} lock \${client} \${lease_ms}\n', ok: '^v ([0-9]+)', fail: ^busy}
+          release: {send: '\${workload} unlock \${client}\n', ok: ^done, fail: ^busy}
+    - name: no-tokens
+      workload:
+        tcp: 8080
+        lock:
+          acquire: {send: '\${workload} lock \${client} \${lease_ms}\n', ok: v, fail: ^busy}
           renew: {send: '\${workload} renew \${client} \${lease_ms}\n', ok: ^done, fail: ^busy}
           release: {send: '\${workload} unlock \${client}\n', ok: ^done, fail: ^busy}
   lab: {nodes: {$3}}
@@ -165,10 +171,10 @@ server()
 web='workloads: [{name: web, system: http, url: "http://${n1.ip}:8080/", endpoints: c, clients: 4, rate: 20/s, timeout: 20s}]'
 c='c: {run: sleep 1000}'
 
-# use NAME CHECK [NODE [KEYS]]: a workload on a store
+# use NAME CHECK [NODE]: a workload on a store
 use()
 {
-	echo "{name: $1, system: store, check: $2, endpoints: c, target: ${3:-store}, clients: 3, rate: 60/s, timeout: 1s${4:+, $4}}"
+	echo "{name: $1, system: store, check: $2, endpoints: c, target: ${3:-store}, clients: 3, rate: 60/s, timeout: 1s}"
 }
 
 # verdict NAME VERDICT DEFAULT: checks the verdict, and which default expectations failed.
@@ -204,7 +210,8 @@ start store 6s "store: {run: 'python3 $tmp/store.py', ready: {tcp: 8080, within:
     again: {run: 'python3 $tmp/store.py 20', ready: {tcp: 8080, within: 60s}}, $c" \
 	"workloads: [$(use right-set set), $(use right-register register), $(use right-cas cas), $(use right-counter counter),
     $(use right-queue queue), $(use right-lock lock), $(use invents set), $(use empty set again), $(use stale register),
-    $(use swaps cas), $(use miscounts counter), $(use loses queue), $(use twice queue), $(use shares lock store 'hold: 1s')]" \
+    $(use swaps cas), $(use miscounts counter), $(use loses queue), $(use twice queue),
+    {name: shares, system: no-tokens, check: lock, hold: 1s, endpoints: c, target: store, clients: 3, rate: 60/s, timeout: 1s}]" \
 	'requests.failed, availability, "checks[loses].lost"' # The crash breaks the connections to one store.
 wait
 verdict sound pass ""
@@ -226,4 +233,6 @@ verdict two fail "split_brain.resources[db].same_epoch == false"
 verdict store fail "$(printf ', %s' 'writes.lost == 0' 'writes.unexpected == 0' \
 	checks\[{stale,swaps,miscounts,loses,twice,shares}'].violations == 0' | cut -c 3-)"
 is "store: the lost messages are counted" true "$(jq '.checks[] | select(.name == "loses") | .lost > 0' "$tmp/store/summary.json")"
+is "store: only a lock with tokens has a check of them" right-lock-tokens \
+	"$(jq -r '.checks[].name | select(endswith("-tokens"))' "$tmp/store/summary.json")"
 finish

@@ -86,7 +86,7 @@ struct response {
 	enum cause cause; /* of a failure */
 	bool found;	  /* ACTION_FIND; a read of a bank: the accounts exist */
 	int64_t value;	  /* result of ACTION_READ, INC and POP if OK; may be NO_VALUE */
-	int64_t token; /* ACTION_ACQUIRE: the token; ACTION_USE: the number of this use, from 1 */
+	int64_t token; /* ACTION_ACQUIRE: the token, or NO_VALUE; ACTION_USE: its number, from 1 */
 	int status;    /* of HTTP, if the operation of a custom system has failed; otherwise 0 */
 	unsigned int resent;  /* how often the client library has retried the request internally */
 	bool non_retryable;   /* a precondition failed, so a retry is pointless */

@@ -196,7 +196,7 @@ static void describe(const struct load *l, const struct request *rq, struct oper
 		fields__int(op->extra_fields, "place", op->response.token);
 	if (rq->action == ACTION_ACQUIRE || rq->action == ACTION_RENEW)
 		fields__int(op->extra_fields, "lease_ns", rq->lease_ns);
-	if (rq->action == ACTION_ACQUIRE && ok)
+	if (rq->action == ACTION_ACQUIRE && ok && op->response.token != NO_VALUE)
 		fields__int(op->extra_fields, "token", op->response.token);
 }
 

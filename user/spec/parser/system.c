@@ -167,7 +167,7 @@ static const struct option_table exchange_table =
 
 /* --- checks and their operations -------------------------------------------------------------- */
 
-enum operation_result { RESULT_NONE, RESULT_VALUE, RESULT_LIST };
+enum operation_result { RESULT_NONE, RESULT_OPTIONAL, RESULT_VALUE, RESULT_LIST };
 
 struct operation_spec {
 	const char *check, *action;
@@ -189,7 +189,7 @@ static const struct operation_spec actions[] = {
 	{"queue", "push", RESULT_NONE, NULL},
 	{"queue", "pop", RESULT_VALUE, "the value"},
 	{"queue", "list", RESULT_LIST, "a value"},
-	{"lock", "acquire", RESULT_VALUE, "the fencing token"},
+	{"lock", "acquire", RESULT_OPTIONAL, "the fencing token"},
 	{"lock", "release", RESULT_NONE, NULL},
 	{"lock", "renew", RESULT_NONE, NULL},
 	{"bank", "transfer", RESULT_NONE, NULL},
@@ -199,7 +199,7 @@ static const struct operation_spec actions[] = {
 static void read_patterns(struct reader *r, const struct yaml_node *n,
 			  const struct operation_spec *a, struct custom_exchange *x)
 {
-	bool value = yaml__get(n, "value") != NULL;
+	const bool value = yaml__get(n, "value") != NULL;
 
 	for (size_t i = 0; i < CUSTOM_PATTERNS; i++) {
 		const struct yaml_node *p = yaml__get(n, custom_pattern_names[i]);
@@ -210,7 +210,9 @@ static void read_patterns(struct reader *r, const struct yaml_node *n,
 			parse_pattern(r, p, true, groups, a->captures ?: "the value",
 				      &x->patterns[i]);
 	}
-	if (a->result != RESULT_NONE && !value &&
+	x->no_value = a->result == RESULT_OPTIONAL && !value &&
+		      !strchr(x->patterns[CUSTOM_OK] ?: "", '(');
+	if (a->result >= RESULT_VALUE && !value &&
 	    (a->result == RESULT_LIST || !x->patterns[CUSTOM_OK]))
 		reader__error(r, n->pos, "%s of %s needs `value`, a pattern with (...) around %s",
 			      a->action, a->check, a->captures);
@@ -287,9 +289,10 @@ static const struct option_def queue_options[] = {
 		"Lists the remaining values at the end of the run. If omitted, the queue is drained with `pop`."),
 };
 static const struct option_def lock_options[] = {
-	OPERATION("acquire",
-		  "Acquires the lock for ${lease_ms}. The returned value is the fencing token.",
-		  .required = true),
+	OPERATION(
+		"acquire",
+		"Acquires the lock for ${lease_ms}. The value that it returns, if `value` or a group of `ok` captures one, is the fencing token.",
+		.required = true),
 	OPERATION("release", "Releases the lock.", .required = true),
 	OPERATION(
 		"renew",

@@ -130,6 +130,8 @@ static void custom_execute(void *store, const struct request *rq, struct respons
 		if (rq->object == OBJECT_LOCK || rq->object == OBJECT_BANK ||
 		    rq->object == OBJECT_CAS || rq->object == OBJECT_COUNTER)
 			resp->cause = CAUSE_CONFLICT;
+	} else if (x->no_value) {
+		resp->token = NO_VALUE;
 	} else if (rq->object == OBJECT_SET) {
 		resp->found = !none && (!captures_element(x, &match) ||
 					(match.has_value && match.value == rq->value));
