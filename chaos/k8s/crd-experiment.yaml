@@ -1904,7 +1904,7 @@ spec:
                                     type: string
                                     description: "Regular expression for a response line whose first group captures a value, if `ok` does not."
                                 type: object
-                                description: "Acquires the lock for ${lease_ms}. The returned value is the fencing token."
+                                description: "Acquires the lock for ${lease_ms}. The value that it returns, if `value` or a group of `ok` captures one, is the fencing token."
                               release:
                                 properties:
                                   command:
@@ -3842,6 +3842,33 @@ spec:
                                 minLength: 1
                                 type: string
                                 description: "PromQL comparison. It succeeds if it is true for any series; with `bool` or without a comparison, if any is not 0. With `expect`: an expression, all of whose series are compared. At the end, an invariant waits for the next scrape."
+                              headers:
+                                additionalProperties: {pattern: ".", x-kubernetes-preserve-unknown-fields: true}
+                                maxProperties: 4096
+                                type: object
+                                description: Request headers. A value that is given by reference is never recorded.
+                              token:
+                                pattern: "."
+                                x-kubernetes-preserve-unknown-fields: true
+                                description: Authentication token. HTTP sends it as a bearer token in the Authorization header.
+                              ca_file:
+                                pattern: "."
+                                x-kubernetes-preserve-unknown-fields: true
+                                description: PEM file with the CA certificates for verifying the server.
+                              cert_file:
+                                pattern: "."
+                                x-kubernetes-preserve-unknown-fields: true
+                                description: PEM file with the client certificate.
+                              key_file:
+                                pattern: "."
+                                x-kubernetes-preserve-unknown-fields: true
+                                description: "PEM file with the key of the client certificate. Defaults to `cert_file`."
+                              insecure:
+                                type: boolean
+                                description: "Do not verify the certificate of the server. Default: false."
+                              http2:
+                                type: boolean
+                                description: "Use HTTP/2 instead of HTTP/1.1; without TLS, with prior knowledge (h2c). Default: false."
                             required: [url, query]
                             type: object
                             description: Query to Prometheus or a compatible API.
@@ -4437,6 +4464,33 @@ spec:
                             minLength: 1
                             type: string
                             description: "PromQL comparison. It succeeds if it is true for any series; with `bool` or without a comparison, if any is not 0. With `expect`: an expression, all of whose series are compared. At the end, an invariant waits for the next scrape."
+                          headers:
+                            additionalProperties: {pattern: ".", x-kubernetes-preserve-unknown-fields: true}
+                            maxProperties: 4096
+                            type: object
+                            description: Request headers. A value that is given by reference is never recorded.
+                          token:
+                            pattern: "."
+                            x-kubernetes-preserve-unknown-fields: true
+                            description: Authentication token. HTTP sends it as a bearer token in the Authorization header.
+                          ca_file:
+                            pattern: "."
+                            x-kubernetes-preserve-unknown-fields: true
+                            description: PEM file with the CA certificates for verifying the server.
+                          cert_file:
+                            pattern: "."
+                            x-kubernetes-preserve-unknown-fields: true
+                            description: PEM file with the client certificate.
+                          key_file:
+                            pattern: "."
+                            x-kubernetes-preserve-unknown-fields: true
+                            description: "PEM file with the key of the client certificate. Defaults to `cert_file`."
+                          insecure:
+                            type: boolean
+                            description: "Do not verify the certificate of the server. Default: false."
+                          http2:
+                            type: boolean
+                            description: "Use HTTP/2 instead of HTTP/1.1; without TLS, with prior knowledge (h2c). Default: false."
                         required: [url, query]
                         type: object
                         description: Query to Prometheus or a compatible API.

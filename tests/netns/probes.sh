@@ -125,4 +125,25 @@ END2
 is "a failed scrape leaves no result if the query selects a series of that target" "null pass" \
 	"$(jq -r '[.invariants[] | "\(.verdict)"] | join(" ")' "$tmp/down/summary.json")" || diag "$(cat "$tmp/out")"
 like "and the reason names it" 'cannot scrape web:8080' "$(cat "$tmp/down/summary.json")"
+
+# The hash is that of the password "secret".
+cat >"$tmp/auth.yaml" <<'END2'
+apiVersion: netchaos.dev/v1alpha1
+kind: Experiment
+metadata: {name: auth}
+spec:
+  duration: 1s
+  lab:
+    nodes:
+      mon:
+        files: {p.yml: "", web.yml: "basic_auth_users: {admin: $$2b$$04$$2e6qKG1eEpNzLZzJK6tO8OQHrqdOvSQZnbEA.pRyV3jKu4sF6CFhW}"}
+        run: prometheus --config.file=p.yml --web.config.file=web.yml --storage.tsdb.path=data
+        ready: {command: "curl -sfu admin:secret http://mon:9090/-/ready", within: 90s}
+  invariants:
+    - {name: with, promql: {url: "http://mon:9090", query: "sum(x) or vector(0)", headers: {Authorization: {env: AUTH}}}, expect: 0, timeout: 30s}
+    - {name: without, promql: {url: "http://mon:9090", query: "sum(x) or vector(0)"}, expect: 0, timeout: 30s}
+END2
+AUTH="Basic YWRtaW46c2VjcmV0" "$CHAOS" run "$tmp/auth.yaml" --out "$tmp/auth" >"$tmp/out" 2>&1
+is "all queries of a PromQL invariant have its credentials" "pass null" \
+	"$(jq -r '[.invariants[] | "\(.verdict)"] | join(" ")' "$tmp/auth/summary.json")" || diag "$(cat "$tmp/out")"
 finish

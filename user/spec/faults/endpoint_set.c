@@ -4,6 +4,7 @@
 #include "lib/cleanup.h"
 #include "lib/text.h"
 
+#include <ctype.h>
 #include <string.h>
 
 /* Errors list the valid names if there are at most this many. */
@@ -27,6 +28,7 @@ size_t endpoint_scope__find(struct reader *r, const struct yaml_node *n)
 {
 	const struct endpoint_scope *names = r->endpoints;
 	char found[DESCRIPTION_SIZE], hint[HINT_SIZE], list[256];
+	const char *colon;
 
 	if (!yaml__is_string(n)) {
 		reader__expected(r, n, "an endpoint's name");
@@ -35,7 +37,17 @@ size_t endpoint_scope__find(struct reader *r, const struct yaml_node *n)
 	for (size_t i = 0; i < names->n; i++)
 		if (!strcmp(names->v[i], n->text))
 			return i;
-	if (strchr(n->text, ':')) {
+	colon = strchr(n->text, ':');
+	for (size_t i = 0; colon && isdigit((unsigned char)colon[1]) && i < names->n; i++) {
+		if (strlen(names->v[i]) != (size_t)(colon - n->text) ||
+		    strncmp(names->v[i], n->text, (size_t)(colon - n->text)) != 0)
+			continue;
+		reader__invalid(
+			r, n, "has a port; expected `%s`, and in a fault `match: {ports: [%.16s]}`",
+			names->v[i], colon + 1);
+		return SIZE_MAX;
+	}
+	if (colon) {
 		reader__error(
 			r, n->pos,
 			"%s is a selector; name it under `endpoints`, as in `endpoints: {db: %.64s}`, and use that name here",

@@ -158,7 +158,8 @@ static void match_connections(struct reader *r, const struct yaml_node *n, void 
 			reader__invalid(
 				r, n,
 				"is not a valid choice of connections; expected existing, or a percentage such as 30%%%s",
-				reader__hint(r, n->text, existing, 1, hint));
+				strcmp(n->text, "new") ? reader__hint(r, n->text, existing, 1, hint)
+						       : "; for handshakes, set `state` to new");
 		return;
 	}
 	match_ratio(r, n, "connections", &match->connections);

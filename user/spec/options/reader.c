@@ -625,6 +625,14 @@ static const char *key_list(const struct option_table *t, char buf[KEYS_SIZE])
 	return buf;
 }
 
+static const struct option_def *find_option(const struct option_table *t, const char *key)
+{
+	for (size_t i = 0; i < t->n; i++)
+		if (!strcmp(t->v[i].key, key))
+			return &t->v[i];
+	return NULL;
+}
+
 /* Only missing keys are suggested: if `for` is present, the hint for `form` is `from`. */
 static void unknown_key(struct reader *r, const struct yaml_node *map, const struct yaml_node *key,
 			const struct option_table *t)
@@ -632,6 +640,7 @@ static void unknown_key(struct reader *r, const struct yaml_node *map, const str
 	const char *choices[128];
 	char hint[HINT_SIZE], list[KEYS_SIZE];
 	const char *advice = suggest__foreign(t->foreign, key->text);
+	const struct option_def *outer = r->table ? find_option(r->table, key->text) : NULL;
 	size_t n = 0;
 
 	if (!strncmp(key->text, "x-", strlen("x-")))
@@ -645,16 +654,11 @@ static void unknown_key(struct reader *r, const struct yaml_node *map, const str
 		if (!yaml__get(map, t->v[i].key))
 			choices[n++] = t->v[i].key;
 	reader__hint(r, key->text, choices, n, hint);
+	if (!*hint && outer && outer->type != OPTION_UNSUPPORTED)
+		snprintf(hint, sizeof(hint), "; it belongs further out, as a key of %s",
+			 r->table->what);
 	reader__error(r, key->pos, "unknown key `%.64s`%s%s", key->text,
 		      *hint ? hint : "; expected ", *hint ? "" : key_list(t, list));
-}
-
-static const struct option_def *find_option(const struct option_table *t, const char *key)
-{
-	for (size_t i = 0; i < t->n; i++)
-		if (!strcmp(t->v[i].key, key))
-			return &t->v[i];
-	return NULL;
 }
 
 static void read_each(struct reader *r, const struct option_def *o, const struct yaml_node *value,
@@ -742,6 +746,7 @@ static void read_option(struct reader *r, const struct option_def *o, const stru
 bool reader__table(struct reader *r, const struct yaml_node *n, const struct option_table *t,
 		   void *obj)
 {
+	const struct option_table *outer = r->table;
 	char found[DESCRIPTION_SIZE], list[KEYS_SIZE];
 
 	if (n->kind != YAML_MAPPING && t->example) {
@@ -765,6 +770,7 @@ bool reader__table(struct reader *r, const struct yaml_node *n, const struct opt
 			reader__error(r, n->items[i]->pos, "`%s` is not supported; use %s", o->key,
 				      o->alternative ?: key_list(t, list));
 	}
+	r->table = t;
 	for (const struct option_def *o = t->v; o < t->v + t->n; o++) {
 		const struct yaml_node *value = yaml__get(n, o->key);
 		size_t path = reader__enter(r, o->key, 0);
@@ -774,8 +780,10 @@ bool reader__table(struct reader *r, const struct yaml_node *n, const struct opt
 		reader__leave(r, path);
 		if (!value && o->required && !(o->unless && yaml__get(n, o->unless)) &&
 		    !(o->or_unless && yaml__get(n, o->or_unless)))
-			reader__error(r, n->pos, "%s needs `%s`", t->what, o->key);
+			reader__error(r, n->pos, "%s needs `%s`%s%s", t->what, o->key,
+				      o->example ? ", e.g. " : "", o->example ?: "");
 	}
+	r->table = outer;
 	return true;
 }
 

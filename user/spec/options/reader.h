@@ -35,6 +35,7 @@ struct reader {
 	struct parse_context *ctx;
 	struct endpoint_scope *endpoints; /* the endpoints that may be referred to */
 	const struct option_def *option;  /* the option whose parse() was called last */
+	const struct option_table *table; /* the innermost one whose values are being parsed */
 	/* If set, errors are located by field path ("spec.faults[0].delay"), not by line. */
 	const struct yaml_node *root;
 	struct input_error errors[ERRORS_MAX];

@@ -307,6 +307,7 @@ static const struct option_def fault_options[] = {
 	FIELD("direction", ENUM, fault, direction, .choices = directions, .def = "to",
 	      .help = "Whether the fault applies to packets sent to the `to` endpoints, from them, or both."),
 	FIELD("at", DURATION, fault, at_ns, .required = true, .unless = "after", .hi = TIME_MAX,
+	      .example = "10s",
 	      .help = "Start time, relative to the start of the run. With `after`, the time from which the event is awaited."),
 	FIELD("after", CUSTOM, fault, after, .parse = after__parse, .sub = &after__options),
 	FIELD("for", DURATION, fault, for_ns, .lo = 1, .hi = TIME_MAX,

@@ -271,6 +271,7 @@ static void parse_role(struct reader *r, const struct yaml_node *n, void *probe)
 
 struct promql {
 	char *url, *query;
+	struct http_options http;
 };
 
 static const struct option_def promql_options[] = {
@@ -279,12 +280,15 @@ static const struct option_def promql_options[] = {
 	FIELD("query", STRING, promql, query, .required = true,
 	      .example = "rate(http_errors_total[1m]) < 5",
 	      .help = "PromQL comparison. It succeeds if it is true for any series; with `bool` or without a comparison, if any is not 0. With `expect`: an expression, all of whose series are compared. At the end, an invariant waits for the next scrape."),
+	HTTP_OPTIONS(promql, http),
 };
 
 /* clang-format off */
 static const struct cel_rule promql_policy[] = {
-	URL_RULE("url"),
+	URL_RULES("url"),
 	TEMPLATE_RULE("'query'", "`query`"),
+	HEADERS_RULE,
+	TLS_RULES,
 	{0},
 };
 /* clang-format on */
@@ -375,10 +379,12 @@ static void probe_promql(struct reader *r, const struct yaml_node *n, void *exch
 		_cleanup_free_ char *missing = missing_targets_query(q.query);
 
 		parse_check_url(r, yaml__get(n, "url")->pos, q.url, "http://prometheus:9090");
+		parse_check_tls(r, n, q.url);
 		free(parse_expand_template(r, yaml__get(n, "query"), true));
 		x->text = promql_url(q.url, q.query);
 		x->missing_targets = missing ? promql_url(q.url, missing) : NULL;
 	}
+	x->http = q.http;
 	free(q.url);
 	free(q.query);
 }
@@ -464,6 +470,7 @@ static const struct option_def sql_options[] = {
 /* clang-format off */
 static const struct cel_rule sql_policy[] = {
 	TEMPLATE_RULE("'query', 'host'", "`query` or `host`"),
+	{CEL_EACH("'host'", "!v.matches('^[^:]*:[^:]*$')"), "`host` takes no port; expected e.g. `host: db, port: 5432`"},
 	{"has(self.system) || self.port != 3306", "`port` is that of MySQL, but the default is PostgreSQL; expected `system`"},
 	TLS_RULES,
 	CREDENTIALS_RULE,
@@ -478,10 +485,16 @@ static const struct option_table sql_table =
 static void probe_sql(struct reader *r, const struct yaml_node *n, void *exchange)
 {
 	struct custom_exchange *x = exchange;
+	const char *colon;
 
 	x->via = VIA_SQL;
 	if (reader__table(r, n, &sql_table, x))
 		parse_check_tls(r, n, NULL);
+	/* An IPv6 address has at least two colons. */
+	colon = strchr(x->sql.host ?: "", ':');
+	if (colon && !strchr(colon + 1, ':'))
+		reader__reject_key(r, n, "host",
+				   "takes no port; expected e.g. `host: db, port: 5432`");
 	if (!x->sql.system && x->sql.port == 3306)
 		reader__reject_key(
 			r, n, "port",
@@ -500,6 +513,10 @@ static void read_comparison(struct reader *r, const struct yaml_node *n, void *f
 	char **comparison = field;
 	long double x;
 
+	if (yaml__is(n, "true") || yaml__is(n, "false")) {
+		reader__invalid(r, n, "is not a number; expected `ok: %s`", n->text);
+		return;
+	}
 	if (!reader__string(r, n, what, &text))
 		return;
 	*comparison = xasprintf("%s%s", comparison__number(text, &x) ? "== " : "", text);

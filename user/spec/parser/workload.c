@@ -141,7 +141,8 @@ static void read_method(struct reader *r, const struct yaml_node *n, void *http)
 		    : !parse_is_token(h->method) || strlen(h->method) > 32 ||
 			      (*h->method >= 'a' && *h->method <= 'z'))
 		reader__error(r, n->pos, "`%.64s` is not a valid method; expected e.g. %s",
-			      h->method, h->grpc ? "shop.v1.Orders/Create" : "GET or PUT");
+			      h->method,
+			      h->grpc ? "shop.v1.Orders/Create" : "GET or POST, in upper case");
 }
 
 static void read_ok(struct reader *r, const struct yaml_node *n, void *http)
@@ -735,9 +736,8 @@ static void check_options(struct reader *r, const struct yaml_node *n, struct wo
 	reader__reject_key(r, n, "commit_interval", "only applies to a workload with `consumes`");
 	only_with(r, n, "reads", !is_check(w, "log"),
 		  "does not apply to check log, which a workload with `consumes` reads");
-	only_with(
-		r, n, "ordered", !is_check(w, "log"),
-		"does not apply to the producers of a log; put it in the workload with `consumes`");
+	only_with(r, n, "ordered", is_check(w, "queue"),
+		  "only applies to check queue, and to a workload with `consumes`");
 	only_with(r, n, "rate", w->mode == LOAD_OPEN,
 		  "only applies to mode open; mode closed has `think`");
 	only_with(r, n, "arrival", w->mode == LOAD_OPEN,
@@ -990,7 +990,8 @@ static const struct cel_rule workload_policy[] = {
 	{"[{'accounts': 'bank', 'balance': 'bank', 'lease': 'lock', 'hold': 'lock', 'lock_delay': 'lock', 'health_checks': 'lock', 'resource': 'lock', 'keys': 'none', 'read_from': 'session bank', 'deduplicate': 'log'}]"
 	 ".all(m, m.all(k, !(k in self) || " CHECK " in m[k].split(' ')))",
 	 "a key does not apply to this `check`: bank has accounts, balance and read_from; session has read_from; lock has lease, hold, lock_delay, health_checks and resource; log has deduplicate; none has keys"},
-	{CEL_IF("'reads', 'ordered'", CHECK " != 'log'"), "`reads` and `ordered` do not apply to the producers of a log"},
+	{CEL_IF("'reads'", CHECK " != 'log'"), "`reads` does not apply to the producers of a log"},
+	{CEL_IF("'ordered'", "has(self.consumes) || " CHECK " == 'queue'"), "`ordered` only applies to check queue, and to a workload with `consumes`"},
 	{CEL_IF("'reads'", "!(" CHECK " in ['queue', 'lock']) || !string(self.reads).matches('^[0.]*[1-9]')"), "`reads` does not apply to the checks queue and lock"},
 	{CEL_IF("'fenced'", "has(self.resource)"), "`fenced` needs a `resource` to fence"},
 	{CEL_GET("mode", "'open'") " == 'open' ? !has(self.think) : !" CEL_HAS("'rate', 'arrival', 'max_clients'"),

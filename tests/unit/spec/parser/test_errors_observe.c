@@ -70,6 +70,14 @@ static const struct error_case cases[] = {
 	 "f.yaml:7:46: `x` is not a valid URL; expected e.g. http://prometheus:9090"},
 	{LAB "  observe: {workloads: [{name: a, system: grpc, url: 'grpcs://x:1'}]}\n",
 	 "f.yaml:7:54: a gRPC server has the URL of HTTP; expected `https://x:1` with `system: grpc`"},
+	{LAB "  invariants: [{name: a, sql: {host: 'n1:5432', query: q}, expect: 1}]\n",
+	 "f.yaml:7:38: `host` takes no port; expected e.g. `host: db, port: 5432`"},
+	{LAB "  invariants: [{name: a, command: x, expect: true}]\n",
+	 "f.yaml:7:46: `true` is not a number; expected `ok: true`"},
+	{LAB "  faults: [{at: 1s, to: 'n1:5432', loss: 1%}]\n",
+	 "f.yaml:7:25: `n1:5432` has a port; expected `n1`, and in a fault `match: {ports: [5432]}`"},
+	{LAB "  invariants: [{name: a, promql: {url: 'http://x', query: up, when: end}, expect: 1}]\n",
+	 "f.yaml:7:63: unknown key `when`; it belongs further out, as a key of an invariant"},
 	{LAB "  invariants: [{name: a, promql: {url: 'http://x', query: balance >= 0}}]\n",
 	 "f.yaml:7:16: an invariant with `promql` needs `expect`, which each series must satisfy; expected e.g. `query: min(balance)` and `expect: \">= 0\"`"},
 	{LAB "  observe: {probes: [{name: a, promql: {url: 'http://x', query: '${y}'}}]}\n",
@@ -121,8 +129,8 @@ static const struct error_case cases[] = {
 	{LAB "  observe: {roles: [{resource: r, system: redis, endpoints: [n1, n1]}]}\n",
 	 "f.yaml:7:66: `n1` is in this list twice"},
 	{LAB "  observe: {roles: [{system: redis}]}\n",
-	 "f.yaml:7:21: a role needs `resource`\n"
-	 "f.yaml:7:21: a role needs `endpoints`"},
+	 "f.yaml:7:21: a role needs `resource`, e.g. redis-main\n"
+	 "f.yaml:7:21: a role needs `endpoints`, e.g. [n1, n2, n3]"},
 	{LAB "  observe: {roles: [{resource: r, system: redis, endpoints: n1}, {resource: r, system: redis, endpoints: n2}]}\n",
 	 "f.yaml:7:77: a second role of resource `r`; the first is on line 7"},
 	/* workloads on user-defined systems */
@@ -309,7 +317,7 @@ static const struct error_case cases[] = {
 	{LAB "  observe: {workloads: [{name: w, system: http, url: http://x, endpoints: n1, keys: {count: 5, zipf: 0}}]}\n",
 	 "f.yaml:7:102: `0` is not a valid exponent; expected more than 0 and at most 10"},
 	{LAB "  observe: {workloads: [{name: w, system: http, url: http://x, endpoints: n1, method: G T}]}\n",
-	 "f.yaml:7:87: `G T` is not a valid method; expected e.g. GET or PUT"},
+	 "f.yaml:7:87: `G T` is not a valid method; expected e.g. GET or POST, in upper case"},
 	{LAB "  observe: {workloads: [{name: w, system: http, url: http://x, endpoints: n1, headers: {'a b': c}}]}\n",
 	 "f.yaml:7:89: `a b` is not a valid header name"},
 	{LAB "  observe: {workloads: [{name: w, system: http, url: http://x, endpoints: n1, headers: {a: \"b\\nc\"}}]}\n",
@@ -377,11 +385,11 @@ static const struct error_case cases[] = {
 	 "  observe: {capture: {endpoints: web}}\n",
 	 "f.yaml:8:34: `web` selects processes, and a capture has all packets of a network namespace; expected a lab node, a netns, pods or a container"},
 	{LAB "  guard: [{then: abort}]\n",
-	 "f.yaml:7:11: a guard needs `when`"},
+	 "f.yaml:7:11: a guard needs `when`, e.g. writes.failed > 1000"},
 	{LAB "  guard: [{when: x, then: pause}]\n",
 	 "f.yaml:7:27: `pause` is not a valid guard action; expected abort"},
 	{LAB "  guard: [{wen: x}]\n",
-	 "f.yaml:7:11: a guard needs `when`\n"
+	 "f.yaml:7:11: a guard needs `when`, e.g. writes.failed > 1000\n"
 	 "f.yaml:7:12: unknown key `wen`; did you mean `when`?"},
 	{LAB "  expect: []\n",
 	 "f.yaml:7:11: empty list; expected a list of expectations"},

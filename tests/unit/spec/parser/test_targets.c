@@ -111,7 +111,7 @@ static const struct {
 	{"{process: {args: ''}}", 25, "empty string; expected a glob over the arguments, e.g. \"*--name n1*\""},
 	{"{process: {comm: x, tree: yes}}", 34, "`yes` is not a valid boolean; expected true or false"},
 	{"{cgroup: a/b}", 17, "`a/b` is a relative path; expected `/a/b`, from the root of the cgroup tree"},
-	{"{cgroup: {subtree: false}}", 17, "a cgroup needs `path`"},
+	{"{cgroup: {subtree: false}}", 17, "a cgroup needs `path`, e.g. /system.slice/nginx.service"},
 	{"{unit: 'a[b]'}", 15, "`a[b]` is not a valid glob; expected `*` for any string and `?` for one character"},
 	{"{unit: ''}", 15, "empty string; expected a unit or a glob, e.g. nginx.service"},
 	{"{container: {}}", 20, "a container needs its `name` or its `id`"},
