@@ -64,7 +64,7 @@ cp "$d/known_hosts" "$d/lax_hosts"
 printf 'StrictHostKeyChecking no\nLogLevel FATAL\nUserKnownHostsFile %s\n' "$d/lax_hosts" | cat - "$d/ssh_config" >"$d/lax_config"
 for key in new CHANGED; do
 	like "a $key key that ssh accepts is reported" "accepted a $key host key" "$("${controller[@]}" env \
-		CHAOS_SSH_COMMAND="ssh -q -oLogLevel=ERROR -F $d/lax_config" timeout 100 "$CHAOS" status --ssh "${key,,}" 2>&1)"
+		CHAOS_SSH_COMMAND="ssh -q -oLogLevel=ERROR -4qF $d/lax_config" timeout 100 "$CHAOS" status --ssh "${key,,}" 2>&1)"
 done
 refused "no server" ssh://10.77.0.2:23 'cannot connect: .*refused'
 refused "no sudo" admin@m2 'chaos needs root there; .*sudo'

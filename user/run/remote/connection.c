@@ -98,6 +98,17 @@ struct connection {
 
 /* ---- the process ---- */
 
+/* Removes -q from an argument of ssh such as -qF. Returns false if nothing is left of it. */
+static bool remove_quiet(char *arg)
+{
+	static const char flags[] = "46ACfGgKkMNnqsTtVvXxYya"; /* those that take no value */
+	char *q;
+
+	while (*arg == '-' && (q = memchr(arg + 1, 'q', strspn(arg + 1, flags))))
+		memmove(q, q + 1, strlen(q));
+	return strcmp(arg, "-") != 0;
+}
+
 /* The caller frees the vector, whose strings are borrowed from @command. */
 static const char **ssh_argv(char **command, size_t n, const char *machine)
 {
@@ -111,7 +122,7 @@ static const char **ssh_argv(char **command, size_t n, const char *machine)
 	if (is_ssh)
 		argv[k++] = REPORT_HOST_KEYS;
 	for (size_t i = 1; i < n; i++)
-		if (!is_ssh || strcmp(command[i], "-q") != 0)
+		if (!is_ssh || remove_quiet(command[i]))
 			argv[k++] = command[i];
 	memcpy(argv + k, ssh_options, sizeof(ssh_options));
 	k += ARRAY_SIZE(ssh_options);
