@@ -86,6 +86,10 @@ wait_until 60 is_partitioned m1 m2
 like "stop ends the run of a machine" ': ended; partition' "$(chaos stop --ssh m1)" || kill -TERM $pid
 wait $pid
 
+chaos inject loss 100% --from ssh:m1 --to ssh:m2 --proto udp --port 9 --detach --name "counted$$" >/dev/null
+on m1 bash -c "for i in {1..100}; do echo >/dev/udp/10.77.0.2/9; done"
+like "stop prints the final counts, not those of the last status" ': 100 packets were dropped' "$(chaos stop "counted$$")"
+
 "${controller[@]}" "$CHAOS" inject partition --isolate ssh:m1 >"$d/inject" 2>&1 &
 pid=$!
 check "a machine is isolated" wait_until 60 is_partitioned m3 m1

@@ -436,13 +436,13 @@ static int connect_to(const struct registry_entry *e)
 	return connect(fd, (struct sockaddr *)&sa, sizeof(sa)) < 0 ? -errno : TAKE_FD(fd);
 }
 
-/* Reads until the peer closes the connection or the deadline @end passes. Returns the length. */
+/* Reads one line, or until the peer closes the connection or @end passes. Returns the length. */
 static size_t receive(int fd, char *text, int64_t end)
 {
 	size_t len = 0;
 	ssize_t n = 1;
 
-	while (len < RESPONSE_MAX && n > 0) {
+	while (len < RESPONSE_MAX && n > 0 && !memchr(text, '\n', len)) {
 		int64_t left = end - clock__now();
 
 		if (left <= 0)
@@ -454,11 +454,23 @@ static size_t receive(int fd, char *text, int64_t end)
 	return len;
 }
 
-json_t *registry__request(const struct registry_entry *e, const char *request, struct error *err)
+/* Returns the last of the lines of JSON that have arrived by @end, or NULL. */
+static json_t *receive_json(int fd, int64_t end, size_t *ret_len)
+{
+	_cleanup_free_ char *text = xmalloc(RESPONSE_MAX);
+	const size_t len = *ret_len = receive(fd, text, end);
+	const char *newline = len ? memrchr(text, '\n', len - 1) : NULL;
+	const size_t start = newline ? (size_t)(newline - text) : 0;
+
+	return json_loadb(text + start, len - start, 0, NULL) ?: json_loadb(text, start, 0, NULL);
+}
+
+/* @fd gets the connection, which the caller closes. */
+static json_t *exchange(const struct registry_entry *e, const char *request, int *fd,
+			struct error *err)
 {
 	int64_t end = clock__now() + RESPONSE_TIMEOUT_NS;
-	_cleanup_free_ char *text = xmalloc(RESPONSE_MAX);
-	json_t *response;
+	json_t *response = NULL;
 	size_t len = 0;
 
 	/*
@@ -466,25 +478,33 @@ json_t *registry__request(const struct registry_entry *e, const char *request, s
 	 * may wait longer than that for a CPU, and then have to connect again.
 	 */
 	do {
-		_cleanup_close_ int fd = connect_to(e);
-
-		if (fd < 0) {
-			err__set(err, fd, "run `%s` does not respond: %s", e->id, strerror(-fd));
+		safe_close(*fd);
+		*fd = connect_to(e);
+		if (*fd < 0) {
+			err__set(err, *fd, "run `%s` does not respond: %s", e->id, strerror(-*fd));
 			return NULL;
 		}
-		if (send(fd, request, strlen(request), MSG_NOSIGNAL) >= 0)
-			len = receive(fd, text, end);
+		if (send(*fd, request, strlen(request), MSG_NOSIGNAL) >= 0)
+			response = receive_json(*fd, end, &len);
 	} while (!len && clock__now() < end);
-	response = json_loadb(text, len, 0, NULL);
 	if (!response)
 		err__set(err, -EPROTO, "run `%s` did not respond within 3 s (is it stopped?)",
 			 e->id);
 	return response;
 }
 
+json_t *registry__request(const struct registry_entry *e, const char *request, struct error *err)
+{
+	_cleanup_close_ int fd = -1;
+
+	return exchange(e, request, &fd, err);
+}
+
 int registry__stop(const struct registry_entry *e, json_t **ret_status, struct error *err)
 {
-	json_auto_t *status = registry__request(e, "stop", err);
+	_cleanup_close_ int fd = -1;
+	json_auto_t *status = exchange(e, "stop", &fd, err);
+	size_t len;
 
 	/* A run that is already ending does not respond. */
 	if (!status)
@@ -492,7 +512,7 @@ int registry__stop(const struct registry_entry *e, json_t **ret_status, struct e
 	if (registry__wait_exit(e, STOP_TIMEOUT_S * NS_PER_S))
 		return err__set(err, -ETIME, "run `%s` has not ended within %d s", e->id,
 				STOP_TIMEOUT_S);
-	*ret_status = TAKE_PTR(status);
+	*ret_status = receive_json(fd, clock__now() + SERVE_TIMEOUT_NS, &len) ?: TAKE_PTR(status);
 	return 0;
 }
 
@@ -515,6 +535,7 @@ static int listen_control(int run_fd)
 struct registration {
 	struct registry_entry self;
 	int run_fd, lock_fd, socket_fd;
+	int stop_fd; /* the connection of the latest stop request, or -1 */
 };
 
 void registration__remove(struct registration *s)
@@ -522,6 +543,7 @@ void registration__remove(struct registration *s)
 	if (!s)
 		return;
 	safe_close(s->socket_fd);
+	safe_close(s->stop_fd);
 	if (s->run_fd >= 0)
 		registry__remove_stale(&s->self);
 	safe_close(s->lock_fd);
@@ -587,7 +609,7 @@ int registration__create(const char *id, json_t *info, struct registration **ret
 	int r;
 
 	s->self.owner = own_directory();
-	s->run_fd = s->lock_fd = s->socket_fd = -1;
+	s->run_fd = s->lock_fd = s->socket_fd = s->stop_fd = -1;
 	registry__dir(dir, sizeof(dir));
 	r = create_entry(s, id, info);
 	if (!r) {
@@ -618,10 +640,23 @@ int registration__fd(const struct registration *s)
 	return s->socket_fd;
 }
 
+static void send_line(int fd, const json_t *j)
+{
+	_cleanup_free_ char *text = json_dumps(j, JSON_COMPACT), *line = xasprintf("%s\n", text);
+
+	send(fd, line, strlen(line), MSG_NOSIGNAL);
+}
+
+void registration__send_final(struct registration *s, const json_t *status)
+{
+	if (s->stop_fd >= 0)
+		send_line(s->stop_fd, status);
+	s->stop_fd = safe_close(s->stop_fd);
+}
+
 void registration__serve(struct registration *s, const json_t *status, bool *ret_stop)
 {
 	_cleanup_close_ int fd = accept4(registration__fd(s), NULL, NULL, SOCK_CLOEXEC);
-	_cleanup_free_ char *text = NULL;
 	char request[32] = "";
 	ssize_t n;
 
@@ -631,8 +666,10 @@ void registration__serve(struct registration *s, const json_t *status, bool *ret
 	n = recv(fd, request, sizeof(request) - 1, 0);
 	if (n <= 0)
 		return;
-	if (!strncmp(request, "stop", 4))
-		*ret_stop = true;
-	text = json_dumps(status, JSON_COMPACT);
-	send(fd, text, strlen(text), MSG_NOSIGNAL);
+	send_line(fd, status);
+	if (strncmp(request, "stop", 4) != 0)
+		return;
+	*ret_stop = true;
+	safe_close(s->stop_fd);
+	s->stop_fd = TAKE_FD(fd);
 }

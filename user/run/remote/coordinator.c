@@ -919,6 +919,19 @@ static void collect_results(const struct coordinator *c, struct run_result *ret)
 	err__collect(c->err, &hint);
 }
 
+/* The counts of a status are up to two ticks old, and only those of the end are exact. */
+static void send_final_status(struct coordinator *c)
+{
+	json_auto_t *status = overview__status(c->e, c->endings, NULL);
+	json_auto_t *warnings = json_copy(journal__warnings(c->journal)) ?: json_array();
+
+	if (c->loss)
+		json_array_append_new(warnings,
+				      json_sprintf("%s; its counts may be missing", c->loss));
+	json_object_set(status, "warnings", warnings);
+	registration__send_final(c->registration, status);
+}
+
 static void write_report(struct coordinator *c, struct run_result *ret)
 {
 	json_auto_t *result = NULL;
@@ -955,6 +968,7 @@ static void finish(struct coordinator *c, struct run_result *ret)
 	err__collect(c->err, &why);
 	disconnect(c);
 	collect_results(c, ret);
+	send_final_status(c);
 	if (c->dir)
 		write_report(c, ret);
 }
