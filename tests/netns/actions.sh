@@ -129,7 +129,8 @@ is "a workload's command sees the same pids, and is neither paused nor killed" "
 	"$(jq -r 'select(.type == "command") | "\(.status) \(.last)"' "$tmp/daemon/events.jsonl")"
 is "a daemon ends with the run" "0 gone" "$(action daemon stays .status) $(nothing_runs && echo gone)"
 
-# Each node but the last loses a server. On `quiet`, a job finishes, and the worker of a server that an action kills fails.
+# Four nodes lose a server: `started` while its action still runs, and `beside` while a fault kills another program. On `quiet`,
+# a job finishes, and the worker of a server that an action kills fails.
 cat >"$tmp/crashes.yaml" <<'END'
 apiVersion: netchaos.dev/v1alpha1
 kind: Experiment
@@ -140,11 +141,16 @@ spec:
     nodes:
       forks: {run: "${redis} --enable-debug-command yes", ready: {command: redis-cli ping, within: 60s}}
       started: {}
+      beside: {run: ["redis-server --protected-mode no --enable-debug-command yes", "sleep 1000"], ready: {tcp: 6379, within: 60s}}
+      two: {run: ["${redis}", "${redis} --port 6380", "tail -f /dev/null"], ready: {command: redis-cli -p 6380 ping, within: 60s}}
       exits: {}
       quiet: {sh: true, run: "echo $$$$ >pid; (touch up; while kill -0 $$$$; do sleep 0.05; done; sleep 2; exit 1) & wait",
               ready: {command: test -e up, within: 60s}}
   faults:
-    - {name: start, at: 0s, to: started, command: {sh: true, run: "cd ${dir}; ${redis} --enable-debug-command yes; ${up}"}}
+    - {name: start, at: 0s, to: started, command: {sh: true, run: "cd ${dir}; ${redis} --enable-debug-command yes; while redis-cli ping || [ ! -e ../exits/stop ]; do sleep 0.1; done"}}
+    - {name: other, at: 0s, for: 60s, to: beside, kill: sleep}
+    - {name: restart, at: 200ms, for: 100ms, to: two, restart: true}
+    - {name: back, after: {fault: restart}, to: two, command: {sh: true, run: "${up}; until redis-cli -p 6380 ping; do sleep 0.05; done"}}
     - {name: exit, at: 0s, to: exits, command: {sh: true, run: "(until [ -e ${dir}/stop ]; do sleep 0.05; done; exit 3) &"}}
     - {name: kill, at: 100ms, to: quiet, command: {sh: true, run: "kill $$(cat ${dir}/pid); sleep 2 &"}}
   observe:
@@ -152,17 +158,18 @@ spec:
       - name: crash
         sh: true
         command: >-
-          until [ $$(grep -c '"type":"action"' ${dir}/../../events.jsonl) = 3 ]; do sleep 0.1; done; sleep 1.5;
-          redis-cli -h forks debug segfault; redis-cli -h started debug segfault; touch ${dir}/../exits/stop;
-          until [ $$(grep -c server_exit ${dir}/../../events.jsonl) -ge 4 ]; do sleep 0.1; done; sleep 1
+          until [ $$(grep -c '"type":"action"' ${dir}/../../events.jsonl) = 3 ]; do sleep 0.1; done; until redis-cli -h started ping; do sleep 0.1; done; sleep 1.5;
+          for node in forks started beside; do redis-cli -h $node debug segfault; done; touch ${dir}/../exits/stop;
+          until [ $$(grep server_exit ${dir}/../../events.jsonl | grep -c 'SIGSEGV\|"exits"') = 4 ]; do sleep 0.1; done; sleep 1
 END
 "$CHAOS" run --out "$tmp/crashes" "$tmp/crashes.yaml" >"$tmp/out" 2>&1 &
 wait_until 60 grep -qs '"type":"command"' "$tmp/crashes/events.jsonl"
 kill -TERM $!
 wait $!
-is "daemons are watched like the commands of a node" "exits sh exit status 3,forks redis-server SIGSEGV,started redis-server SIGSEGV" \
-	"$(jq -r '[.servers.exits[] | select(.fault == null) | "\(.node) \(.command) \(.status)"] | sort | join(",")' "$tmp/crashes/summary.json")" ||
+is "daemons are watched like the commands of a node" "beside SIGSEGV,exits exit status 3,forks SIGSEGV,started SIGSEGV" \
+	"$(jq -r '[.servers.exits[] | select(.fault == null) | "\(.node) \(.status)"] | sort | join(",")' "$tmp/crashes/summary.json")" ||
 	diag "$(cat "$tmp/out")"
+is "a restart brings back each daemon" 0 "$(action crashes back .status)"
 
 # The daemon writes more than a pipe holds, once the run has ended.
 cat >"$tmp/server" <<END

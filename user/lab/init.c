@@ -41,7 +41,10 @@ static void wake_up(int sig)
 static void send_status(int fd, enum spawn_step step)
 {
 	struct spawn_status b = {.step = step, .code = errno, .ns_pid = getpid()};
+	struct stat st;
 
+	if (step == SPAWN_ENTERED && !stat("/proc/self/ns/mnt", &st))
+		b.mounts = st.st_ino;
 	send(fd, &b, sizeof(b), MSG_NOSIGNAL);
 }
 
@@ -110,6 +113,7 @@ static _Noreturn void command_main(const char *dir, const struct as_user *as,
 		fail(fds[INIT_FD_STATUS], SPAWN_NETNS);
 	resolver__enter(fds[INIT_FD_NETNS]);
 	process__mount_proc();
+	send_status(fds[INIT_FD_STATUS], SPAWN_ENTERED);
 	if (as->set) {
 		if (!switch_user(as))
 			fail(fds[INIT_FD_STATUS], SPAWN_USER);

@@ -41,12 +41,13 @@ struct init_request {
 };
 
 /*
- * The status that a command sends over INIT_FD_STATUS: first that it exists, then an error if one
- * occurred. The socket closes on exec. The kernel adds the sender's pid in the receiver's namespace
+ * The status that a command sends over INIT_FD_STATUS: first that it exists, then that it has its
+ * namespaces, and an error if one occurred. The socket closes on exec. The kernel adds the sender's pid in the receiver's namespace
  * (SCM_CREDENTIALS).
  */
 enum spawn_step {
 	SPAWN_STARTED,
+	SPAWN_ENTERED,
 	SPAWN_FORK,
 	SPAWN_NETNS,
 	SPAWN_USER,
@@ -60,6 +61,7 @@ struct spawn_status {
 	enum spawn_step step;
 	int code;     /* errno */
 	pid_t ns_pid; /* its pid in the namespace */
+	ino_t mounts; /* with SPAWN_ENTERED: its mount namespace, or 0 */
 };
 
 /* Send a message with descriptors. Returns 0 or a negative errno. Async-signal-safe. */

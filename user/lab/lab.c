@@ -41,13 +41,17 @@
 #define GRACE_NS (1 * NS_PER_S)
 /* How long processes get to exit after SIGKILL. */
 #define KILL_NS (2 * NS_PER_S)
-/* What a program leaves behind for less than this is taken for its worker, and not for a daemon. */
+/* An orphan that lives for less than this is taken for a helper of its parent. */
 #define DAEMON_MIN_NS (1 * NS_PER_S)
+/* A server that replaces a killed one may start this long before the exit of that one is known. */
+#define REPLACEMENT_NS (100 * NS_PER_MS)
 
-/* A process that a command or an action has left running, and that the init has adopted. */
+/* A process of a node that the init has adopted. */
 struct lab_daemon {
-	struct lab_command c; /* its text is the name of the process; its log is borrowed */
-	int64_t adopted_ns;
+	struct lab_command c;	    /* its text is the name of the process; its log is borrowed */
+	struct lab_command *origin; /* the command of `run` that it descends from, or NULL */
+	int64_t started_ns, adopted_ns; /* CLOCK_BOOTTIME */
+	bool is_worker;			/* it is an orphan because its server has died */
 };
 
 struct lab {
@@ -64,6 +68,7 @@ struct lab {
 	size_t n_actions;
 	struct lab_daemon **daemons;
 	size_t n_daemons;
+	char *children; /* procs__list_children() when the daemons were last looked for */
 	lab_progress_fn *progress;
 	void *progress_arg;
 };
@@ -112,23 +117,44 @@ const char *lab__lookup(const struct lab *lab, const char *node, const char *nam
 
 /* --- commands and their exits ----------------------------------------------------------------- */
 
+/* Returns the fault that explains an exit of @c now, or NULL. */
+static const char *terminated_by(const struct lab_command *c)
+{
+	return c->node->fault ?: c->hit_by ?: c->node->disk_fault;
+}
+
+/* The workers of a server become orphans just before its exit is reported, or after that. */
+static bool is_worker(const struct lab_daemon *d)
+{
+	const int64_t since_ns = d->c.node->died_ns - REPLACEMENT_NS;
+
+	return d->started_ns < since_ns && d->adopted_ns >= since_ns &&
+	       d->adopted_ns < since_ns + DAEMON_MIN_NS;
+}
+
 static void record_exit(struct lab *lab, struct lab_command *c, int status)
 {
-	const struct running_node *n = c->node;
+	struct running_node *n = c->node;
 	uint64_t one = 1;
 
 	c->running = false;
 	c->status = status;
-	c->fault = n->fault ? n->fault : n->disk_fault;
+	c->fault = terminated_by(c);
 	c->unreported = true;
+	/* A server may well abort if its disk fails, but no kill or restart makes it crash. */
 	c->exit = (struct lab_exit){.node = n->spec->name,
 				    .command = c->text,
 				    .log = c->log,
-				    .pid = c->pid,
+				    .pid = c->id.pid,
 				    .status = status,
 				    .before_ready = !lab->ready,
-				    .fault = c->fault};
+				    .fault = process__crashed(status) ? n->disk_fault : c->fault};
 	(void)!write(lab->event, &one, sizeof(one));
+	if (!status)
+		return;
+	n->died_ns = clock__boottime();
+	for (size_t i = 0; i < lab->n_daemons; i++)
+		lab->daemons[i]->is_worker |= is_worker(lab->daemons[i]);
 }
 
 /* Returns the commands of `run` and then the daemons, or NULL after the last. */
@@ -140,53 +166,83 @@ static struct lab_command *server_at(const struct lab *lab, size_t i)
 	return i < lab->n_daemons ? &lab->daemons[i]->c : NULL;
 }
 
-static bool is_watched(const struct lab *lab, const struct running_node *n, pid_t ns_pid)
+static bool is_known(const struct lab *lab, const struct running_node *n, pid_t ns_pid)
 {
 	const struct lab_command *c;
 
 	for (size_t i = 0; (c = server_at(lab, i)); i++)
-		if (c->running && c->ns_pid == ns_pid)
+		if (c->running && c->id.ns_pid == ns_pid)
 			return true;
 	for (size_t i = 0; i < lab->n_actions; i++)
 		if (lab->actions[i]->running && lab->actions[i]->ns_pid == ns_pid)
 			return true;
-	return n->ready.ns_pid == ns_pid;
+	return n->ready.id.ns_pid == ns_pid;
 }
 
-/*
- * Watches what a process of @n has left running. An older orphan than @since_ns is not its own, but
- * e.g. the worker of a server that it has killed.
- */
-static void adopt_daemons(struct lab *lab, struct running_node *n, int64_t since_ns, char *log)
+static void add_daemon(struct lab *lab, struct running_node *n, const struct lab_process *p)
 {
+	struct lab_daemon *d = xmalloc(sizeof(*d));
+
+	*d = (struct lab_daemon){
+		.c = {.node = n,
+		      .text = xstrdup(p->comm),
+		      .log = (char *)"",
+		      .id = p->id,
+		      .running = true},
+		.started_ns = p->started_ns,
+		.adopted_ns = clock__boottime(),
+	};
+	d->is_worker = is_worker(d);
+	for (size_t i = 0; i < lab->n_actions; i++)
+		if (lab->actions[i]->mounts == p->id.mounts)
+			d->c.log = lab->actions[i]->log;
+	for (struct lab_command *c = n->commands; c < n->commands + n->spec->n_run; c++)
+		if (c->id.mounts == p->id.mounts) {
+			d->origin = c;
+			d->c.log = c->log;
+			d->c.hit_by = c->running ? c->hit_by : NULL;
+		}
+	*ARRAY_ADD(lab->daemons, lab->n_daemons) = d;
+}
+
+void lab__find_daemons(struct lab *lab)
+{
+	_cleanup_free_ char *before = lab->children;
 	_cleanup_free_ struct lab_process *v = NULL;
-	const size_t count = procs__children(&lab->pidns, &n->id, since_ns, &v);
+	size_t count;
 
-	for (const struct lab_process *p = v; p < v + count; p++) {
-		struct lab_daemon *d;
+	lab->children = procs__list_children(&lab->pidns);
+	if (lab->lost || (before && lab->children && !strcmp(before, lab->children)))
+		return;
+	count = procs__children(&lab->pidns, &v);
+	for (size_t i = 0; i < count; i++) {
+		const char *name = lab__node_of(lab, &v[i].netns);
+		struct running_node *n = name ? lab_nodes__find(lab->nodes, name) : NULL;
 
-		if (is_watched(lab, n, p->ns_pid))
-			continue;
-		d = xmalloc(sizeof(*d));
-		*d = (struct lab_daemon){{.node = n,
-					  .text = xstrdup(p->comm),
-					  .log = log,
-					  .pid = p->pid,
-					  .ns_pid = p->ns_pid,
-					  .started_ns = since_ns,
-					  .running = true},
-					 clock__now()};
-		*ARRAY_ADD(lab->daemons, lab->n_daemons) = d;
+		if (n && !is_known(lab, n, v[i].id.ns_pid))
+			add_daemon(lab, n, &v[i]);
 	}
+}
+
+static bool has_daemon(const struct lab *lab, const struct lab_command *c)
+{
+	for (size_t i = 0; i < lab->n_daemons; i++)
+		if (lab->daemons[i]->origin == c && lab->daemons[i]->c.running &&
+		    lab->daemons[i]->c.id.mounts == c->id.mounts)
+			return true;
+	return false;
 }
 
 /* Only a failure is reported, because a daemon may just as well be a job that has finished. */
 static void record_daemon_exit(struct lab *lab, struct lab_daemon *d, int status)
 {
+	const bool is_server = !d->is_worker && clock__boottime() - d->adopted_ns >= DAEMON_MIN_NS;
+
 	d->c.running = false;
-	if (!status)
-		adopt_daemons(lab, d->c.node, d->c.started_ns, d->c.log);
-	else if (process__crashed(status) || clock__now() - d->adopted_ns >= DAEMON_MIN_NS)
+	/* Its command is run again when the fault ends. */
+	if (d->origin && !d->origin->running && !d->origin->fault)
+		d->origin->fault = terminated_by(&d->c);
+	if (process__crashed(status) || (status && is_server))
 		record_exit(lab, &d->c, status);
 }
 
@@ -196,22 +252,25 @@ static void record_exits(struct lab *lab, pid_t ns_pid, int status)
 	for (size_t i = 0; i < lab->n_daemons; i++) {
 		struct lab_daemon *d = lab->daemons[i];
 
-		if (d->c.running && (!ns_pid || d->c.ns_pid == ns_pid))
+		if (d->c.running && (!ns_pid || d->c.id.ns_pid == ns_pid))
 			record_daemon_exit(lab, d, status);
 	}
 	for (size_t i = 0; i < lab->nodes->n_commands; i++) {
 		struct lab_command *c = &lab->nodes->commands[i];
 
-		if (!c->running || (ns_pid && c->ns_pid != ns_pid))
+		if (!c->running || (ns_pid && c->id.ns_pid != ns_pid))
 			continue;
 		record_exit(lab, c, status);
-		if (!status && lab->ready)
-			adopt_daemons(lab, c->node, c->started_ns, c->log);
+		if (status || !lab->ready || c->fault)
+			continue;
+		/* A server that has only forked into the background has not exited. */
+		lab__find_daemons(lab);
+		c->unreported = !has_daemon(lab, c);
 	}
 	for (size_t i = 0; i < lab->e->n_nodes; i++) {
 		struct lab_command *ready = &lab->nodes->v[i].ready;
 
-		if (ready->running && (!ns_pid || ready->ns_pid == ns_pid)) {
+		if (ready->running && (!ns_pid || ready->id.ns_pid == ns_pid)) {
 			ready->running = false;
 			ready->status = status;
 		}
@@ -223,7 +282,6 @@ static void record_exits(struct lab *lab, pid_t ns_pid, int status)
 			a->running = false;
 			a->status = status;
 			a->exit_ns = clock__now();
-			adopt_daemons(lab, a->node, a->started_ns, a->log);
 		}
 	}
 }
@@ -246,11 +304,16 @@ static void collect_exits(struct lab *lab)
 static int run_command(struct lab *lab, const struct spawn *s, struct lab_command *c,
 		       struct error *err)
 {
+	struct spawned id = {0};
 	int r;
 
 	collect_exits(lab);
-	c->started_ns = clock__boottime();
-	r = spawn__run(&lab->pidns, s, &c->pid, &c->ns_pid, err);
+	r = spawn__run(&lab->pidns, s, &id, err);
+	/* The kernel reuses the number of a namespace that has no process left. */
+	for (size_t i = 0; i < lab->nodes->n_commands; i++)
+		if (lab->nodes->commands[i].id.mounts == id.mounts)
+			lab->nodes->commands[i].id.mounts = 0;
+	c->id = id;
 	c->running = !r;
 	c->met_action = false;
 	return r;
@@ -336,9 +399,8 @@ int lab__start_action(struct lab *lab, const char *node, char *const *argv,
 		n->commands[k].met_action |= n->commands[k].running;
 	a = xmalloc(sizeof(*a));
 	*a = (struct lab_action){.log = TAKE_PTR(log),
-				 .node = n,
-				 .ns_pid = c.ns_pid,
-				 .started_ns = c.started_ns,
+				 .ns_pid = c.id.ns_pid,
+				 .mounts = c.id.mounts,
 				 .running = true};
 	*ret = *ARRAY_ADD(lab->actions, lab->n_actions) = a;
 	return 0;
@@ -443,15 +505,40 @@ int lab__kill(struct lab *lab, const char *node, const char *comm, int sig)
 	return n ? procs__kill(&lab->pidns, &n->id, comm, sig) : -ENOENT;
 }
 
+/* Marks the servers of @n that have a process named @comm. The exit of any other is its own. */
+static void mark_hit(struct lab *lab, const struct running_node *n, const char *comm,
+		     const char *fault)
+{
+	_cleanup_free_ pid_t *pids = NULL;
+	const size_t count = procs__ancestors(&lab->pidns, &n->id, comm, &pids);
+	struct lab_command *c;
+
+	for (size_t i = 0; (c = server_at(lab, i)); i++)
+		for (size_t k = 0; k < count; k++)
+			if (c->running && c->id.pid == pids[k])
+				c->hit_by = fault;
+	/* A command may wait for its daemon. */
+	for (size_t i = 0; i < lab->n_daemons; i++) {
+		struct lab_daemon *d = lab->daemons[i];
+
+		if (d->c.running && d->c.hit_by == fault && d->origin && d->origin->running)
+			d->origin->hit_by = fault;
+	}
+}
+
 int lab__terminate(struct lab *lab, const char *node, const char *comm, int sig, const char *fault)
 {
 	struct running_node *n = lab_nodes__find(lab->nodes, node);
 
 	collect_exits(lab);
-	if (n) {
+	lab__find_daemons(lab);
+	if (!n)
+		return -ENOENT;
+	n->n_faults++;
+	if (comm)
+		mark_hit(lab, n, comm, fault);
+	else
 		n->fault = fault;
-		n->n_faults++;
-	}
 	return lab__kill(lab, node, comm, sig);
 }
 
@@ -466,7 +553,7 @@ static int wait_terminated(struct lab *lab, const struct running_node *n, const 
 
 		collect_exits(lab);
 		for (size_t i = 0; (c = server_at(lab, i)); i++)
-			remaining |= c->node == n && c->running && !procs__is_alive(c->pid);
+			remaining |= c->node == n && c->running && !procs__is_alive(c->id.pid);
 		if (!remaining)
 			return 0;
 		if (clock__now() > until)
@@ -481,9 +568,13 @@ static int restart_terminated(struct lab *lab, struct running_node *n, struct er
 	/* A daemon of an action may have replaced a command, which returns as after a reboot. */
 	const bool is_empty = !lab__kill(lab, n->spec->name, NULL, 0);
 	int r, started = 0;
+	struct lab_command *server;
 	bool any_running = false;
 
 	n->fault = NULL;
+	for (size_t i = 0; (server = server_at(lab, i)); i++)
+		if (server->node == n)
+			server->hit_by = NULL;
 	for (size_t k = 0; k < n->spec->n_run; k++) {
 		struct lab_command *c = &n->commands[k];
 
@@ -812,6 +903,7 @@ static void teardown(struct lab *lab, bool keep_files)
 		free(lab->daemons[i]);
 	}
 	free(lab->daemons);
+	free(lab->children);
 	safe_close(lab->epoll);
 	safe_close(lab->event);
 	safe_close(lab->bridge_netns);
@@ -1009,7 +1101,7 @@ static void command_stop(struct ready_attempt *a)
 
 	/* The command leads its own session: kill its children too. */
 	if (c->running)
-		pidns__kill_group(&a->lab->pidns, c->ns_pid);
+		pidns__kill_group(&a->lab->pidns, c->id.ns_pid);
 	c->running = false;
 }
 
@@ -1149,7 +1241,7 @@ static int check_commands(const struct running_node *n, const struct lab_command
 		const struct lab_command *c = &n->commands[k];
 
 		running = running || c->running;
-		if (c->running || !c->pid)
+		if (c->running || !c->id.pid)
 			continue;
 		if (!WIFEXITED(c->status) || WEXITSTATUS(c->status))
 			return early_exit_error(n, c, c->status, err);
@@ -1166,7 +1258,8 @@ static void mark_alive(pid_t pid, int pidfd, const struct netns_id *netns, void 
 	(void)pidfd;
 	/* The command that checks whether a node is ready is not a server. */
 	for (size_t i = 0; i < w->n; i++)
-		if (w->v[i].attempt.node->ready.running && w->v[i].attempt.node->ready.pid == pid)
+		if (w->v[i].attempt.node->ready.running &&
+		    w->v[i].attempt.node->ready.id.pid == pid)
 			return;
 	for (size_t i = 0; i < w->n; i++)
 		if (netns_id__equal(&w->v[i].attempt.node->id, netns))
@@ -1341,8 +1434,6 @@ int lab__wait_ready(struct lab *lab, const _Atomic int *stop,
 			return r;
 	}
 	lab->ready = true;
-	for (struct running_node *n = lab->nodes->v; n < lab->nodes->v + lab->e->n_nodes; n++)
-		if (n->spec->n_run)
-			adopt_daemons(lab, n, 0, n->commands[n->spec->n_run - 1].log);
+	lab__find_daemons(lab);
 	return 0;
 }

@@ -81,6 +81,12 @@ struct lab_exit {
 };
 
 /*
+ * Looks for new daemons: processes that the init has adopted, because their parent has exited. Their
+ * failures are exits too. Call it several times a second.
+ */
+void lab__find_daemons(struct lab *lab);
+
+/*
  * When the event descriptor is readable, lab__next_exit() returns 1 for each command that has
  * exited since the last call, and then 0.
  */
@@ -90,9 +96,8 @@ int lab__next_exit(struct lab *lab, struct lab_exit *ret);
 /* An operator's action. The lab owns it. */
 struct lab_action {
 	char *log; /* path of its output, and of that of its daemons */
-	struct running_node *node;
 	pid_t ns_pid;
-	int64_t started_ns; /* CLOCK_BOOTTIME */
+	ino_t mounts; /* see struct spawned */
 	bool running;
 	int status;	 /* as from waitpid */
 	int64_t exit_ns; /* CLOCK_MONOTONIC */

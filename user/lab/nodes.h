@@ -19,8 +19,7 @@ struct lab_command {
 	char *text;  /* as it would be typed in a shell */
 	char **argv; /* NULL-terminated, each string owned */
 	char *log;
-	pid_t pid, ns_pid;  /* in our pid namespace and in the lab's; 0 if not started */
-	int64_t started_ns; /* CLOCK_BOOTTIME */
+	struct spawned id; /* zero if it was not started */
 	bool running;
 	bool met_action; /* it was running when an action began, which may have replaced it */
 	bool unreported; /* exited, and lab__next_exit() has not returned it yet */
@@ -29,7 +28,8 @@ struct lab_command {
 	off_t discarded;	/* bytes of its log that were discarded */
 	struct lab_exit exit;	/* the last one */
 	const char *fault;	/* the fault that terminated it, until it is restarted */
-	int status;		/* exit status, as from waitpid */
+	const char *hit_by; /* the active fault that has signalled one of its processes by name */
+	int status;	    /* exit status, as from waitpid */
 };
 
 struct running_node {
@@ -45,9 +45,10 @@ struct running_node {
 	char **env;	    /* spec->env, expanded and NULL-terminated */
 	char *clock_env[3]; /* variables for its clock, NULL-terminated */
 	struct netns_id id;
-	const char *fault;	/* the latest active fault that terminates its processes, or NULL */
-	unsigned int n_faults;	/* the number of such active faults */
-	const char *disk_fault; /* the active fault that makes its disk fail, or NULL */
+	const char *fault; /* the latest active fault that terminates all its processes, or NULL */
+	unsigned int n_faults; /* the active faults that terminate any of them */
+	int64_t died_ns; /* CLOCK_BOOTTIME: when one of its servers last failed or was killed, or 0 */
+	const char *disk_fault;	      /* the active fault that makes its disk fail, or NULL */
 	struct lab_command *commands; /* spec->n_run elements of lab_nodes.commands */
 	char *ready_url;
 	struct lab_command ready; /* argv is NULL without a readiness command */

@@ -83,9 +83,7 @@ int procs__each(const struct pidns *ns, procs_fn *fn, void *arg)
 }
 
 struct child_search {
-	const struct netns_id *netns;
 	pid_t init;
-	int64_t since_ticks;
 	struct lab_process *v;
 	size_t n;
 };
@@ -102,39 +100,47 @@ static char *read_proc(pid_t pid, const char *name)
 static void add_child(pid_t pid, int pidfd, const struct netns_id *netns, void *arg)
 {
 	enum { FIELD_COMM = 2, FIELD_PARENT = 4, FIELD_START = 22 }; /* of stat; see proc(5) */
-	struct child_search *s = arg;
-	_cleanup_free_ char *stat =
-		netns_id__equal(netns, s->netns) ? read_proc(pid, "stat") : NULL;
-	_cleanup_free_ char *status = stat ? read_proc(pid, "status") : NULL;
-	const char *comm = status ? strchr(stat, '(') : NULL,
-		   *end = comm ? strrchr(comm, ')') : NULL;
-	char *pids = end ? strstr(status, "\nNSpid:") : NULL;
+	_cleanup_free_ char *text = read_proc(pid, "stat"), *status = read_proc(pid, "status");
+	_cleanup_free_ char *mounts = xasprintf("/proc/%d/ns/mnt", pid);
+	const char *comm = strchr(text ?: "", '('), *end = strrchr(comm ?: "", ')'), *c = end;
+	char *pids = end && status ? strstr(status, "\nNSpid:") : NULL;
 	int64_t fields[FIELD_START + 1] = {0};
+	struct child_search *s = arg;
 	struct lab_process *p;
-	const char *c = end;
+	struct stat st;
 
 	(void)pidfd;
-	if (!pids)
+	if (!pids || stat(mounts, &st))
 		return;
 	for (int i = FIELD_COMM + 1; i <= FIELD_START && (c = strchr(c + 1, ' ')); i++)
 		fields[i] = strtoll(c, NULL, 10);
-	if (fields[FIELD_PARENT] != s->init || fields[FIELD_START] < s->since_ticks)
+	if (fields[FIELD_PARENT] != s->init)
 		return;
 	/* The last number of the line is that in the innermost namespace. */
 	*strchrnul(pids + 1, '\n') = '\0';
 	p = ARRAY_ADD(s->v, s->n);
-	*p = (struct lab_process){pid, (pid_t)strtol(strrchr(pids, '\t') ?: "", NULL, 10)};
+	*p = (struct lab_process){
+		.id = {pid, (pid_t)strtol(strrchr(pids, '\t') ?: "", NULL, 10), st.st_ino},
+		.netns = *netns,
+		.started_ns = fields[FIELD_START] * (NS_PER_S / sysconf(_SC_CLK_TCK)),
+	};
 	snprintf(p->comm, sizeof(p->comm), "%.*s", (int)(end - comm - 1), comm + 1);
 }
 
-size_t procs__children(const struct pidns *ns, const struct netns_id *netns, int64_t since_ns,
-		       struct lab_process **ret)
+size_t procs__children(const struct pidns *ns, struct lab_process **ret)
 {
-	struct child_search s = {netns, ns->init, since_ns / (NS_PER_S / sysconf(_SC_CLK_TCK))};
+	struct child_search s = {ns->init};
 
 	procs__each(ns, add_child, &s);
 	*ret = s.v;
 	return s.n;
+}
+
+char *procs__list_children(const struct pidns *ns)
+{
+	_cleanup_free_ char *name = xasprintf("task/%d/children", ns->init);
+
+	return read_proc(ns->init, name);
 }
 
 bool procs__is_alive(pid_t pid)
@@ -194,4 +200,18 @@ int procs__kill(const struct pidns *ns, const struct netns_id *netns, const char
 	if (r)
 		return r;
 	return (int)k.n_seen;
+}
+
+size_t procs__ancestors(const struct pidns *ns, const struct netns_id *netns, const char *comm,
+			pid_t **ret)
+{
+	_cleanup_close_ int proc = open("/proc", O_PATH | O_CLOEXEC);
+	struct kill_state k = {.netns = netns, .comm = comm};
+
+	procs__each(ns, kill_one, &k);
+	for (size_t i = 0; i < k.n_seen; i++)
+		for (pid_t parent; (parent = parent_of(proc, k.seen[i])) > 0 && parent != ns->init;)
+			k.seen[i] = parent;
+	*ret = k.seen;
+	return k.n_seen;
 }

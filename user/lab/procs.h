@@ -24,18 +24,27 @@ int procs__each(const struct pidns *ns, procs_fn *fn, void *arg);
  */
 int procs__kill(const struct pidns *ns, const struct netns_id *netns, const char *comm, int sig);
 
+/* A child of the init. */
 struct lab_process {
-	pid_t pid, ns_pid;
+	struct spawned id;
+	struct netns_id netns;
+	int64_t started_ns; /* CLOCK_BOOTTIME, rounded down to a clock tick */
 	char comm[16];
 };
 
+/* Finds the children of the init of @ns. The caller frees *@ret. Returns their number. */
+size_t procs__children(const struct pidns *ns, struct lab_process **ret);
 /*
- * Finds the children of the init of @ns that are in @netns, and that started at or after @since_ns
- * of CLOCK_BOOTTIME, which is rounded down to a clock tick. The caller frees *@ret. Returns their
- * number.
+ * Returns their pids as text for the caller to free, or NULL if the kernel does not list them. This
+ * is much cheaper.
  */
-size_t procs__children(const struct pidns *ns, const struct netns_id *netns, int64_t since_ns,
-		       struct lab_process **ret);
+char *procs__list_children(const struct pidns *ns);
+/*
+ * Finds the children of the init that are named @comm and in @netns, or have such a descendant. The
+ * caller frees *@ret. Returns their number.
+ */
+size_t procs__ancestors(const struct pidns *ns, const struct netns_id *netns, const char *comm,
+			pid_t **ret);
 
 /* Does the process @pid exist, other than as a zombie? */
 bool procs__is_alive(pid_t pid);

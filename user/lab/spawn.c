@@ -212,25 +212,25 @@ static bool receive_status(int fd, struct spawn_status *ret, pid_t *ret_pid)
 }
 
 /* Wait until the program starts. Returns 0, or the error that prevented it. */
-static int wait_for_exec(int fd, const char *program, pid_t *ret_pid, pid_t *ret_ns_pid,
-			 struct error *err)
+static int wait_for_exec(int fd, const char *program, struct spawned *ret, struct error *err)
 {
-	struct spawn_status first = {0}, failure;
-	pid_t pid = 0, unused_pid;
+	struct spawn_status last = {0};
+	pid_t pid = 0;
 
-	if (!receive_status(fd, &first, &pid))
+	if (!receive_status(fd, &last, &pid))
 		return err__set(err, -ESRCH, "%s: died before it started", program);
-	if (first.step == SPAWN_STARTED && !receive_status(fd, &failure, &unused_pid)) {
-		*ret_pid = pid;
-		*ret_ns_pid = first.ns_pid;
-		return 0;
+	while (last.step <= SPAWN_ENTERED) {
+		const struct spawned id = {pid, last.ns_pid, last.mounts};
+
+		if (!receive_status(fd, &last, &pid)) {
+			*ret = id;
+			return 0;
+		}
 	}
-	if (first.step != SPAWN_STARTED)
-		failure = first;
 	return err__set(
-		err, -failure.code, "%s: %s: %s%s", program, step_names[failure.step],
-		strerror(failure.code),
-		failure.step == SPAWN_DIR && failure.code == EACCES
+		err, -last.code, "%s: %s: %s%s", program, step_names[last.step],
+		strerror(last.code),
+		last.step == SPAWN_DIR && last.code == EACCES
 			? "; the node's `user` cannot reach a run directory in a private one such as /root, so use e.g. `--out /var/tmp/chaos-run`"
 			: "");
 }
@@ -261,7 +261,7 @@ static int send_request(const struct pidns *ns, struct init_request *req, size_t
 	return 0;
 }
 
-int spawn__run(const struct pidns *ns, const struct spawn *s, pid_t *ret_pid, pid_t *ret_ns_pid,
+int spawn__run(const struct pidns *ns, const struct spawn *s, struct spawned *ret,
 	       struct error *err)
 {
 	_cleanup_free_ struct init_request *req = NULL;
@@ -280,7 +280,7 @@ int spawn__run(const struct pidns *ns, const struct spawn *s, pid_t *ret_pid, pi
 	if (r)
 		return err__set(err, r, "%s: the lab's init does not respond: %s", s->argv[0],
 				strerror(-r));
-	return wait_for_exec(status_fd, s->argv[0], ret_pid, ret_ns_pid, err);
+	return wait_for_exec(status_fd, s->argv[0], ret, err);
 }
 
 int pidns__disk(const struct pidns *ns, uint32_t disk, const char *path, const struct as_user *as,

@@ -71,14 +71,18 @@ struct spawn {
 	struct as_user as;
 };
 
+struct spawned {
+	pid_t pid, ns_pid; /* in our pid namespace and in the lab's */
+	ino_t mounts; /* its own mount namespace, which its descendants inherit; 0 if unknown */
+};
+
 /*
  * Run a command in @ns and in the network namespace @s->netns, in its own session, with the /proc
  * of @ns, stdin from /dev/null, default signal actions and no other open file. On success the
- * program is running, as *ret_pid in our pid namespace and *ret_ns_pid in @ns. First call
- * pidns__next_exit() until it returns 0, because an init that is blocked on its reports starts
- * nothing.
+ * program is running. First call pidns__next_exit() until it returns 0, because an init that is
+ * blocked on its reports starts nothing.
  */
-int spawn__run(const struct pidns *ns, const struct spawn *s, pid_t *ret_pid, pid_t *ret_ns_pid,
+int spawn__run(const struct pidns *ns, const struct spawn *s, struct spawned *ret,
 	       struct error *err);
 
 /*

@@ -538,6 +538,8 @@ static void tick(struct run *run, int64_t now)
 	const struct run_ui *ui = &run->opts->ui;
 
 	observer__tick(run->observer, now);
+	if (run->lab)
+		lab__find_daemons(run->lab);
 	if (now >= run->next_rotation_ns) {
 		run->next_rotation_ns = now + NS_PER_S;
 		lab_events__rotate_logs(run->lab, run->journal);

@@ -1518,7 +1518,7 @@ const struct metric metric_table[] = {
 	 .help = "Servers that exited unexpectedly, by a signal or with a non-zero status. "
 		 "A server that is restarted with the same arguments is watched again. "
 		 "Only main processes count, not the workers that they fork and restart; select a worker by `pid:` to watch it. "
-		 "In a lab, these are the commands of `run`, and what they or an action leave running when they exit; in its first second, such a daemon counts only with a signal such as SIGSEGV. "
+		 "In a lab, these are the commands of `run`, and the daemons that they or an action start. A daemon is noticed within about 100 ms, and for 1 s then counts only with a signal such as SIGSEGV. "
 		 "In a `netns` with a program that listens, one that does not may be a client: unless a signal such as SIGSEGV ends it, its exit makes this unknown.",
 	 .needs = {&need_servers, &need_exit_status},
 	 .if_absent =
