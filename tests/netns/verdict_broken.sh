@@ -155,7 +155,7 @@ spec:
       workload:
         tcp: 8080
         lock:
-          acquire: {send: '\${workload} lock \${client} \${lease_ms}\n', ok: v, fail: ^busy}
+          acquire: {send: '\${workload} lock \${client} \${lease_ms}\n', ok: '^(v|granted) ', fail: ^busy}
           renew: {send: '\${workload} renew \${client} \${lease_ms}\n', ok: ^done, fail: ^busy}
           release: {send: '\${workload} unlock \${client}\n', ok: ^done, fail: ^busy}
   lab: {nodes: {$3}}

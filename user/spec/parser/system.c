@@ -15,6 +15,7 @@
 #include "systems/system.h"
 #include "spec/parser/http.h"
 
+#include <ctype.h>
 #include <string.h>
 
 /* --- templates and patterns ------------------------------------------------------------------- */
@@ -196,6 +197,20 @@ static const struct operation_spec actions[] = {
 	{"bank", "read", RESULT_LIST, "a balance"},
 };
 
+/* A group that has only literal text, as (1|true) does, lists the responses that mean yes. */
+static bool has_variable_group(const char *pattern)
+{
+	int depth = 0;
+
+	for (const char *c = pattern; *c; c += *c == '\\' && c[1] ? 2 : 1) {
+		depth += (*c == '(') - (*c == ')');
+		if (depth > 0 &&
+		    (*c == '[' || *c == '.' || (*c == '\\' && isalpha((unsigned char)c[1]))))
+			return true;
+	}
+	return false;
+}
+
 static void read_patterns(struct reader *r, const struct yaml_node *n,
 			  const struct operation_spec *a, struct custom_exchange *x)
 {
@@ -211,7 +226,7 @@ static void read_patterns(struct reader *r, const struct yaml_node *n,
 				      &x->patterns[i]);
 	}
 	x->no_value = a->result == RESULT_OPTIONAL && !value &&
-		      !strchr(x->patterns[CUSTOM_OK] ?: "", '(');
+		      !has_variable_group(x->patterns[CUSTOM_OK] ?: "");
 	if (a->result >= RESULT_VALUE && !value &&
 	    (a->result == RESULT_LIST || !x->patterns[CUSTOM_OK]))
 		reader__error(r, n->pos, "%s of %s needs `value`, a pattern with (...) around %s",
@@ -291,7 +306,7 @@ static const struct option_def queue_options[] = {
 static const struct option_def lock_options[] = {
 	OPERATION(
 		"acquire",
-		"Acquires the lock for ${lease_ms}. The value that it returns, if `value` or a group of `ok` captures one, is the fencing token.",
+		"Acquires the lock for ${lease_ms}. The value that it returns, if `value` or a group of `ok` such as ([0-9]+) captures one, is the fencing token.",
 		.required = true),
 	OPERATION("release", "Releases the lock.", .required = true),
 	OPERATION(
