@@ -1904,7 +1904,7 @@ spec:
                                     type: string
                                     description: "Regular expression for a response line whose first group captures a value, if `ok` does not."
                                 type: object
-                                description: "Acquires the lock for ${lease_ms}. The value that it returns, if `value` or a group of `ok` captures one, is the fencing token."
+                                description: "Acquires the lock for ${lease_ms}. The value that it returns, if `value` or a group of `ok` such as ([0-9]+) captures one, is the fencing token."
                               release:
                                 properties:
                                   command:
@@ -3569,7 +3569,7 @@ spec:
                       command:
                         minLength: 1
                         x-kubernetes-preserve-unknown-fields: true
-                        description: "An operator's action: runs a program of this machine in the network namespace of each instance of `to`. The fault ends when it exits; `for` is its timeout, by default 30s. Unless it exits with 0, the run cannot pass. Not available in a cluster or with `ssh`."
+                        description: "An operator's action: runs a program in the network namespace of each instance of `to`, on the machine of that instance. The fault ends when it exits; `for` is its timeout, by default 30s. Unless it exits with 0, the run cannot pass. Not available in a cluster."
                     type: object
                   type: array
                   description: "Faults to inject, and their schedule."

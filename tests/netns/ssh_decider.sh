@@ -93,6 +93,26 @@ is "a triggered fault ends at the same time on both" '[2,1]' "$(times_of first c
 is "the next one begins on neither before that" true \
 	"$(jq -n "$(times_of second armed) | length == 2 and min >= ($(times_of first cleared) | max)")"
 
+# ---- an action ends when it has exited on all machines, also if the decider runs none of it ----
+
+start acts <<-'END'
+	duration: 12s
+	faults:
+	  - {name: slow, at: 0s, to: b, command: {sh: true, run: "sleep 2; echo slow >>/var/tmp/acts"}}
+	  - {name: both, after: {fault: slow}, to: [a, b], command: {sh: true, run: "echo both >>/var/tmp/acts; [ ${node} = a ] || sleep 1"}}
+	  - {name: leader, after: {fault: both}, to: {role: leader}, command: {sh: true, run: "echo leader >>/var/tmp/acts"}}
+	  - {name: last, after: {fault: leader}, to: b, command: {sh: true, run: "echo last >>/var/tmp/acts"}}
+END
+wait $pid
+is "each action runs once, on the machines of its endpoints" "both leader; slow both last" \
+	"$(xargs <"$d/m1/acts"); $(xargs <"$d/m2/acts")" || diag "$(cat "$d/out")"
+check "none starts before the one that it waits for has exited everywhere" jq -se '
+	map(select(.type == "action")) | group_by(.fault) | map([(map(.from_ns) | min), (map(.to_ns) | max)]) | sort | flatten |
+	length == 8 and . == sort' "$d/acts/events.jsonl"
+is "the merged record has the whole time of an action, and none has failed" "[true,0]" "$(jq -sc '
+	[(map(select(.type == "fault" and .fault == "slow" and .event != "first_hit").t_ns) | length == 2 and .[1] - .[0] >= 2e9),
+	(map(select(.type == "impairment" and .kind == "fault_failed")) | length)]' "$d/acts/events.jsonl")"
+
 # ---- the reports and the record of a machine are held up ----
 
 # The decider m1 sees its own server step down, but does not learn in time that the other one has taken over. Fails if the host was so

@@ -522,6 +522,7 @@ void injector__add_status(struct injector *inj, bool full, json_t *status)
 {
 	json_t *faults = json_array(), *pods = timeline__pods_to_delete(inj->timeline);
 	json_t *decisions = timeline__decisions(inj->timeline);
+	json_t *actions = timeline__actions(inj->timeline);
 
 	for (const struct fault_state *fs = timeline__faults(inj->timeline); fs->f; fs++) {
 		timeline__read_counts(inj->timeline, fs->i);
@@ -538,6 +539,8 @@ void injector__add_status(struct injector *inj, bool full, json_t *status)
 		json_object_set_new(status, "places", instances_json(inj));
 	if (decisions)
 		json_object_set_new(status, "decisions", decisions);
+	if (actions)
+		json_object_set_new(status, "actions", actions);
 	if (pods)
 		json_object_set(status, "doomed", pods);
 }

@@ -47,6 +47,7 @@ struct action {
 };
 
 struct actions {
+	const struct experiment *e;
 	const struct instances *instances;
 	struct lab *lab;
 	struct journal *journal;
@@ -269,6 +270,8 @@ unsigned int actions__start(struct actions *set, const struct fault *f)
 		const struct instance *p = NULL;
 		bool any = false;
 
+		if (!experiment__observes_here(set->e, &f->to.names[i], 1))
+			continue;
 		while ((p = instances__next(set->instances, f->to.names[i], p))) {
 			if (instance__worker_netns(p) < 0)
 				continue;
@@ -380,12 +383,12 @@ void actions__finish(struct actions *set, const struct fault *f)
 	set->n = kept;
 }
 
-struct actions *actions__new(const struct instances *instances, struct lab *lab,
-			     struct journal *journal)
+struct actions *actions__new(const struct experiment *e, const struct instances *instances,
+			     struct lab *lab, struct journal *journal)
 {
 	struct actions *set = xmalloc(sizeof(*set));
 
-	*set = (struct actions){.instances = instances, .lab = lab, .journal = journal};
+	*set = (struct actions){.e = e, .instances = instances, .lab = lab, .journal = journal};
 	return set;
 }
 

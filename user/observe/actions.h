@@ -15,8 +15,8 @@
 struct actions;
 
 /* The arguments are borrowed. @lab may be NULL. */
-struct actions *actions__new(const struct instances *instances, struct lab *lab,
-			     struct journal *journal);
+struct actions *actions__new(const struct experiment *e, const struct instances *instances,
+			     struct lab *lab, struct journal *journal);
 /* Kills the commands that are still running outside the lab, without recording them. */
 void actions__free(struct actions *set);
 

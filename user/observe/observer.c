@@ -38,7 +38,7 @@ struct observer *observer__new(const struct observer_config *cfg)
 	o->probes = probe_set__new(&o->cfg, o->instances);
 	o->workloads = workload_set__new(&o->cfg, o->instances);
 	o->commands = command_set__new(&o->cfg, o->instances);
-	o->actions = actions__new(o->instances, cfg->lab, cfg->journal);
+	o->actions = actions__new(cfg->e, o->instances, cfg->lab, cfg->journal);
 	return o;
 }
 

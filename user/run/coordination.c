@@ -62,11 +62,13 @@ json_t *coordination__report(const struct experiment *e, const json_t *status)
 	}
 	for (size_t i = 0; i < e->n_steps; i++)
 		checks |= e->steps[i].kind == STEP_CHECK;
-	return json_pack("{s:o*,s:o*,s:O*,s:O*,s:O*}", "roles", roles ? roles_of(status) : NULL,
-			 "checks", checks ? checks_of(status) : NULL, "writes",
+	return json_pack("{s:o*,s:o*,s:O*,s:O*,s:O*,s:O*}", "roles",
+			 roles ? roles_of(status) : NULL, "checks",
+			 checks ? checks_of(status) : NULL, "writes",
 			 writes ? json_object_get(status, "writes") : NULL, "last_acked",
 			 json_object_get(status, "last_acked"), "decisions",
-			 json_object_get(status, "decisions"));
+			 json_object_get(status, "decisions"), "actions",
+			 json_object_get(status, "actions"));
 }
 
 /* Adds the last acknowledged @writes of one machine to the list of each workload. */
@@ -86,22 +88,25 @@ static void collect_acked(json_t *lists, const json_t *writes)
 
 json_t *coordination__view(const json_t *reports, const char *node, const struct decider *decider)
 {
-	json_auto_t *roles = json_object();
+	json_auto_t *roles = json_object(), *actions = json_array();
 	json_t *last_acked = json_object(), *report;
+	bool has_actions = false;
 	int64_t writes = 0;
 	const char *name;
 
 	json_object_foreach((json_t *)reports, name, report) {
+		has_actions |= json_object_get(report, "actions") != NULL;
 		if (!strcmp(name, node))
 			continue;
+		json_array_append(actions, json_object_get(report, "actions") ?: json_null());
 		json_object_update(roles, json_object_get(report, "roles"));
 		writes += CLAMP(json__integer(report, "writes", 0), 0, WRITES_MAX);
 		collect_acked(last_acked, json_object_get(report, "last_acked"));
 	}
 	if (decider->node && !strcmp(decider->node, node))
-		return json_pack("{s:o,s:O,s:I,s:I}", "last_acked", last_acked, "roles", roles,
-				 "writes", (json_int_t)writes, "lead_ns",
-				 (json_int_t)decider->lead_ns);
+		return json_pack("{s:o,s:O*,s:O,s:I,s:I}", "last_acked", last_acked, "actions",
+				 has_actions ? actions : NULL, "roles", roles, "writes",
+				 (json_int_t)writes, "lead_ns", (json_int_t)decider->lead_ns);
 	report = decider->node ? json_object_get(reports, decider->node) : NULL;
 	return json_pack("{s:o,s:O*}", "last_acked", last_acked, "decisions",
 			 json_object_get(report, "decisions"));

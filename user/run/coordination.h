@@ -38,13 +38,14 @@ bool coordination__needs_decider(const struct experiment *e);
  *
  *   roles {INSTANCE: [...]}   checks {STEP: "pending" | "passed" | "failed"}
  *   writes N                  last_acked {WORKLOAD: load__last_acked()}
- *   decisions {FAULT: {...}}
+ *   decisions {FAULT: {...}}   actions {FAULT: {...}}
  */
 json_t *coordination__report(const struct experiment *e, const json_t *status);
 
 /*
  * Returns the argument of observer__set_view() and injector__set_view() for @node: {last_acked, roles,
- * writes, lead_ns} for the decider, and {last_acked, decisions} for the others.
+ * writes, actions [of each other node], lead_ns} for the decider, and {last_acked, decisions} for the
+ * others.
  */
 json_t *coordination__view(const json_t *reports, const char *node, const struct decider *decider);
 

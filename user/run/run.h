@@ -42,6 +42,7 @@ enum {
  *   nodes       [{node, roles [{resource, responded, role, claim, epoch}], acks_per_s,
  *                 refusals_per_s, fails_per_s, exited}]
  *   decisions   only on the decider of several nodes; see coordination.h
+ *   actions     on each of several nodes, how far its actions have come; likewise
  *   writes      the successful writes and requests so far
  *   workloads   [{workload, intended_ms {p50, p99}, service_ms {p50, p99}}]
  *   commands    [{workload, ok, failed}]: the totals of the commands that have reported operations

@@ -12,7 +12,7 @@ static bool may_create_programs(const struct experiment *e, const char *line)
 	bool any = e->has_lab;
 
 	for (size_t i = 0; i < e->n_faults; i++)
-		any |= e->faults[i].command.line != NULL;
+		any |= e->faults[i].command.line && e->faults[i].command.line != line;
 	for (size_t i = 0; i < e->n_systems; i++) {
 		const struct custom_workload *c = e->systems[i].workload;
 
@@ -81,6 +81,11 @@ int programs__check(const struct experiment *e, struct error *err)
 	for (const struct workload *w = e->workloads; w < e->workloads + e->n_workloads; w++)
 		if (experiment__observes_here(e, w->endpoints, w->n_endpoints) &&
 		    check_workload(e, w, err))
+			return -ENOENT;
+	/* A node of a lab may have a PATH of its own. */
+	for (const struct fault *f = e->faults; f < e->faults + e->n_faults && !e->has_lab; f++)
+		if (f->command.line && experiment__observes_here(e, f->to.names, f->to.n) &&
+		    check_line(e, f->command.line, f->command.sh, f->type_pos[FAULT_COMMAND], err))
 			return -ENOENT;
 	return 0;
 }

@@ -52,6 +52,7 @@ struct timeline {
 	int64_t lead_ns;      /* its decisions take effect this much later */
 	uint64_t n_decisions; /* that it has made */
 	bool has_decider;     /* the last view had the decisions of another node */
+	json_t *actions;      /* on the decider: timeline__actions() of each other node, or NULL */
 };
 
 struct timeline *timeline__new(const struct inject_context *ctx, int64_t lease_ns)
@@ -77,6 +78,7 @@ void timeline__free(struct timeline *tl)
 	process_faults__free(tl->processes);
 	for (struct fault_state *fs = tl->faults; fs->f; fs++)
 		free(fs->decisions.changes);
+	json_decref(tl->actions);
 	free(tl->faults);
 	free(tl);
 }
@@ -309,13 +311,38 @@ static bool leader_changed(const struct timeline *tl, struct fault_state *fs, co
 }
 
 /*
+ * The run time at which @fs last ended, or -1. Each node ends an action when its own commands have
+ * exited, so it has ended only once no other node is still in that occurrence.
+ */
+static int64_t ended_at(const struct timeline *tl, const struct fault_state *fs)
+{
+	int64_t t = fs->cleared_ns;
+	const json_t *node;
+	size_t i;
+
+	if (!tl->ctx->coordinated || !fs->f->command.line || t < 0)
+		return t;
+	if (!tl->actions)
+		return -1;
+	json_array_foreach(tl->actions, i, node) {
+		const json_t *action = json_object_get(node, fs->f->name);
+
+		if (json__integer(action, "next", 0) < (int64_t)fs->last_cleared + 1)
+			return -1;
+		t = CLAMP(json__integer(action, "cleared_ns", -1), t,
+			  later(t, tl->ctx->e->duration_ns));
+	}
+	return t;
+}
+
+/*
  * The run time at which the fault @a->fault started or ended, if that was not before @since;
  * otherwise -1.
  */
 static int64_t other_fault_time(const struct timeline *tl, const struct after *a, int64_t since)
 {
 	for (const struct fault_state *fs = tl->faults; fs->f; fs++) {
-		int64_t t = a->after_start_ns >= 0 ? fs->started_ns : fs->cleared_ns;
+		int64_t t = a->after_start_ns >= 0 ? fs->started_ns : ended_at(tl, fs);
 
 		if (t >= since && fault__has_name(fs->f, a->fault))
 			return t;
@@ -597,6 +624,18 @@ json_t *timeline__decisions(const struct timeline *tl)
 	return all;
 }
 
+json_t *timeline__actions(const struct timeline *tl)
+{
+	json_auto_t *all = json_object();
+
+	for (const struct fault_state *fs = tl->faults; tl->ctx->coordinated && fs->f; fs++)
+		if (fs->f->command.line)
+			json_object_set_new(all, fs->f->name,
+					    json_pack("{s:I,s:I}", "next", (json_int_t)fs->next,
+						      "cleared_ns", (json_int_t)fs->cleared_ns));
+	return json_object_size(all) ? TAKE_PTR(all) : NULL;
+}
+
 uint64_t timeline__n_decisions(const struct timeline *tl)
 {
 	return tl->n_decisions;
@@ -628,6 +667,8 @@ void timeline__set_view(struct timeline *tl, const json_t *view)
 	if (lead_ns >= 0) {
 		tl->decides = true;
 		tl->lead_ns = lead_ns;
+		json_decref(tl->actions);
+		tl->actions = json_incref(json_object_get(view, "actions"));
 	}
 	if (tl->decides)
 		return;
@@ -863,13 +904,14 @@ static void clear_fault(struct timeline *tl, struct fault_state *fs, int64_t t_n
 	if (log_counts && (!tl->ctx->e->has_ssh || has_new_hits(fs)))
 		journal__log_count(tl->ctx->journal, t_ns, "%s: cleared, %s", fs->f->name,
 				   timeline__changes(&fs->before, &fs->total, buf, sizeof(buf)));
-	else
+	else if (!tl->ctx->e->has_ssh || !fs->f->command.line || fs->hit)
 		journal__log(tl->ctx->journal, t_ns, "%s: cleared", fs->f->name);
 	if (log_counts)
 		fs->before = fs->total;
 	established__end(TAKE_PTR(fs->established));
 	fs->active = false;
 	fs->cleared_ns = t_ns;
+	fs->last_cleared = fs->next;
 }
 
 /* Ends the window, whether or not the fault was active in it. */

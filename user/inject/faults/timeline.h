@@ -35,6 +35,7 @@ struct fault_state {
 	bool active;
 	bool hit;			/* it has had an effect in this window */
 	int64_t started_ns, cleared_ns; /* when it last started and ended, or -1 */
+	size_t last_cleared;		/* the window of @cleared_ns */
 	struct chaos_edge_counts total;
 	uint64_t processes; /* the total number that a process fault has affected */
 	bool failed;	    /* see process_faults__has_failed() */
@@ -81,6 +82,8 @@ void timeline__finish(struct timeline *tl, int64_t now, int64_t end_ns);
 void timeline__set_view(struct timeline *tl, const json_t *view);
 /* Returns a new {FAULT: decisions__json()} if this node decides for others, otherwise NULL. */
 json_t *timeline__decisions(const struct timeline *tl);
+/* On each of several nodes: a new {FAULT: {next, cleared_ns}} of the actions, or NULL without any. */
+json_t *timeline__actions(const struct timeline *tl);
 /* A number that grows when these change. */
 uint64_t timeline__n_decisions(const struct timeline *tl);
 

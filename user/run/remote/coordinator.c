@@ -441,6 +441,9 @@ static json_t *view_of(const struct coordinator *c, const struct machine *m)
 	json_object_foreach(reads, workload, x)
 		json_object_del(x, m->name);
 	json_object_set_new(view, "reads", reads);
+	/* A machine that has not reported yet may be running any action. */
+	if (json_object_size(c->reports) < c->n)
+		json_object_del(view, "actions");
 	json_object_set_new(view, "idle", json_boolean(are_all_idle(c)));
 	if (m == lock_holder(c))
 		json_object_set_new(view, "lock", json_integer(m->ticket));

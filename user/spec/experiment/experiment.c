@@ -120,6 +120,8 @@ static bool observes_locally(const struct experiment *e)
 		any |= runs_on(e, e->probes[i].endpoints, e->probes[i].n_endpoints, MACHINE_LOCAL);
 	for (const struct workload *w = e->workloads; w < e->workloads + e->n_workloads; w++)
 		any |= runs_on(e, w->endpoints, w->n_endpoints, MACHINE_LOCAL);
+	for (const struct fault *f = e->faults; f < e->faults + e->n_faults; f++)
+		any |= f->command.line && runs_on(e, f->to.names, f->to.n, MACHINE_LOCAL);
 	return any;
 }
 

@@ -31,7 +31,7 @@ static void describe(const struct fault *f, struct text *t)
 const struct fault_type fault_type__command = {
 	.options = KEYS(
 		"a command",
-		"An operator's action: runs a program of this machine in the network namespace of each instance of `to`. The fault ends when it exits; `for` is its timeout, by default 30s. Unless it exits with 0, the run cannot pass. Not available in a cluster or with `ssh`.",
+		"An operator's action: runs a program in the network namespace of each instance of `to`, on the machine of that instance. The fault ends when it exits; `for` is its timeout, by default 30s. Unless it exits with 0, the run cannot pass. Not available in a cluster.",
 		options, .brief = true),
 	.offset = offsetof(struct fault, command),
 	.check_combination = check_combination,

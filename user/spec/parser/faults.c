@@ -153,11 +153,6 @@ static void check_command(struct reader *r, const struct yaml_node *n, const str
 		parse_check_command(r, line->pos, f->command.line);
 	if (!yaml__get(n, "to"))
 		reader__error(r, n->pos, "`command` requires `to`, the endpoints in which it runs");
-	/* The other machines would not learn when it has ended. */
-	if (r->e->has_ssh)
-		reader__error(
-			r, command->pos,
-			"`command` is not available with `ssh`; expected a workload with `command` and `at`");
 }
 
 /* In a process fault, `to` selects the processes, and the options for packets are not allowed. */
