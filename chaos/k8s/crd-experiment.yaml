@@ -3704,7 +3704,7 @@ spec:
                             minimum: 0
                             maximum: 0
                             x-kubernetes-int-or-string: true
-                            description: "Interval between requests. Default: 20ms."
+                            description: "Interval between requests. Their timeout is ten times that, from 100 ms to 1 s, so raise it for a distant server. Default: 20ms."
                         required: [resource, system, endpoints]
                         type: object
                       type: array

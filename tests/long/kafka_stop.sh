@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# timeout: 400
+# timeout: 700
 # cpus: 2
 #
 # An action stops one of three Kafka brokers for good, and does not wait for its shutdown. That is no crash. One topic then has
@@ -50,4 +50,15 @@ is "only the topic below its minimum hides its end" strict \
 	"$(jq -r -s 'map(select(.type == "final" and .hidden).workload) | unique | join(" ")' "$run/events.jsonl")"
 holds "its missing writes prove no loss" '.writes.lost > 0 and .bounds["writes.lost"] == "at most"' '[.writes, .bounds]'
 holds "the reason is given" 'any(.findings[]; test("the ISR is below min.insync.replicas"))' .findings
+
+# The same broker dies 2 s before the end. It stays in the ISR of all partitions, and the leader of one, until its session expires.
+sed -e '/settle:/d; /name: strict/d; s/duration: 30s/duration: 12s/; s/at: 5s/at: 10s/; s/pkill/pkill -KILL/' \
+	-e 's/acks: 1, rate/acks: 1, partitions: 3, rate/' "$tmp/stop.yaml" >"$tmp/late.yaml"
+rm -rf "$run"
+timeout 300 "$CHAOS" run --out "$run" "$tmp/late.yaml" 2>&1 | sed 's/^/# /'
+is "the final read ends, although the leader of a partition is dead" true \
+	"$(jq -s 'map(select(.type == "final")) | last.ok' "$run/events.jsonl")"
+is "and it waits for the writes that the dead follower has held back" 0 "$(jq -s '
+	(map(select(.type == "final")) | last.values) as $read | map(select(.type == "op" and .outcome == "ok" and .invoke_ns > 11e9).value |
+	select(. as $v | any($read[]; .[0] <= $v and $v <= .[1]) | not)) | length' "$run/events.jsonl")"
 finish

@@ -22,7 +22,11 @@ struct values_chunk {
 
 int64_t values__extend(const struct values *s, int64_t deadline_ns, int64_t now)
 {
-	return s->idle_timeout_ns ? now + s->idle_timeout_ns : deadline_ns;
+	if (!s->idle_timeout_ns)
+		return deadline_ns;
+	if (s->deadline_ns)
+		*s->deadline_ns = now + s->idle_timeout_ns;
+	return now + s->idle_timeout_ns;
 }
 
 int64_t values__deadline(const struct values *s, size_t before, int64_t deadline_ns, int64_t now)
@@ -182,7 +186,8 @@ int64_t values__max(const struct values *s)
 
 int values__drop_below(struct values *s, int64_t value)
 {
-	struct values kept = {.hidden = s->hidden, .idle_timeout_ns = s->idle_timeout_ns};
+	struct values kept = {
+		.hidden = s->hidden, .may_lag = s->may_lag, .idle_timeout_ns = s->idle_timeout_ns};
 	int r;
 
 	if (next(s, 0) < 0 || next(s, 0) >= value)

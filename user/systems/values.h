@@ -19,6 +19,7 @@ struct values {
 	size_t n;		   /* number of distinct values */
 	struct values *duplicates; /* those that were added more than once, or NULL */
 	const char *hidden;	   /* why the server may have more values than these, or NULL */
+	bool may_lag; /* the server shows a value only once its replicas have it, or are given up */
 	/* Each hidden value was stored after one of these. NULL: any value may be hidden. */
 	struct values *hidden_after;
 	/*
@@ -26,6 +27,7 @@ struct values {
 	 * much. 0 means one deadline for the whole list.
 	 */
 	int64_t idle_timeout_ns;
+	_Atomic int64_t *deadline_ns; /* gets each extended deadline; may be NULL */
 };
 
 /*

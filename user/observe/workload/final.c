@@ -9,7 +9,7 @@
  *   - while all lack a write, until nothing has changed for 3 s, and for at most 30 s. If a server
  *     took longer than 2 s to show its own writes during the run, it gets 1.5 times that instead;
  *   - while a queue lacks a message that the server may still hold for a connection that a client
- *     has abandoned, or a log lacks a write and hides its end, for at most 30 s;
+ *     has abandoned, or a log lacks a write and may hide its end, for at most 30 s;
  *   - while a server does not respond, for at most 10 s;
  *   - or else for the time that the experiment has as `settle`.
  * A node of a cluster cannot compare its replicas with those of other nodes. It waits 30 s for the
@@ -44,6 +44,8 @@
 #define STOP_POLL_NS (50 * NS_PER_MS)
 /* This bounds a response that never ends, and a worker that a malicious server has compromised. */
 #define READ_TIMEOUT_NS (600 * NS_PER_S)
+/* A client library may ignore its timeout, as librdkafka 2.0 does when a leader has died. */
+#define OVERDUE_NS (5 * NS_PER_S)
 /* The interval between retries to a server that does not respond yet. */
 #define RETRY_INTERVAL_NS (100 * NS_PER_MS)
 /* Servers that reject reads, as followers may, are ignored after this time. */
@@ -62,8 +64,9 @@ enum result {
 /* This is in memory shared with the worker. */
 struct read_report {
 	_Atomic int result;
-	_Atomic bool misconfigured; /* the server cannot be prepared as the experiment says */
-	_Atomic bool hidden;	    /* see values.hidden */
+	_Atomic bool misconfigured;  /* the server cannot be prepared as the experiment says */
+	_Atomic bool hidden;	     /* see values.hidden and values.may_lag */
+	_Atomic int64_t deadline_ns; /* by which a driver must have returned, or INT64_MAX */
 	_Atomic int64_t max, missing;
 	_Atomic size_t listed; /* the values, including those of earlier runs */
 	_Atomic uint64_t digest;
@@ -203,6 +206,7 @@ static struct response read_store(struct final_reader *rd)
 	if (l->object == OBJECT_BANK && resp.found && resp.value < 0)
 		rd->negative_total = resp.value;
 	store__close(s);
+	rd->report->deadline_ns = INT64_MAX;
 	if (rd->popped_fd && share_popped(rd))
 		response__error(&resp, OUTCOME_FAIL, "cannot store the popped values");
 	rd->report->listed = rd->values.n;
@@ -235,7 +239,7 @@ static void read_instance(void *arg)
 	report->max = values__max(&rd->values);
 	report->digest = values__digest(&rd->values) ^ (uint64_t)rd->negative_total;
 	report->missing = ok && rd->attempt ? ledger__missing(rd->load->ledger, &rd->values) : 0;
-	report->hidden = rd->values.hidden != NULL;
+	report->hidden = rd->values.hidden || rd->values.may_lag;
 	report->result = ok ? COMPLETE : resp.retry_elsewhere ? REJECTED : NO_RESPONSE;
 }
 
@@ -265,6 +269,12 @@ static void start_reader(struct final_reader *rd)
 
 	rd->report->result = NO_RESPONSE;
 	rd->report->max = -1;
+	/* The setup of a described system has its own timeout, and popped values must not get lost. */
+	rd->report->deadline_ns = INT64_MAX;
+	if (l->ops && !l->cfg.custom && !rd->popped_fd) {
+		rd->report->deadline_ns = rd->deadline_ns;
+		rd->values.deadline_ns = &rd->report->deadline_ns;
+	}
 	if (job.netns_fd < 0)
 		fail(rd, "its pod or container is gone");
 	else if (worker__start(&rd->worker, &job, &err))
@@ -275,15 +285,18 @@ static void end_reader(struct final_reader *rd, const _Atomic int *stop)
 {
 	const struct halt ended = {rd->worker.pidfd};
 	int64_t last = clock__now() + READ_TIMEOUT_NS;
+	bool overdue = false;
 
 	if (!rd->worker.pid)
 		return;
 	while (!halt__wait_until(&ended, clock__now() + STOP_POLL_NS) && !(stop && *stop) &&
-	       clock__now() < last)
-		;
+	       !overdue)
+		overdue = clock__now() >= last ||
+			  clock__now() - OVERDUE_NS >= rd->report->deadline_ns;
 	rd->result = (enum result)rd->report->result;
 	if (!worker__join(&rd->worker, 0) && !(stop && *stop))
-		fail(rd, "the process that read them has died");
+		fail(rd, overdue ? "no response within the timeout"
+				 : "the process that read them has died");
 }
 
 /* Sleep until @ns. Returns true if *@stop was set. */

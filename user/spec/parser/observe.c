@@ -175,7 +175,8 @@ static const struct option_def role_options[] = {
 	FIELD("partition", UINT, probe_spec, config.partition, .lo = 0, .hi = 1000000, .def = "0",
 	      .help = "With kafka and `topic`: the partition."),
 	FIELD("every", DURATION, probe_spec, config.every_ns, .lo = NS_PER_MS, .hi = 60 * NS_PER_S,
-	      .def = "20ms", .help = "Interval between requests."),
+	      .def = "20ms",
+	      .help = "Interval between requests. Their timeout is ten times that, from 100 ms to 1 s, so raise it for a distant server."),
 };
 
 /* clang-format off */

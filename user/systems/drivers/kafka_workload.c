@@ -15,7 +15,8 @@
  *
  * Each partition is read from where it ended before the run to the high watermark at the start of
  * that read. With read_committed, that means waiting for open transactions. The high watermark
- * stands still while the ISR is below its minimum, so writes with acks=1 may then be beyond it.
+ * stands still while the ISR is below its minimum, and until a dead follower has left the ISR. Writes
+ * with acks=1 may then be beyond it.
  *
  * librdkafka starts threads, which are in the network namespace of the thread that creates the
  * handle. poll() calls its callbacks in our thread, except those for sent requests and for its log.
@@ -745,6 +746,7 @@ static int read_partitions(struct kafka *k, rd_kafka_t *rk, rd_kafka_topic_t *to
 		const bool hides =
 			acks_early(k) && is_below_min_isr(k, &t->partitions[i], &min_isr);
 
+		ret->may_lag |= acks_early(k) && t->partitions[i].isr_cnt > 1;
 		k->last = NO_VALUE;
 		r = consume(k, rk, topic, t->partitions[i].id, ret, error);
 		/* A new leader tells no offsets until the high watermark reaches its epoch (KIP-207). */
