@@ -48,6 +48,22 @@ like "the report has the result" "Action promote: .redis-cli replicaof no one. r
 	"$(jq -r '.findings[]' "$tmp/good/summary.json")"
 check "and so has the page" grep -q 'Action promote' "$tmp/good/report.html"
 
+cat >"$tmp/parts.yaml" <<'END'
+apiVersion: netchaos.dev/v1alpha1
+kind: Experiment
+spec:
+  duration: 8s
+  lab: {nodes: {n1: {}, n2: {}, n3: {}}}
+  systems: [{name: db, command: "echo ${node}", leader: n1, follower: "n[23]"}]
+  faults:
+    - {name: all, at: 1s, to: {role: follower}, command: {run: "[ ${node} = n2 ] || sleep 2", sh: true}}
+    - {name: next, after: {fault: all}, to: n1, command: "true"}
+  observe: {roles: [{resource: db, system: db, endpoints: [n1, n2, n3], every: 200ms}]}
+END
+"$CHAOS" run --out "$tmp/parts" "$tmp/parts.yaml" >"$tmp/out" 2>&1
+check "an action on all followers ends with the slowest" test "$(action parts next .from_ns)" -ge "$(action parts all-n3 .to_ns)" ||
+	diag "$(cat "$tmp/out")"
+
 cat >"$tmp/bad.yaml" <<END
 apiVersion: netchaos.dev/v1alpha1
 kind: Experiment

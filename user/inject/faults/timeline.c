@@ -336,17 +336,40 @@ static int64_t ended_at(const struct timeline *tl, const struct fault_state *fs)
 }
 
 /*
- * The run time at which the fault @a->fault started or ended, if that was not before @since;
- * otherwise -1.
+ * The run time at which the fault @name ended, if that was not before @since; otherwise -1. A fault
+ * on a role has a part for each endpoint, and ends with the last of those that ran together.
  */
+static int64_t other_fault_end(const struct timeline *tl, const char *name, int64_t since)
+{
+	int64_t first = INT64_MAX, last = -1;
+
+	for (const struct fault_state *fs = tl->faults; fs->f; fs++) {
+		int64_t t;
+
+		if (!fault__has_name(fs->f, name) || fs->cleared_ns < since)
+			continue;
+		t = ended_at(tl, fs);
+		/* If only the role has moved, the window goes on. */
+		if (t < 0 || fs->last_cleared == fs->next)
+			return -1;
+		first = earlier(first, t);
+		last = later(last, t);
+	}
+	for (const struct fault_state *fs = tl->faults; fs->f; fs++)
+		if (fault__has_name(fs->f, name) && fs->active && fs->cleared_ns < since &&
+		    fs->windows->v[fs->next].start_ns < first)
+			return -1;
+	return last;
+}
+
+/* Like other_fault_end(), for the start or the end that @a waits for. */
 static int64_t other_fault_time(const struct timeline *tl, const struct after *a, int64_t since)
 {
-	for (const struct fault_state *fs = tl->faults; fs->f; fs++) {
-		int64_t t = a->after_start_ns >= 0 ? fs->started_ns : ended_at(tl, fs);
-
-		if (t >= since && fault__has_name(fs->f, a->fault))
-			return t;
-	}
+	if (a->after_start_ns < 0)
+		return other_fault_end(tl, a->fault, since);
+	for (const struct fault_state *fs = tl->faults; fs->f; fs++)
+		if (fs->started_ns >= since && fault__has_name(fs->f, a->fault))
+			return fs->started_ns;
 	return -1;
 }
 
