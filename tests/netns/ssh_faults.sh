@@ -83,7 +83,7 @@ check "the partition has healed" wait_until 60 reaches m1 m2
 "${controller[@]}" "$CHAOS" inject partition --from ssh:m1 --to ssh:m2 >"$d/inject" 2>&1 &
 pid=$!
 wait_until 60 is_partitioned m1 m2
-like "stop ends the run of a machine" ': ended; partition' "$(chaos stop --ssh m1)" || kill -TERM $pid
+like "stop ends the run of a machine" ': ended; partition.* only the counts of this machine' "$(chaos stop --ssh m1)" || kill -TERM $pid
 wait $pid
 
 chaos inject loss 100% --from ssh:m1 --to ssh:m2 --proto udp --port 9 --detach --name "counted$$" >/dev/null

@@ -54,6 +54,9 @@ static int stop_one(const struct registry_entry *s)
 		return cli__fail(EXIT_RUNTIME, &err);
 	printf("%s: ended", s->id);
 	print_effects(response);
+	if (json__text(s->info, "node", NULL) &&
+	    json_array_size(json_object_get(response, "faults")))
+		printf("; these are only the counts of this machine, and each machine of the run has its own");
 	printf("\n");
 	print_warnings(s->id, response);
 	return 0;
