@@ -82,6 +82,17 @@ for what in partition reset; do
 	eval "exec ${OLD[1]}>&-"
 	wait "$pid" 2>/dev/null
 done
+
+# Another network of this host has the same addresses, as a second lab does.
+stranger=$(ip netns exec "$A" unshare -n bash -c 'ip link add eth0 up type veth peer name eth1 && ip link set eth1 up &&
+	ip addr add 192.0.2.1/24 dev eth0 && ip link set lo up && exec python3 -c "$0" "$@"' 'import socket, subprocess, sys
+s = socket.socket()
+s.setsockopt(socket.IPPROTO_TCP, 19, 1) # TCP_REPAIR establishes it without a peer.
+s.connect(("192.0.2.2", 8080))
+s.setsockopt(socket.IPPROTO_TCP, 19, -1)
+subprocess.run(sys.argv[1:], capture_output=True)
+print(s.getsockopt(socket.SOL_SOCKET, socket.SO_ERROR))' "$CHAOS" inject reset --to "netns:$B" --connections existing --for 1s 2>&1)
+is "a reset spares a connection to the same address in another network" 0 "$stranger"
 like "--connections: a misspelt value" "did you mean .existing" \
 	"$("$CHAOS" inject loss 1% --from "netns:$A" --to "netns:$B" --connections exsting --for 1s 2>&1)"
 finish

@@ -23,6 +23,14 @@ ip netns exec "$A" nft 'add table ip nat; add chain ip nat out { type nat hook o
 serve "$B" 7
 check "the published port responds" wait_until 120 echoes "$A" 127.0.0.1 2222
 
+# No connection has used this port yet, so conntrack does not know its translation.
+ip netns exec "$A" nft 'add rule ip nat out tcp dport 2223 dnat to 10.211.7.2:7'
+out=$(ip netns exec "$A" "$CHAOS" inject delay 300ms --to 10.211.7.1:2223 -- python3 -c 'import socket, time
+start = time.monotonic()
+socket.create_connection(("10.211.7.1", 2223))
+print("delayed" if time.monotonic() - start >= 0.3 else "fast")' 2>&1)
+like "a fault on a published port hits the first connection of a command" "^0 .*delayed" "$? ${out//$'\n'/ }"
+
 # start_client NAME ADDRESS PORT: logs the time of each round trip in ms to $tmp/NAME, and exits at the first error.
 start_client()
 {

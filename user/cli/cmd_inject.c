@@ -10,6 +10,7 @@
 #include "cli/inject/run.h"
 #include "cli/listen/listen.h"
 
+#include "inject/selection/dnat.h"
 #include "lib/algo/hash.h"
 #include "lib/json.h"
 #include "lib/text.h"
@@ -47,6 +48,7 @@ struct inject_args {
 	struct inject_command command;
 	char sender[32]; /* the selector of the command */
 	bool detach, dry_run, allow_host;
+	bool probes_nat; /* see dnat__probe() */
 };
 
 /* clang-format off */
@@ -435,6 +437,9 @@ static int prepare(struct inject_args *a, struct experiment **ret, json_t **ret_
 	    !experiment__parse(INJECT_FILE, a->text, strlen(a->text), a->spec.seed, ret, &err)) {
 		(*ret)->allow_host |= a->allow_host;
 		status = a->dry_run ? 0 : cli__need_privileges(run__privileges(*ret));
+		/* A command has no connections yet from which its translations could be learned. */
+		if (!status && a->probes_nat)
+			dnat__probe(*ret, &(*ret)->faults[0]);
 		if (status || !cli__precheck(*ret, NULL, ret_no_match, &err))
 			return status;
 	}
@@ -460,6 +465,7 @@ static int add_backends(struct inject_args *a, struct experiment **e, json_t **n
 	*e = NULL;
 	free(a->text);
 	a->text = NULL;
+	a->probes_nat = false;
 	return prepare(a, e, no_match);
 }
 
@@ -496,6 +502,7 @@ static bool fork_command(struct inject_args *a, int *ret_status)
 		return false;
 	a->run.command = &a->command;
 	snprintf(a->sender, sizeof(a->sender), "tree:%d", a->command.root);
+	a->probes_nat = inject_spec__lacks_sender(&a->spec);
 	if (inject_spec__lacks_sender(&a->spec))
 		a->spec.from.v[a->spec.from.n++].text = a->sender;
 	return true;

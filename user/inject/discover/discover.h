@@ -246,6 +246,8 @@ bool snapshot__has_conntrack(void);
 /* Read the DNAT entries of each namespace from conntrack. */
 void snapshot__load_nat(struct snapshot *s);
 
+/* Returns whether socket @i of @n is an open TCP connection. Needs SNAPSHOT_TRAFFIC. */
+bool discover__is_connection(const struct discover_netns *n, size_t i);
 /*
  * Aborts the TCP connection of socket @i of @n, as `ss -K` does; the peer receives a reset. Needs
  * SNAPSHOT_TRAFFIC. Returns -EOPNOTSUPP without CONFIG_INET_DIAG_DESTROY. A connection that is

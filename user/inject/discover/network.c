@@ -469,6 +469,12 @@ static int destroy_socket(int netns, const struct discover_socket *k, uint64_t c
 	return netlink__request(nl, h, NULL, NULL);
 }
 
+bool discover__is_connection(const struct discover_netns *n, size_t i)
+{
+	return n->sockets[i].proto == DISCOVER_TCP && !n->sockets[i].listening &&
+	       n->traffic[i].state != BPF_TCP_SYN_SENT && n->traffic[i].state != BPF_TCP_TIME_WAIT;
+}
+
 int snapshot__destroy_socket(const struct snapshot *s, const struct discover_netns *n, size_t i)
 {
 	_cleanup_close_ int fd = snapshot__open_netns(s, n);

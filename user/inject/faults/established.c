@@ -5,7 +5,6 @@
 #include "lib/array.h"
 #include "lib/cleanup.h"
 
-#include <netinet/tcp.h>
 #include <string.h>
 
 struct established {
@@ -29,14 +28,11 @@ static int register_connections(struct established *set, const struct snapshot *
 {
 	for (size_t i = 0; i < s->n_netns; i++)
 		for (size_t k = 0; k < s->netns[i].n_sockets; k++) {
-			const struct discover_socket *socket = &s->netns[i].sockets[k];
-			const uint8_t state = s->netns[i].traffic[k].state;
-			struct dp_connection c = connection_of(socket);
+			struct dp_connection c = connection_of(&s->netns[i].sockets[k]);
 			uint64_t *key;
 			int r;
 
-			if (socket->listening || socket->proto != DISCOVER_TCP ||
-			    state == TCP_SYN_SENT || state == TCP_TIME_WAIT)
+			if (!discover__is_connection(&s->netns[i], k))
 				continue;
 			key = ARRAY_ADD(set->keys, set->n_keys);
 			*key = dp_fault__connection_key(&set->ctx->plan->dp.faults[set->fault], &c);

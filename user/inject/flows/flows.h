@@ -25,7 +25,10 @@
 json_t *scope_fault__explain_no_match(struct scope_run *r, const struct scope_fault *f,
 				      const struct snapshot *s, bool after_run);
 
-/* Call @fn once for each TCP connection of @s that @f of @r applies to. */
+/*
+ * Call @fn once for each TCP connection of @s that @f of @r applies to, with a socket of it that
+ * belongs to a selected namespace or process.
+ */
 typedef void flow_connection_fn(const struct discover_netns *n, size_t socket, void *arg);
 void scope_fault__connections(struct scope_run *r, const struct scope_fault *f,
 			      const struct snapshot *s, flow_connection_fn *fn, void *arg);

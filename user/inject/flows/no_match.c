@@ -173,6 +173,30 @@ static bool explain_virtual_address(struct diagnosis *d, uint32_t netns,
 	return true;
 }
 
+/*
+ * Returns whether the fault matches the connection of @client to @server, or would if a selected
+ * process of that namespace had opened it. The translation would be the same.
+ */
+static bool would_match(const struct diagnosis *d, uint8_t proto, struct flow_end client,
+			const struct flow_end *server)
+{
+	if (matches(d, d->f, proto, &client, server))
+		return true;
+	for (const struct scope_member *m = d->r->members; m < d->r->members + d->r->n_members; m++)
+		for (size_t i = 0; i < m->n_processes; i++) {
+			const struct discover_process *p =
+				snapshot__process(d->s, (pid_t)m->processes[i]);
+
+			if (!p || DISCOVER_AT(d->s->netns, p->netns) != client.netns)
+				continue;
+			client.pid = p->pid;
+			if (matches(d, d->f, proto, &client, server))
+				return true;
+			break;
+		}
+	return false;
+}
+
 static bool explain_translation(struct diagnosis *d, uint32_t netns, const struct discover_nat *x,
 				struct text *t)
 {
@@ -183,7 +207,8 @@ static bool explain_translation(struct diagnosis *d, uint32_t netns, const struc
 
 	if (matches(d, d->f, x->proto, &client, &server))
 		return explain_virtual_address(d, netns, x, &client, &orig_dst, &server, t);
-	if (client.netns == &d->s->netns[netns] && matches(d, d->f, x->proto, &client, &orig_dst)) {
+	if (client.netns == &d->s->netns[netns] && would_match(d, x->proto, client, &orig_dst) &&
+	    !would_match(d, x->proto, client, &server)) {
 		explain_dnat(d, &client, &orig_dst, &server, t);
 		return true;
 	}
@@ -425,24 +450,51 @@ json_t *scope_fault__explain_no_match(struct scope_run *r, const struct scope_fa
 		   : NULL;
 }
 
+/*
+ * Returns whether the socket of @e belongs to a member. Its address alone does not show that: another
+ * network on this host, such as that of a second lab, may use the same addresses.
+ */
+static bool is_selected(const struct scope_run *r, const struct flow_end *e)
+{
+	for (const struct scope_member *m = r->members; m < r->members + r->n_members; m++) {
+		if (scope_member__has_netns(m, e->netns->id.ino))
+			return true;
+		for (size_t i = 0; i < m->n_processes; i++)
+			if (e->pid && m->processes[i] == (uint64_t)e->pid)
+				return true;
+	}
+	return false;
+}
+
+/* If both ends are selected, that of the server stands for the connection. */
+static bool precedes(const struct snapshot *s, struct flow_socket x, struct flow_socket y)
+{
+	const bool x_accepted = s->netns[x.netns].sockets[x.socket].accepted;
+
+	if (x_accepted != s->netns[y.netns].sockets[y.socket].accepted)
+		return x_accepted;
+	return x.netns != y.netns ? x.netns < y.netns : x.socket < y.socket;
+}
+
 void scope_fault__connections(struct scope_run *r, const struct scope_fault *f,
 			      const struct snapshot *s, flow_connection_fn *fn, void *arg)
 {
 	_cleanup_(diagnosis__reset) struct diagnosis d = diagnosis__init(r, f, s);
+
 	for (uint32_t i = 0; i < s->n_netns; i++)
 		for (uint32_t k = 0; k < s->netns[i].n_sockets; k++) {
+			const struct flow_socket this_end = {i, k};
 			struct flow_socket other_end;
 			struct flow_end a, b;
 
-			if (s->netns[i].sockets[k].listening ||
-			    s->netns[i].sockets[k].proto != DISCOVER_TCP)
+			if (!discover__is_connection(&s->netns[i], k))
 				continue;
-			other_end = find_ends(&d, (struct flow_socket){i, k}, &a, &b);
-			/* This connection was already seen from its other end. */
-			if (other_end.netns != DISCOVER_NONE &&
-			    (other_end.netns < i || (other_end.netns == i && other_end.socket < k)))
+			other_end = find_ends(&d, this_end, &a, &b);
+			if (other_end.netns != DISCOVER_NONE && is_selected(r, &b) &&
+			    discover__is_connection(&s->netns[other_end.netns], other_end.socket) &&
+			    precedes(s, other_end, this_end))
 				continue;
-			if (matches(&d, f, IPPROTO_TCP, &a, &b))
+			if (is_selected(r, &a) && matches(&d, f, IPPROTO_TCP, &a, &b))
 				fn(&s->netns[i], k, arg);
 		}
 }

@@ -7,12 +7,16 @@
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 
+#include <linux/filter.h>
+#include <netdb.h>
+#include <stdio.h>
 #include <string.h>
 
 enum {
 	SCAN_INTERVAL_MS = 1000,
 	/* Conntrack tables can be large, so wait this multiple of the duration of the last scan. */
 	SCAN_COST_FACTOR = 50,
+	PROBED_PORTS_MAX = 16,
 };
 
 static struct chaos_addr *list_servers(const struct snapshot *s, size_t *ret_n)
@@ -69,4 +73,53 @@ bool dnat__scan(struct dp_plan *dp, int64_t *next_ns)
 	dp->dnat_addrs = v;
 	dp->n_dnat_addrs = n;
 	return changed;
+}
+
+static void send_syn(const struct addrinfo *to)
+{
+	struct sock_filter drop = BPF_STMT(BPF_RET | BPF_K, 0);
+	const struct sock_fprog filter = {1, &drop};
+	_cleanup_close_ int fd =
+		socket(to->ai_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
+
+	if (fd >= 0 && !setsockopt(fd, SOL_SOCKET, SO_ATTACH_FILTER, &filter, sizeof(filter)))
+		(void)!connect(fd, to->ai_addr, to->ai_addrlen);
+}
+
+static void probe_ports(const char *host, const struct port_list *ports)
+{
+	const struct addrinfo hints = {.ai_socktype = SOCK_STREAM, .ai_flags = AI_NUMERICSERV};
+
+	for (size_t i = 0; i < ports->n && i < PROBED_PORTS_MAX; i++) {
+		struct addrinfo *all;
+		char port[8];
+
+		snprintf(port, sizeof(port), "%u", ports->v[i].lo);
+		if (ports->v[i].lo != ports->v[i].hi || getaddrinfo(host, port, &hints, &all))
+			continue;
+		for (const struct addrinfo *a = all; a; a = a->ai_next)
+			send_syn(a);
+		freeaddrinfo(all);
+	}
+}
+
+void dnat__probe(const struct experiment *e, const struct fault *f)
+{
+	if (f->match.proto == IPPROTO_UDP || !snapshot__has_conntrack())
+		return;
+	for (size_t i = 0; i < f->to.n; i++) {
+		const struct endpoint *ep = experiment__endpoint(e, f->to.names[i]);
+
+		for (const struct selector *s = ep->selectors; s < ep->selectors + ep->n_selectors;
+		     s++) {
+			_cleanup_free_ char *host = NULL;
+
+			if (!selector__is_address(s) || s->proto == IPPROTO_UDP)
+				continue;
+			host = xstrndup(s->value, strcspn(s->value, "/"));
+			probe_ports(host, s->ports.n	      ? &s->ports
+					  : f->match.dports.n ? &f->match.dports
+							      : &f->match.ports);
+		}
+	}
 }

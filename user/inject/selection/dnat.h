@@ -8,11 +8,18 @@
 #define CHAOS_INJECT_DNAT_H
 
 #include "inject/datapath/dataplane.h"
+#include "spec/experiment/experiment.h"
 
 /*
  * Updates the translated addresses in @dp, and returns true if they have changed. To bound its
  * cost, it does nothing before *@next_ns (CLOCK_MONOTONIC, initially 0), which it advances.
  */
 bool dnat__scan(struct dp_plan *dp, int64_t *next_ns);
+
+/*
+ * Sends a SYN from this namespace to each single address and port in `to` of @f, so that conntrack
+ * shows whether it is translated. The handshake is not completed, so no server accepts a connection.
+ */
+void dnat__probe(const struct experiment *e, const struct fault *f);
 
 #endif
