@@ -99,8 +99,9 @@ static void test_long_record(void **state)
 	/* One more operation makes the condition true. */
 	write_op(f, OPS);
 	fclose(f);
-	assert_false(fires(guards, guards__next(guards) - 1, 10));
-	assert_true(fires(guards, guards__next(guards), 12000));
+	/* A slow first evaluation may end only now, and postpone the next one. */
+	for (int i = 0; !fires(guards, guards__next(guards), 1); i++)
+		assert_true(i < 10000);
 	assert_string_equal(journal__reason(journal), "guard: writes.acked > 20000");
 
 	result = analysis_worker__report(worker);
