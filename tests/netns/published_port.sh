@@ -31,6 +31,10 @@ socket.create_connection(("10.211.7.1", 2223))
 print("delayed" if time.monotonic() - start >= 0.3 else "fast")' 2>&1)
 like "a fault on a published port hits the first connection of a command" "^0 .*delayed" "$? ${out//$'\n'/ }"
 
+ip netns exec "$A" nft 'add rule ip nat out tcp dport 2224 dnat to 10.211.7.2:7'
+like "so does a partition" TimeoutError "$(ip netns exec "$A" "$CHAOS" inject partition --to 10.211.7.1:2224 -- \
+	python3 -c 'import socket; socket.create_connection(("10.211.7.1", 2224), 1)' 2>&1)"
+
 # start_client NAME ADDRESS PORT: logs the time of each round trip in ms to $tmp/NAME, and exits at the first error.
 start_client()
 {

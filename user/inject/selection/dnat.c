@@ -107,14 +107,16 @@ void dnat__probe(const struct experiment *e, const struct fault *f)
 {
 	if (f->match.proto == IPPROTO_UDP || !snapshot__has_conntrack())
 		return;
-	for (size_t i = 0; i < f->to.n; i++) {
-		const struct endpoint *ep = experiment__endpoint(e, f->to.names[i]);
+	for (const struct endpoint *ep = e->endpoints; ep < e->endpoints + e->n_endpoints; ep++) {
+		bool spared = false;
 
+		for (size_t i = 0; i < f->except.n; i++)
+			spared |= !strcmp(f->except.names[i], ep->name);
 		for (const struct selector *s = ep->selectors; s < ep->selectors + ep->n_selectors;
 		     s++) {
 			_cleanup_free_ char *host = NULL;
 
-			if (!selector__is_address(s) || s->proto == IPPROTO_UDP)
+			if (spared || !selector__is_address(s) || s->proto == IPPROTO_UDP)
 				continue;
 			host = xstrndup(s->value, strcspn(s->value, "/"));
 			probe_ports(host, s->ports.n	      ? &s->ports

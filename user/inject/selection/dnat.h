@@ -17,8 +17,9 @@
 bool dnat__scan(struct dp_plan *dp, int64_t *next_ns);
 
 /*
- * Sends a SYN from this namespace to each single address and port in `to` of @f, so that conntrack
- * shows whether it is translated. The handshake is not completed, so no server accepts a connection.
+ * Sends a SYN from this namespace to each single address and port of @f, the only fault of @e,
+ * so that conntrack shows whether it is translated. The handshake is not completed, so no server
+ * accepts a connection.
  */
 void dnat__probe(const struct experiment *e, const struct fault *f);
 
