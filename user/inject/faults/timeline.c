@@ -311,28 +311,34 @@ static bool leader_changed(const struct timeline *tl, struct fault_state *fs, co
 }
 
 /*
- * The run time at which @fs last ended, or -1. Each node ends an action when its own commands have
- * exited, so it has ended only once no other node is still in that occurrence.
+ * Returns the first window of @fs that has not ended everywhere, and sets @ret_ns to when the fault
+ * last ended before it, or to -1. Each node ends an action when its own commands have exited, so the
+ * slowest one counts.
  */
-static int64_t ended_at(const struct timeline *tl, const struct fault_state *fs)
+static size_t progress_of(const struct timeline *tl, const struct fault_state *fs, int64_t *ret_ns)
 {
-	int64_t t = fs->cleared_ns;
+	int64_t next = (int64_t)fs->next;
 	const json_t *node;
 	size_t i;
 
-	if (!tl->ctx->coordinated || !fs->f->command.line || t < 0)
-		return t;
-	if (!tl->actions)
-		return -1;
+	*ret_ns = fs->cleared_ns;
+	if (!tl->ctx->coordinated || !fs->f->command.line)
+		return fs->next;
+	if (!tl->actions) {
+		*ret_ns = -1;
+		return 0;
+	}
 	json_array_foreach(tl->actions, i, node) {
 		const json_t *action = json_object_get(node, fs->f->name);
+		const int64_t its_next = later(json__integer(action, "next", 0), 0);
+		const int64_t t =
+			earlier(json__integer(action, "cleared_ns", -1), tl->ctx->e->duration_ns);
 
-		if (json__integer(action, "next", 0) < (int64_t)fs->last_cleared + 1)
-			return -1;
-		t = CLAMP(json__integer(action, "cleared_ns", -1), t,
-			  later(t, tl->ctx->e->duration_ns));
+		if (its_next <= next)
+			*ret_ns = its_next < next ? t : later(*ret_ns, t);
+		next = earlier(next, its_next);
 	}
-	return t;
+	return (size_t)next;
 }
 
 /*
@@ -341,25 +347,27 @@ static int64_t ended_at(const struct timeline *tl, const struct fault_state *fs)
  */
 static int64_t other_fault_end(const struct timeline *tl, const char *name, int64_t since)
 {
-	int64_t first = INT64_MAX, last = -1;
+	int64_t first = INT64_MAX, last = -1, running_since = INT64_MAX;
 
 	for (const struct fault_state *fs = tl->faults; fs->f; fs++) {
 		int64_t t;
+		const size_t window = progress_of(tl, fs, &t);
+		/* It has ended here, but not on a slower node. */
+		const bool goes_on = fs->cleared_ns >= 0 && fs->last_cleared >= window;
 
-		if (!fault__has_name(fs->f, name) || fs->cleared_ns < since)
+		if (!fault__has_name(fs->f, name))
 			continue;
-		t = ended_at(tl, fs);
-		/* If only the role has moved, the window goes on. */
-		if (t < 0 || fs->last_cleared == fs->next)
+		/* Only its role has moved, and the window goes on. */
+		if (t >= since && fs->f->only_if.follow && fs->last_cleared == fs->next)
 			return -1;
-		first = earlier(first, t);
-		last = later(last, t);
+		if (t >= since) {
+			first = earlier(first, t);
+			last = later(last, t);
+		} else if ((fs->active || goes_on) && window < fs->windows->n) {
+			running_since = earlier(running_since, fs->windows->v[window].start_ns);
+		}
 	}
-	for (const struct fault_state *fs = tl->faults; fs->f; fs++)
-		if (fault__has_name(fs->f, name) && fs->active && fs->cleared_ns < since &&
-		    fs->windows->v[fs->next].start_ns < first)
-			return -1;
-	return last;
+	return running_since < first ? -1 : last;
 }
 
 /* Like other_fault_end(), for the start or the end that @a waits for. */

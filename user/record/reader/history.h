@@ -101,7 +101,7 @@ struct history_presence {
 
 /* One execution of the command of a fault. */
 struct history_action {
-	int node;
+	int node, host; /* host may be HISTORY_NO_HOST */
 	struct window ran;
 	const char *command;
 	const char *error;  /* NULL: it succeeded */
@@ -503,7 +503,7 @@ struct history_phase {
 
 struct history_node_event {
 	int64_t t_ns;
-	int node;
+	int node, host; /* host is set only for "server_exit", and may be HISTORY_NO_HOST */
 	const char *event, *command, *status; /* command and status may be NULL */
 	const char *output_tail;	      /* last lines of its output, or NULL */
 	/* "server_exit": the fault that terminated it; NULL: it exited by itself */

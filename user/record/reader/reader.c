@@ -569,7 +569,7 @@ static void parse_node(struct event_parser *ep, struct history *h, const json_t 
 /* A server may take this long to shut down. It is the default stop timeout of systemd. */
 #define SHUTDOWN_NS (90 * NS_PER_S)
 
-/* Returns the last action that ran on the node of @e at most @delay_ns before it, or NULL. */
+/* Returns the last action that ran on the node or the machine of @e at most @delay_ns before it, or NULL. */
 static const char *action_before(const struct history *h, const struct history_node_event *e,
 				 int64_t delay_ns)
 {
@@ -580,7 +580,8 @@ static const char *action_before(const struct history *h, const struct history_n
 		for (size_t i = 0; i < h->faults[f].n_actions; i++) {
 			const struct history_action *a = &h->faults[f].actions[i];
 
-			if (h->endpoint_of[a->node] == h->endpoint_of[e->node] &&
+			if ((h->endpoint_of[a->node] == h->endpoint_of[e->node] ||
+			     (a->host != HISTORY_NO_HOST && a->host == e->host)) &&
 			    a->ran.start_ns <= e->t_ns && a->ran.end_ns >= last_ns) {
 				last_ns = a->ran.end_ns;
 				name = h->faults[f].name;
@@ -602,6 +603,7 @@ static void attribute_exits(struct history *h)
 		{"SIGTERM", "exit status 143", SHUTDOWN_NS},
 		{"SIGINT", "exit status 130", SHUTDOWN_NS},
 		{"SIGKILL", "exit status 137", EXIT_NOTICED_NS},
+		{"", "exit status 0", EXIT_NOTICED_NS},
 	};
 
 	for (size_t k = 0; k < h->n_node_events; k++) {
@@ -623,6 +625,7 @@ static void parse_server_exit(struct event_parser *ep, struct history *h, const 
 
 	e->t_ns = ep->t_ns;
 	e->event = "server_exit";
+	e->host = event_host(ep, h);
 	e->node = event__name(ep, &ep->nodes, o, "node");
 	e->command = event__string(ep, o, "command");
 	e->output_tail = event__string(ep, o, "last");
@@ -683,6 +686,7 @@ static void parse_action(struct event_parser *ep, struct history *h, const json_
 	const int fault = event__name(ep, &ep->faults, o, "fault");
 	const struct history_action a = {
 		.node = event__name(ep, &ep->nodes, o, "node"),
+		.host = event_host(ep, h),
 		.ran = {event__int(ep, o, "from_ns"), event__int(ep, o, "to_ns")},
 		.command = event__string(ep, o, "command"),
 		.error = event__string(ep, o, "error"),

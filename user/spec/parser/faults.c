@@ -153,6 +153,18 @@ static void check_command(struct reader *r, const struct yaml_node *n, const str
 		parse_check_command(r, line->pos, f->command.line);
 	if (!yaml__get(n, "to"))
 		reader__error(r, n->pos, "`command` requires `to`, the endpoints in which it runs");
+	for (size_t i = 0; i < f->to.n; i++) {
+		const struct endpoint *ep = experiment__endpoint(r->e, f->to.names[i]);
+		bool has_addresses = false;
+
+		for (size_t k = 0; ep && k < ep->n_selectors; k++)
+			has_addresses |= !selector__machine(&ep->selectors[k]);
+		if (has_addresses && !endpoint__is_address(ep))
+			reader__error(
+				r, yaml__get(n, "to")->pos,
+				"a command cannot run for the addresses of `%s`; expected an endpoint for each single address",
+				ep->name);
+	}
 }
 
 /* In a process fault, `to` selects the processes, and the options for packets are not allowed. */
