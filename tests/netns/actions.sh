@@ -187,6 +187,34 @@ is "daemons are watched like the commands of a node" "beside SIGSEGV,exits exit 
 	diag "$(cat "$tmp/out")"
 is "a restart brings back each daemon" 0 "$(action crashes back .status)"
 
+# Each start of a server adds a line to a file of its node.
+cat >"$tmp/kills.yaml" <<'END'
+apiVersion: netchaos.dev/v1alpha1
+kind: Experiment
+spec:
+  duration: 8s
+  vars: {serve: "echo >>starts; exec sleep 1000"}
+  lab:
+    nodes:
+      supervised: {sh: true, run: "while true; do sh -c '${serve}'; done", ready: &started {command: test -e starts, within: 60s}}
+      overlap: {sh: true, run: ["${serve}", "exec tail -f /dev/null"], ready: *started}
+      wrapped: {sh: true, run: "(sh -c '${serve}' &); exec tail -f /dev/null", ready: *started}
+      shared: {sh: true, run: "mkdir once && (tail -f /dev/null &) && (sh -c '${serve}' &)", ready: *started}
+      late: {sh: true, disk: 1MB, ready: *started,
+             run: "[ ! -e starts ] || { ${serve}; }; echo >>starts; while sync starts; do sleep 0.05; done; until sync starts; do sleep 0.05; done; sleep 1; exit 1"}
+  faults:
+    - {name: once, at: 1s, for: 1s, to: [supervised, wrapped, shared, overlap], kill: sleep}
+    - {name: long, at: 500ms, for: 7500ms, to: overlap, kill: tail}
+    - {name: errors, at: 1s, for: 1s, to: late, disk: errors}
+    - {name: count, at: 6s, to: [supervised, overlap, late], command: "grep -c ^ ${dir}/starts"}
+END
+"$CHAOS" run --out "$tmp/kills" "$tmp/kills.yaml" >"$tmp/out" 2>&1
+is "a server is restarted once: by its supervisor, beside a longer kill, and if it exits after its disk fault" \
+	"late 2,overlap 2,supervised 2," "$(action kills count '"\(.node) \(.output)"' | sort | tr '\n' ,)" || diag "$(cat "$tmp/out")"
+is "none has crashed" 0 "$(jq .servers.crashed "$tmp/kills/summary.json")"
+like "a daemon that cannot be restarted is an impairment" "not restarted on shared.*not restarted on wrapped" \
+	"$(jq -r 'select(.type == "impairment").text' "$tmp/kills/events.jsonl" | sort | tr '\n' ' ')"
+
 # The daemon writes more than a pipe holds, once the run has ended.
 cat >"$tmp/server" <<END
 timeout 120 sh -c 'until [ -e $tmp/ended ]; do sleep 0.1; done'

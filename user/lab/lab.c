@@ -46,12 +46,16 @@
 /* A server that replaces a killed one may start this long before the exit of that one is known. */
 #define REPLACEMENT_NS (100 * NS_PER_MS)
 
+/* A server whose disk has failed may take this long to give up. PostgreSQL waits 5 s for its children. */
+#define LATE_EXIT_NS (10 * NS_PER_S)
+
 /* A process of a node that the init has adopted. */
 struct lab_daemon {
 	struct lab_command c;	    /* its text is the name of the process; its log is borrowed */
 	struct lab_command *origin; /* the command of `run` that it descends from, or NULL */
 	int64_t started_ns, adopted_ns; /* CLOCK_BOOTTIME */
-	bool is_worker;			/* it is an orphan because its server has died */
+	const char *lost_by; /* the fault that has terminated it, if it may not have come back */
+	bool is_worker;	     /* it is an orphan because its server has died */
 };
 
 struct lab {
@@ -117,10 +121,32 @@ const char *lab__lookup(const struct lab *lab, const char *node, const char *nam
 
 /* --- commands and their exits ----------------------------------------------------------------- */
 
-/* Returns the fault that explains an exit of @c now, or NULL. */
-static const char *terminated_by(const struct lab_command *c)
+/* Returns the latest active fault that has terminated @c, or NULL. */
+static const char *killed_by(const struct lab_command *c)
 {
-	return c->node->fault ?: c->hit_by ?: c->node->disk_fault;
+	for (size_t i = c->node->n_terminations; i-- > 0;) {
+		const struct termination *t = &c->node->terminations[i];
+
+		if (!t->comm || !strcmp(t->comm, c->hit_name ?: ""))
+			return t->fault;
+	}
+	return NULL;
+}
+
+/* Returns the disk fault that may make @c exit now, or NULL. */
+static const char *disk_fault_of(const struct lab_command *c)
+{
+	const struct running_node *n = c->node;
+
+	return n->disk_fault
+		       ?: clock__now() - n->disk_restored_ns < LATE_EXIT_NS ? c->late_fault
+									    : NULL;
+}
+
+/* Returns the fault that explains an exit of @c with @status now, or NULL. */
+static const char *terminated_by(const struct lab_command *c, int status)
+{
+	return killed_by(c) ?: status || c->node->disk_fault ? disk_fault_of(c) : NULL;
 }
 
 /* The workers of a server become orphans just before its exit is reported, or after that. */
@@ -139,7 +165,7 @@ static void record_exit(struct lab *lab, struct lab_command *c, int status)
 
 	c->running = false;
 	c->status = status;
-	c->fault = terminated_by(c);
+	c->fault = terminated_by(c, status);
 	c->unreported = true;
 	/* A server may well abort if its disk fails, but no kill or restart makes it crash. */
 	c->exit = (struct lab_exit){.node = n->spec->name,
@@ -148,7 +174,8 @@ static void record_exit(struct lab *lab, struct lab_command *c, int status)
 				    .pid = c->id.pid,
 				    .status = status,
 				    .before_ready = !lab->ready,
-				    .fault = process__crashed(status) ? n->disk_fault : c->fault};
+				    .fault = process__crashed(status) ? disk_fault_of(c) : c->fault ?: c->rerun_by,
+				    .is_late = c->fault && !killed_by(c) && !n->disk_fault};
 	(void)!write(lab->event, &one, sizeof(one));
 	if (!status)
 		return;
@@ -193,6 +220,9 @@ static void add_daemon(struct lab *lab, struct running_node *n, const struct lab
 		.adopted_ns = clock__boottime(),
 	};
 	d->is_worker = is_worker(d);
+	for (size_t i = 0; i < lab->n_daemons; i++)
+		if (lab->daemons[i]->c.node == n && !strcmp(lab->daemons[i]->c.text, p->comm))
+			lab->daemons[i]->lost_by = NULL;
 	for (size_t i = 0; i < lab->n_actions; i++)
 		if (lab->actions[i]->mounts == p->id.mounts)
 			d->c.log = lab->actions[i]->log;
@@ -200,7 +230,7 @@ static void add_daemon(struct lab *lab, struct running_node *n, const struct lab
 		if (c->id.mounts == p->id.mounts) {
 			d->origin = c;
 			d->c.log = c->log;
-			d->c.hit_by = c->running ? c->hit_by : NULL;
+			d->c.hit_name = c->running ? c->hit_name : NULL;
 		}
 	*ARRAY_ADD(lab->daemons, lab->n_daemons) = d;
 }
@@ -233,15 +263,34 @@ static bool has_daemon(const struct lab *lab, const struct lab_command *c)
 	return false;
 }
 
+/* Returns the command that brings @d back if it is run again, or NULL. */
+static struct lab_command *command_for(const struct lab_daemon *d)
+{
+	const struct running_node *n = d->c.node;
+
+	if (d->origin)
+		return d->origin->running ? NULL : d->origin;
+	/* An action may have replaced a command by a daemon. */
+	for (struct lab_command *c = n->commands; c < n->commands + n->spec->n_run; c++)
+		if (!c->running && c->met_action && strstr(c->text, d->c.text))
+			return c;
+	return NULL;
+}
+
 /* Only a failure is reported, because a daemon may just as well be a job that has finished. */
 static void record_daemon_exit(struct lab *lab, struct lab_daemon *d, int status)
 {
 	const bool is_server = !d->is_worker && clock__boottime() - d->adopted_ns >= DAEMON_MIN_NS;
+	const char *fault = terminated_by(&d->c, status);
+	struct lab_command *c = fault ? command_for(d) : NULL;
 
 	d->c.running = false;
-	/* Its command is run again when the fault ends. */
-	if (d->origin && !d->origin->running && !d->origin->fault)
-		d->origin->fault = terminated_by(&d->c);
+	if (c && !c->fault) {
+		c->fault = fault;
+		c->hit_name = d->c.hit_name;
+	}
+	/* A command that also starts other daemons may fail while those run. */
+	d->lost_by = (!c || has_daemon(lab, c)) && d->c.hit_name && !d->is_worker ? fault : NULL;
 	if (process__crashed(status) || (status && is_server))
 		record_exit(lab, &d->c, status);
 }
@@ -316,6 +365,7 @@ static int run_command(struct lab *lab, const struct spawn *s, struct lab_comman
 	c->id = id;
 	c->running = !r;
 	c->met_action = false;
+	c->hit_name = c->late_fault = c->rerun_by = NULL;
 	return r;
 }
 
@@ -397,6 +447,8 @@ int lab__start_action(struct lab *lab, const char *node, char *const *argv,
 		return r;
 	for (size_t k = 0; k < n->spec->n_run; k++)
 		n->commands[k].met_action |= n->commands[k].running;
+	for (size_t k = 0; k < n->n_terminations; k++)
+		n->terminations[k].met_action = true;
 	a = xmalloc(sizeof(*a));
 	*a = (struct lab_action){.log = TAKE_PTR(log),
 				 .ns_pid = c.id.ns_pid,
@@ -505,50 +557,68 @@ int lab__kill(struct lab *lab, const char *node, const char *comm, int sig)
 	return n ? procs__kill(&lab->pidns, &n->id, comm, sig) : -ENOENT;
 }
 
-/* Marks the servers of @n that have a process named @comm. The exit of any other is its own. */
-static void mark_hit(struct lab *lab, const struct running_node *n, const char *comm,
-		     const char *fault)
+/* Marks the servers that have one of the processes of @t. The exit of any other is its own. */
+static void mark_hit(struct lab *lab, const struct termination *t)
 {
-	_cleanup_free_ pid_t *pids = NULL;
-	const size_t count = procs__ancestors(&lab->pidns, &n->id, comm, &pids);
 	struct lab_command *c;
 
-	for (size_t i = 0; (c = server_at(lab, i)); i++)
-		for (size_t k = 0; k < count; k++)
-			if (c->running && c->id.pid == pids[k])
-				c->hit_by = fault;
+	for (size_t k = 0; k < t->n_pids; k++) {
+		const pid_t pid = procs__ancestor(&lab->pidns, t->pids[k]);
+
+		for (size_t i = 0; (c = server_at(lab, i)); i++)
+			if (c->running && c->id.pid == pid)
+				c->hit_name = t->comm;
+	}
 	/* A command may wait for its daemon. */
 	for (size_t i = 0; i < lab->n_daemons; i++) {
 		struct lab_daemon *d = lab->daemons[i];
 
-		if (d->c.running && d->c.hit_by == fault && d->origin && d->origin->running)
-			d->origin->hit_by = fault;
+		if (d->c.running && d->c.hit_name == t->comm && d->origin && d->origin->running)
+			d->origin->hit_name = t->comm;
 	}
 }
 
 int lab__terminate(struct lab *lab, const char *node, const char *comm, int sig, const char *fault)
 {
 	struct running_node *n = lab_nodes__find(lab->nodes, node);
+	struct termination *t;
 
 	collect_exits(lab);
 	lab__find_daemons(lab);
 	if (!n)
 		return -ENOENT;
-	n->n_faults++;
-	if (comm)
-		mark_hit(lab, n, comm, fault);
-	else
-		n->fault = fault;
+	t = ARRAY_ADD(n->terminations, n->n_terminations);
+	*t = (struct termination){fault, comm};
+	if (comm) {
+		t->n_pids = procs__find(&lab->pidns, &n->id, comm, &t->pids);
+		mark_hit(lab, t);
+	}
 	return lab__kill(lab, node, comm, sig);
 }
 
-/* Wait until no process named @comm runs on @n, and the init has reported their exits. */
-static int wait_terminated(struct lab *lab, const struct running_node *n, const char *comm)
+/* Kills what is left of the processes of @t, and returns whether anything was. */
+static bool kill_rest(struct lab *lab, const struct running_node *n, const struct termination *t)
+{
+	_cleanup_free_ pid_t *now = NULL;
+	bool any = false;
+
+	if (!t->comm)
+		return procs__kill(&lab->pidns, &n->id, NULL, SIGKILL);
+	/* A supervisor or an action may have started others with the same name since. */
+	for (size_t i = procs__find(&lab->pidns, &n->id, t->comm, &now); i-- > 0;)
+		for (size_t k = 0; k < t->n_pids; k++)
+			any |= now[i] == t->pids[k] && !kill(now[i], SIGKILL);
+	return any;
+}
+
+/* Wait until the processes of @t are gone, and the init has reported their exits. */
+static int wait_terminated(struct lab *lab, const struct running_node *n,
+			   const struct termination *t)
 {
 	int64_t until = clock__now() + KILL_NS;
 
 	for (;;) {
-		bool remaining = procs__kill(&lab->pidns, &n->id, comm, SIGKILL) != 0;
+		bool remaining = kill_rest(lab, n, t);
 		const struct lab_command *c;
 
 		collect_exits(lab);
@@ -562,8 +632,12 @@ static int wait_terminated(struct lab *lab, const struct running_node *n, const 
 	}
 }
 
-/* Restart the commands that a fault has terminated. Returns how many, or a negative errno. */
-static int restart_terminated(struct lab *lab, struct running_node *n, struct error *err)
+/*
+ * Restart the commands that a fault has terminated, except those that were hit by the name
+ * @replaced, which may be NULL. Returns how many, or a negative errno.
+ */
+static int restart_terminated(struct lab *lab, struct running_node *n, const char *replaced,
+			      struct error *err)
 {
 	/* A daemon of an action may have replaced a command, which returns as after a reboot. */
 	const bool is_empty = !lab__kill(lab, n->spec->name, NULL, 0);
@@ -571,27 +645,33 @@ static int restart_terminated(struct lab *lab, struct running_node *n, struct er
 	struct lab_command *server;
 	bool any_running = false;
 
-	n->fault = NULL;
-	for (size_t i = 0; (server = server_at(lab, i)); i++)
-		if (server->node == n)
-			server->hit_by = NULL;
 	for (size_t k = 0; k < n->spec->n_run; k++) {
 		struct lab_command *c = &n->commands[k];
+		const bool is_replaced = replaced && !strcmp(c->hit_name ?: "", replaced);
 
-		if (!c->running && (c->fault || (c->met_action && is_empty))) {
+		if (killed_by(c))
+			continue;
+		c->met_action |= is_replaced && !c->running;
+		if (!c->running && !is_replaced && (c->fault || (c->met_action && is_empty))) {
+			const char *rerun_by = has_daemon(lab, c) ? c->fault : NULL;
+
 			r = start_command(lab, c, err);
 			if (r)
 				return r;
+			c->rerun_by = rerun_by;
 			started++;
 		}
 		c->fault = NULL;
 		any_running |= c->running;
 	}
+	for (size_t i = 0; (server = server_at(lab, i)); i++)
+		if (server->node == n && !killed_by(server))
+			server->hit_name = NULL;
 	/*
 	 * If no command is running, daemons may still be. If there are none either, rerun the last
 	 * command.
 	 */
-	if (!any_running && n->spec->n_run && is_empty) {
+	if (!any_running && n->spec->n_run && is_empty && !n->n_terminations) {
 		r = start_command(lab, &n->commands[n->spec->n_run - 1], err);
 		if (r)
 			return r;
@@ -603,21 +683,46 @@ static int restart_terminated(struct lab *lab, struct running_node *n, struct er
 int lab__restart(struct lab *lab, const char *node, const char *comm, struct error *err)
 {
 	struct running_node *n = lab_nodes__find(lab->nodes, node);
+	struct termination *t = NULL;
+	bool is_replaced;
 	int r;
 
-	if (n && n->n_faults && --n->n_faults)
-		return 0;
-	r = n ? wait_terminated(lab, n, comm) : -ENOENT;
+	for (size_t i = n ? n->n_terminations : 0; i-- > 0;)
+		if (!strcmp(n->terminations[i].comm ?: "", comm ?: ""))
+			t = &n->terminations[i];
+	if (!t)
+		return err__set(err, -ENOENT, "%s: nothing was terminated there", node);
+	r = wait_terminated(lab, n, t);
+	/* If an action has restarted the processes, a second instance would fail. */
+	is_replaced = comm && t->met_action && lab__kill(lab, node, comm, 0) > 0;
+	free(t->pids);
+	n->n_terminations--;
+	memmove(t, t + 1, (size_t)(n->terminations + n->n_terminations - t) * sizeof(*t));
 	if (r)
 		return err__set(err, r, "%s: its processes do not exit: %s", node, strerror(-r));
-	r = restart_terminated(lab, n, err);
+	r = restart_terminated(lab, n, is_replaced ? comm : NULL, err);
 	return r < 0 ? r : 0;
+}
+
+const char *lab__next_not_restarted(struct lab *lab, const char **ret_node, const char **ret_comm)
+{
+	for (size_t i = 0; i < lab->n_daemons; i++) {
+		struct lab_daemon *d = lab->daemons[i];
+		const char *fault = TAKE_PTR(d->lost_by);
+
+		*ret_node = d->c.node->spec->name;
+		*ret_comm = d->c.text;
+		if (fault && !d->c.node->n_terminations && !lab__kill(lab, *ret_node, *ret_comm, 0))
+			return fault;
+	}
+	return NULL;
 }
 
 int lab__fail_disk(struct lab *lab, const char *node, const char *fault, struct error *err)
 {
 	const uint32_t failing = fault != NULL;
 	struct running_node *n = lab_nodes__find(lab->nodes, node);
+	struct lab_command *c;
 
 	if (!n || !n->disk)
 		return err__set(err, -ENOENT, "%s has no disk that can fail", node);
@@ -628,9 +733,14 @@ int lab__fail_disk(struct lab *lab, const char *node, const char *fault, struct 
 	collect_exits(lab);
 	if (pwrite(n->disk, &failing, sizeof(failing), offsetof(struct disk_page, failing)) < 0)
 		return err__set(err, -errno, "%s: %s", node, strerror(errno));
+	if (!fault && n->disk_fault && lab__count_syncs(lab, node, true)) {
+		n->disk_restored_ns = clock__now();
+		for (size_t i = 0; (c = server_at(lab, i)); i++)
+			if (c->node == n && c->running)
+				c->late_fault = n->disk_fault;
+	}
 	n->disk_fault = fault;
-	/* If another fault has terminated the processes, they are restarted when that one ends. */
-	return fault || n->n_faults ? 0 : restart_terminated(lab, n, err);
+	return fault ? 0 : restart_terminated(lab, n, NULL, err);
 }
 
 int lab__slow_disk(struct lab *lab, const char *node, int64_t latency_ns)

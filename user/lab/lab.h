@@ -78,6 +78,7 @@ struct lab_exit {
 	int status;	   /* as from waitpid */
 	bool before_ready; /* it exited while the lab was starting, as setup commands do */
 	const char *fault; /* the fault that terminated it, or NULL */
+	bool is_late; /* that disk fault has ended, and lab__fail_disk() with NULL restarts it now */
 };
 
 /*
@@ -126,13 +127,18 @@ bool lab__is_target(const struct experiment *e, const struct fault *f, const cha
 int lab__kill(struct lab *lab, const char *node, const char *comm, int sig);
 
 /*
- * Like lab__kill(), for signals that terminate. Commands of the node that exit before
- * lab__restart() are attributed to @fault, a string that must outlive the lab.
+ * Like lab__kill(), for signals that terminate. The servers that it hits, and that exit before
+ * lab__restart(), are attributed to @fault. That string and @comm must outlive the lab.
  */
 int lab__terminate(struct lab *lab, const char *node, const char *comm, int sig, const char *fault);
 /*
- * Kill what is left of these processes, and restart the commands that have exited. If several
- * faults have terminated processes of the node, only the last call does so.
+ * Finds a daemon that a fault has terminated, that no command could bring back, and whose name no
+ * process of its node has now. Returns that fault, or NULL if there is no further one.
+ */
+const char *lab__next_not_restarted(struct lab *lab, const char **ret_node, const char **ret_comm);
+/*
+ * Ends a lab__terminate() with the same @comm: kills what is left of its processes, and restarts the
+ * commands that have exited, except those that another active fault has terminated too.
  */
 int lab__restart(struct lab *lab, const char *node, const char *comm, struct error *err);
 

@@ -92,6 +92,9 @@ void lab_nodes__free(struct lab_nodes *nodes)
 		if (n->disk)
 			close(n->disk);
 		free(n->dir);
+		for (size_t k = 0; k < n->n_terminations; k++)
+			free(n->terminations[k].pids);
+		free(n->terminations);
 	}
 	free(nodes->v);
 	free(nodes->commands);

@@ -28,8 +28,21 @@ struct lab_command {
 	off_t discarded;	/* bytes of its log that were discarded */
 	struct lab_exit exit;	/* the last one */
 	const char *fault;	/* the fault that terminated it, until it is restarted */
-	const char *hit_by; /* the active fault that has signalled one of its processes by name */
-	int status;	    /* exit status, as from waitpid */
+	const char *
+		hit_name; /* a fault has signalled a process of it by this name, until it is restarted */
+	const char *late_fault; /* it has outlived this disk fault, which may yet make it exit */
+	const char
+		*rerun_by; /* this fault has run it again while a daemon of it was still running */
+	int status;	   /* exit status, as from waitpid */
+};
+
+/* An active fault that has terminated processes of a node. */
+struct termination {
+	const char *fault;
+	const char *comm; /* the name of the processes; NULL: all */
+	pid_t *pids;	  /* with @comm: those that were signalled */
+	size_t n_pids;
+	bool met_action; /* an action has begun on the node since */
 };
 
 struct running_node {
@@ -45,8 +58,9 @@ struct running_node {
 	char **env;	    /* spec->env, expanded and NULL-terminated */
 	char *clock_env[3]; /* variables for its clock, NULL-terminated */
 	struct netns_id id;
-	const char *fault; /* the latest active fault that terminates all its processes, or NULL */
-	unsigned int n_faults; /* the active faults that terminate any of them */
+	struct termination *terminations; /* the active ones, oldest first */
+	size_t n_terminations;
+	int64_t disk_restored_ns; /* CLOCK_MONOTONIC: when its disk last stopped failing */
 	int64_t died_ns; /* CLOCK_BOOTTIME: when one of its servers last failed or was killed, or 0 */
 	const char *disk_fault;	      /* the active fault that makes its disk fail, or NULL */
 	struct lab_command *commands; /* spec->n_run elements of lab_nodes.commands */

@@ -202,16 +202,21 @@ int procs__kill(const struct pidns *ns, const struct netns_id *netns, const char
 	return (int)k.n_seen;
 }
 
-size_t procs__ancestors(const struct pidns *ns, const struct netns_id *netns, const char *comm,
-			pid_t **ret)
+size_t procs__find(const struct pidns *ns, const struct netns_id *netns, const char *comm,
+		   pid_t **ret)
 {
-	_cleanup_close_ int proc = open("/proc", O_PATH | O_CLOEXEC);
 	struct kill_state k = {.netns = netns, .comm = comm};
 
 	procs__each(ns, kill_one, &k);
-	for (size_t i = 0; i < k.n_seen; i++)
-		for (pid_t parent; (parent = parent_of(proc, k.seen[i])) > 0 && parent != ns->init;)
-			k.seen[i] = parent;
 	*ret = k.seen;
 	return k.n_seen;
+}
+
+pid_t procs__ancestor(const struct pidns *ns, pid_t pid)
+{
+	_cleanup_close_ int proc = open("/proc", O_PATH | O_CLOEXEC);
+
+	for (pid_t parent; (parent = parent_of(proc, pid)) > 0 && parent != ns->init;)
+		pid = parent;
+	return pid;
 }

@@ -82,6 +82,22 @@ static void record_server_exit(struct journal *j, const struct lab_exit *x)
 	journal__event(j, EVENT_SERVER_EXIT, journal__now(j), o);
 }
 
+/* The disk fault that has made the server exit is over, so nothing else would restart it. */
+static void restart_late(struct lab *lab, struct journal *j, const struct lab_exit *x)
+{
+	struct error err = {0};
+	const int started = lab__fail_disk(lab, x->node, NULL, &err);
+
+	if (started < 0)
+		journal__impair_now(j, IMPAIRMENT_FAULT_FAILED, x->fault, "%s: not restarted: %s",
+				    x->fault, err.msg);
+	if (started <= 0)
+		return;
+	record_node(j, x->node, "started");
+	journal__log(j, journal__now(j), "%s: restarted, because %s has made it exit", x->node,
+		     x->fault);
+}
+
 void lab_events__record_exits(struct lab *lab, struct journal *j, struct observer *observer)
 {
 	struct lab_exit x;
@@ -100,7 +116,20 @@ void lab_events__record_exits(struct lab *lab, struct journal *j, struct observe
 			     exit_text);
 		if (!x.fault)
 			observer__node_exited(observer, x.node);
+		if (x.is_late)
+			restart_late(lab, j, &x);
 	}
+}
+
+void lab_events__check_restarts(struct lab *lab, struct journal *j)
+{
+	const char *fault, *node, *comm;
+
+	while (lab && (fault = lab__next_not_restarted(lab, &node, &comm)))
+		journal__impair_now(
+			j, IMPAIRMENT_FAULT_FAILED, fault,
+			"%s: %s was not restarted on %s, because no command of `run` starts it alone; give it one of its own",
+			fault, comm, node);
 }
 
 void lab_events__rotate_logs(struct lab *lab, struct journal *j)
