@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/*
- * lab.c: creates a lab, supervises its servers, applies process, clock and disk faults, and tears
- * it down.
- */
+/* lab.c: creates a lab, waits until it is ready, applies clock and disk faults, and tears it down. */
 #include "lab/lab.h"
 
 #include "clock_so.h"
@@ -12,11 +9,11 @@
 #include "lab/network.h"
 #include "lab/nodes.h"
 #include "lab/procs.h"
+#include "lab/servers.h"
 #include "lib/array.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 #include "lib/os/environment.h"
-#include "lib/os/process.h"
 #include "lib/os/resolver.h"
 #include "lib/os/wait.h"
 #include "lib/os/worker.h"
@@ -39,44 +36,6 @@
 
 /* How long servers get to exit after SIGTERM. */
 #define GRACE_NS (1 * NS_PER_S)
-/* How long processes get to exit after SIGKILL. */
-#define KILL_NS (2 * NS_PER_S)
-/* An orphan that lives for less than this is taken for a helper of its parent. */
-#define DAEMON_MIN_NS (1 * NS_PER_S)
-/* A server that replaces a killed one may start this long before the exit of that one is known. */
-#define REPLACEMENT_NS (100 * NS_PER_MS)
-
-/* A server whose disk has failed may take this long to give up. PostgreSQL waits 5 s for its children. */
-#define LATE_EXIT_NS (10 * NS_PER_S)
-
-/* A process of a node that the init has adopted. */
-struct lab_daemon {
-	struct lab_command c;	    /* its text is the name of the process; its log is borrowed */
-	struct lab_command *origin; /* the command of `run` that it descends from, or NULL */
-	int64_t started_ns, adopted_ns; /* CLOCK_BOOTTIME */
-	const char *lost_by; /* the fault that has terminated it, if it may not have come back */
-	bool is_worker;	     /* it is an orphan because its server has died */
-};
-
-struct lab {
-	const struct experiment *e; /* borrowed */
-	struct lab_nodes *nodes;
-	int bridge_netns;
-	struct pidns pidns;
-	pid_t redactor; /* removes the secrets from the files if chaos is killed; 0: none */
-	bool ready;	/* all nodes were ready */
-	bool lost;	/* the init has died, and with it all processes */
-	int epoll;	/* watches the socket to the init, and @event */
-	int event;	/* an eventfd that is set while there is an unreported exit */
-	struct lab_action **actions;
-	size_t n_actions;
-	struct lab_daemon **daemons;
-	size_t n_daemons;
-	char *children; /* procs__list_children() when the daemons were last looked for */
-	lab_progress_fn *progress;
-	void *progress_arg;
-};
-
 int lab__netns(const struct lab *lab, const char *node)
 {
 	const struct running_node *n = lab_nodes__find(lab->nodes, node);
@@ -119,387 +78,7 @@ const char *lab__lookup(const struct lab *lab, const char *node, const char *nam
 	return lab_nodes__lookup(lab->nodes, node, name);
 }
 
-/* --- commands and their exits ----------------------------------------------------------------- */
-
-/* Returns the latest active fault that has terminated @c, or NULL. */
-static const char *killed_by(const struct lab_command *c)
-{
-	for (size_t i = c->node->n_terminations; i-- > 0;) {
-		const struct termination *t = &c->node->terminations[i];
-
-		if (!t->comm || !strcmp(t->comm, c->hit_name ?: ""))
-			return t->fault;
-	}
-	return NULL;
-}
-
-/* Returns the disk fault that may make @c exit now, or NULL. */
-static const char *disk_fault_of(const struct lab_command *c)
-{
-	const struct running_node *n = c->node;
-
-	return n->disk_fault
-		       ?: clock__now() - n->disk_restored_ns < LATE_EXIT_NS ? c->late_fault
-									    : NULL;
-}
-
-/* Returns the fault that explains an exit of @c with @status now, or NULL. */
-static const char *terminated_by(const struct lab_command *c, int status)
-{
-	return killed_by(c) ?: status || c->node->disk_fault ? disk_fault_of(c) : NULL;
-}
-
-/* The workers of a server become orphans just before its exit is reported, or after that. */
-static bool is_worker(const struct lab_daemon *d)
-{
-	const int64_t since_ns = d->c.node->died_ns - REPLACEMENT_NS;
-
-	return d->started_ns < since_ns && d->adopted_ns >= since_ns &&
-	       d->adopted_ns < since_ns + DAEMON_MIN_NS;
-}
-
-static void record_exit(struct lab *lab, struct lab_command *c, int status)
-{
-	struct running_node *n = c->node;
-	uint64_t one = 1;
-
-	c->running = false;
-	c->status = status;
-	c->fault = terminated_by(c, status);
-	c->unreported = true;
-	/* A server may well abort if its disk fails, but no kill or restart makes it crash. */
-	c->exit = (struct lab_exit){.node = n->spec->name,
-				    .command = c->text,
-				    .log = c->log,
-				    .pid = c->id.pid,
-				    .status = status,
-				    .before_ready = !lab->ready,
-				    .fault = process__crashed(status) ? disk_fault_of(c) : c->fault ?: c->rerun_by,
-				    .is_late = c->fault && !killed_by(c) && !n->disk_fault};
-	(void)!write(lab->event, &one, sizeof(one));
-	if (!status)
-		return;
-	n->died_ns = clock__boottime();
-	for (size_t i = 0; i < lab->n_daemons; i++)
-		lab->daemons[i]->is_worker |= is_worker(lab->daemons[i]);
-}
-
-/* Returns the commands of `run` and then the daemons, or NULL after the last. */
-static struct lab_command *server_at(const struct lab *lab, size_t i)
-{
-	if (i < lab->nodes->n_commands)
-		return &lab->nodes->commands[i];
-	i -= lab->nodes->n_commands;
-	return i < lab->n_daemons ? &lab->daemons[i]->c : NULL;
-}
-
-static bool is_known(const struct lab *lab, const struct running_node *n, pid_t ns_pid)
-{
-	const struct lab_command *c;
-
-	for (size_t i = 0; (c = server_at(lab, i)); i++)
-		if (c->running && c->id.ns_pid == ns_pid)
-			return true;
-	for (size_t i = 0; i < lab->n_actions; i++)
-		if (lab->actions[i]->running && lab->actions[i]->ns_pid == ns_pid)
-			return true;
-	return n->ready.id.ns_pid == ns_pid;
-}
-
-static void add_daemon(struct lab *lab, struct running_node *n, const struct lab_process *p)
-{
-	struct lab_daemon *d = xmalloc(sizeof(*d));
-
-	*d = (struct lab_daemon){
-		.c = {.node = n,
-		      .text = xstrdup(p->comm),
-		      .log = (char *)"",
-		      .id = p->id,
-		      .running = true},
-		.started_ns = p->started_ns,
-		.adopted_ns = clock__boottime(),
-	};
-	d->is_worker = is_worker(d);
-	for (size_t i = 0; i < lab->n_daemons; i++)
-		if (lab->daemons[i]->c.node == n && !strcmp(lab->daemons[i]->c.text, p->comm))
-			lab->daemons[i]->lost_by = NULL;
-	for (size_t i = 0; i < lab->n_actions; i++)
-		if (lab->actions[i]->mounts == p->id.mounts)
-			d->c.log = lab->actions[i]->log;
-	for (struct lab_command *c = n->commands; c < n->commands + n->spec->n_run; c++)
-		if (c->id.mounts == p->id.mounts) {
-			d->origin = c;
-			d->c.log = c->log;
-			d->c.hit_name = c->running ? c->hit_name : NULL;
-		}
-	*ARRAY_ADD(lab->daemons, lab->n_daemons) = d;
-}
-
-void lab__find_daemons(struct lab *lab)
-{
-	_cleanup_free_ char *before = lab->children;
-	_cleanup_free_ struct lab_process *v = NULL;
-	size_t count;
-
-	lab->children = procs__list_children(&lab->pidns);
-	if (lab->lost || (before && lab->children && !strcmp(before, lab->children)))
-		return;
-	count = procs__children(&lab->pidns, &v);
-	for (size_t i = 0; i < count; i++) {
-		const char *name = lab__node_of(lab, &v[i].netns);
-		struct running_node *n = name ? lab_nodes__find(lab->nodes, name) : NULL;
-
-		if (n && !is_known(lab, n, v[i].id.ns_pid))
-			add_daemon(lab, n, &v[i]);
-	}
-}
-
-static bool has_daemon(const struct lab *lab, const struct lab_command *c)
-{
-	for (size_t i = 0; i < lab->n_daemons; i++)
-		if (lab->daemons[i]->origin == c && lab->daemons[i]->c.running &&
-		    lab->daemons[i]->c.id.mounts == c->id.mounts)
-			return true;
-	return false;
-}
-
-/* Returns the command that brings @d back if it is run again, or NULL. */
-static struct lab_command *command_for(const struct lab_daemon *d)
-{
-	const struct running_node *n = d->c.node;
-
-	if (d->origin)
-		return d->origin->running ? NULL : d->origin;
-	/* An action may have replaced a command by a daemon. */
-	for (struct lab_command *c = n->commands; c < n->commands + n->spec->n_run; c++)
-		if (!c->running && c->met_action && strstr(c->text, d->c.text))
-			return c;
-	return NULL;
-}
-
-/* Only a failure is reported, because a daemon may just as well be a job that has finished. */
-static void record_daemon_exit(struct lab *lab, struct lab_daemon *d, int status)
-{
-	const bool is_server = !d->is_worker && clock__boottime() - d->adopted_ns >= DAEMON_MIN_NS;
-	const char *fault = terminated_by(&d->c, status);
-	struct lab_command *c = fault ? command_for(d) : NULL;
-
-	d->c.running = false;
-	if (c && !c->fault) {
-		c->fault = fault;
-		c->hit_name = d->c.hit_name;
-	}
-	/* A command that also starts other daemons may fail while those run. */
-	d->lost_by = (!c || has_daemon(lab, c)) && d->c.hit_name && !d->is_worker ? fault : NULL;
-	if (process__crashed(status) || (status && is_server))
-		record_exit(lab, &d->c, status);
-}
-
-/* Record the exit of the process @ns_pid, or of all if it is 0. */
-static void record_exits(struct lab *lab, pid_t ns_pid, int status)
-{
-	for (size_t i = 0; i < lab->n_daemons; i++) {
-		struct lab_daemon *d = lab->daemons[i];
-
-		if (d->c.running && (!ns_pid || d->c.id.ns_pid == ns_pid))
-			record_daemon_exit(lab, d, status);
-	}
-	for (size_t i = 0; i < lab->nodes->n_commands; i++) {
-		struct lab_command *c = &lab->nodes->commands[i];
-
-		if (!c->running || (ns_pid && c->id.ns_pid != ns_pid))
-			continue;
-		record_exit(lab, c, status);
-		if (status || !lab->ready || c->fault)
-			continue;
-		/* A server that has only forked into the background has not exited. */
-		lab__find_daemons(lab);
-		c->unreported = !has_daemon(lab, c);
-	}
-	for (size_t i = 0; i < lab->e->n_nodes; i++) {
-		struct lab_command *ready = &lab->nodes->v[i].ready;
-
-		if (ready->running && (!ns_pid || ready->id.ns_pid == ns_pid)) {
-			ready->running = false;
-			ready->status = status;
-		}
-	}
-	for (size_t i = 0; i < lab->n_actions; i++) {
-		struct lab_action *a = lab->actions[i];
-
-		if (a->running && (!ns_pid || a->ns_pid == ns_pid)) {
-			a->running = false;
-			a->status = status;
-			a->exit_ns = clock__now();
-		}
-	}
-}
-
-static void collect_exits(struct lab *lab)
-{
-	struct pidns_exit x;
-	int r = 0;
-
-	while (!lab->lost && (r = pidns__next_exit(&lab->pidns, &x)) > 0)
-		record_exits(lab, x.ns_pid, x.status);
-	if (r >= 0)
-		return;
-	/* The init was killed, and the kernel has killed all other processes. */
-	lab->lost = true;
-	epoll_ctl(lab->epoll, EPOLL_CTL_DEL, lab->pidns.sock, NULL);
-	record_exits(lab, 0, SIGKILL);
-}
-
-static int run_command(struct lab *lab, const struct spawn *s, struct lab_command *c,
-		       struct error *err)
-{
-	struct spawned id = {0};
-	int r;
-
-	collect_exits(lab);
-	r = spawn__run(&lab->pidns, s, &id, err);
-	/* The kernel reuses the number of a namespace that has no process left. */
-	for (size_t i = 0; i < lab->nodes->n_commands; i++)
-		if (lab->nodes->commands[i].id.mounts == id.mounts)
-			lab->nodes->commands[i].id.mounts = 0;
-	c->id = id;
-	c->running = !r;
-	c->met_action = false;
-	c->hit_name = c->late_fault = c->rerun_by = NULL;
-	return r;
-}
-
-/* The node's variables, and then those for its clock: the last LD_PRELOAD wins, and has both. */
-static char **environment_of(const struct running_node *n)
-{
-	char **v = xcalloc(n->spec->n_env + ARRAY_SIZE(n->clock_env), sizeof(*v));
-
-	memcpy(v, n->env, n->spec->n_env * sizeof(*v));
-	memcpy(v + n->spec->n_env, n->clock_env, sizeof(n->clock_env));
-	return v;
-}
-
-/* Run @s with the network, the variables, the clock and the disk of @n. */
-static int run_in_node(struct lab *lab, const struct running_node *n, struct spawn s,
-		       struct lab_command *c, struct error *err)
-{
-	_cleanup_free_ char **environment = environment_of(n);
-
-	s.netns = n->netns;
-	s.disk = n->disk;
-	s.environment = environment;
-	return run_command(lab, &s, c, err);
-}
-
-static int start_command(struct lab *lab, struct lab_command *c, struct error *err)
-{
-	const struct running_node *n = c->node;
-	const struct spawn s = {.argv = c->argv, .dir = n->dir, .log = c->log, .as = n->as};
-	struct error why = {0};
-	int r = run_in_node(lab, n, s, c, &why);
-
-	return r ? err__set(err, r, "%s: %s", n->spec->name, why.msg) : 0;
-}
-
-static int start_node(struct lab *lab, struct running_node *n, struct error *err)
-{
-	for (size_t k = 0; k < n->spec->n_run; k++) {
-		int r = start_command(lab, &n->commands[k], err);
-
-		if (r)
-			return r;
-	}
-	return 0;
-}
-
-int lab__start(struct lab *lab, struct error *err)
-{
-	for (size_t i = 0; i < lab->e->n_nodes; i++) {
-		struct running_node *n = &lab->nodes->v[i];
-		int r = n->spec->n_depends_on ? 0 : start_node(lab, n, err);
-
-		if (r)
-			return r;
-		if (lab->progress)
-			lab->progress(lab->progress_arg, "servers are started", i + 1,
-				      lab->e->n_nodes);
-	}
-	return 0;
-}
-
-int lab__start_action(struct lab *lab, const char *node, char *const *argv,
-		      const struct lab_action **ret, struct error *err)
-{
-	struct running_node *n = lab_nodes__find(lab->nodes, node);
-	_cleanup_free_ char *cwd = getcwd(NULL, 0), *log = NULL;
-	struct lab_command c = {0};
-	struct lab_action *a;
-	int r;
-
-	if (!n)
-		return err__set(err, -ENOENT, "%s is not a node of the lab", node);
-	log = xasprintf("%s/action-%zu.log", n->dir, lab->n_actions + 1);
-	r = run_in_node(
-		lab, n,
-		(struct spawn){.argv = argv, .dir = cwd ?: "/", .log = log, .log_flags = O_TRUNC},
-		&c, err);
-	if (r)
-		return r;
-	for (size_t k = 0; k < n->spec->n_run; k++)
-		n->commands[k].met_action |= n->commands[k].running;
-	for (size_t k = 0; k < n->n_terminations; k++)
-		n->terminations[k].met_action = true;
-	a = xmalloc(sizeof(*a));
-	*a = (struct lab_action){.log = TAKE_PTR(log),
-				 .ns_pid = c.id.ns_pid,
-				 .mounts = c.id.mounts,
-				 .running = true};
-	*ret = *ARRAY_ADD(lab->actions, lab->n_actions) = a;
-	return 0;
-}
-
-bool lab__action_is_running(struct lab *lab, const struct lab_action *a)
-{
-	collect_exits(lab);
-	return a->running;
-}
-
-void lab__kill_action(struct lab *lab, const struct lab_action *a)
-{
-	pidns__kill_group(&lab->pidns, a->ns_pid);
-}
-
-int lab__event_fd(const struct lab *lab)
-{
-	return lab->epoll;
-}
-
-const char *exit__describe(int status, char *buf, size_t size)
-{
-	if (WIFSIGNALED(status))
-		snprintf(buf, size, "killed by signal %d (%s)", WTERMSIG(status),
-			 strsignal(WTERMSIG(status)));
-	else
-		snprintf(buf, size, "exit status %d", WEXITSTATUS(status));
-	return buf;
-}
-
-int lab__next_exit(struct lab *lab, struct lab_exit *ret)
-{
-	struct lab_command *c;
-	uint64_t n_exits;
-
-	collect_exits(lab);
-	for (size_t i = 0; (c = server_at(lab, i)); i++) {
-		if (!c->unreported)
-			continue;
-		c->unreported = false;
-		*ret = c->exit;
-		return 1;
-	}
-	(void)!read(lab->event, &n_exits, sizeof(n_exits));
-	return 0;
-}
+/* --- logs ------------------------------------------------------------------------------------- */
 
 const char *lab__log(const struct lab *lab, size_t i, const char **ret_log)
 {
@@ -548,221 +127,6 @@ const char *lab__next_truncated(struct lab *lab, const char **ret_log, off_t *re
 		return c->node->spec->name;
 	}
 	return NULL;
-}
-
-int lab__kill(struct lab *lab, const char *node, const char *comm, int sig)
-{
-	const struct running_node *n = lab_nodes__find(lab->nodes, node);
-
-	return n ? procs__kill(&lab->pidns, &n->id, comm, sig) : -ENOENT;
-}
-
-/* Marks the servers that have one of the processes of @t. The exit of any other is its own. */
-static void mark_hit(struct lab *lab, const struct termination *t)
-{
-	struct lab_command *c;
-
-	for (size_t k = 0; k < t->n_pids; k++) {
-		const pid_t pid = procs__ancestor(&lab->pidns, t->pids[k]);
-
-		for (size_t i = 0; (c = server_at(lab, i)); i++)
-			if (c->running && c->id.pid == pid)
-				c->hit_name = t->comm;
-	}
-	/* A command may wait for its daemon. */
-	for (size_t i = 0; i < lab->n_daemons; i++) {
-		struct lab_daemon *d = lab->daemons[i];
-
-		if (d->c.running && d->c.hit_name == t->comm && d->origin && d->origin->running)
-			d->origin->hit_name = t->comm;
-	}
-}
-
-int lab__terminate(struct lab *lab, const char *node, const char *comm, int sig, const char *fault)
-{
-	struct running_node *n = lab_nodes__find(lab->nodes, node);
-	struct termination *t;
-
-	collect_exits(lab);
-	lab__find_daemons(lab);
-	if (!n)
-		return -ENOENT;
-	t = ARRAY_ADD(n->terminations, n->n_terminations);
-	*t = (struct termination){fault, comm};
-	if (comm) {
-		t->n_pids = procs__find(&lab->pidns, &n->id, comm, &t->pids);
-		mark_hit(lab, t);
-	}
-	return lab__kill(lab, node, comm, sig);
-}
-
-/* Kills what is left of the processes of @t, and returns whether anything was. */
-static bool kill_rest(struct lab *lab, const struct running_node *n, const struct termination *t)
-{
-	_cleanup_free_ pid_t *now = NULL;
-	bool any = false;
-
-	if (!t->comm)
-		return procs__kill(&lab->pidns, &n->id, NULL, SIGKILL);
-	/* A supervisor or an action may have started others with the same name since. */
-	for (size_t i = procs__find(&lab->pidns, &n->id, t->comm, &now); i-- > 0;)
-		for (size_t k = 0; k < t->n_pids; k++)
-			any |= now[i] == t->pids[k] && !kill(now[i], SIGKILL);
-	return any;
-}
-
-/* Wait until the processes of @t are gone, and the init has reported their exits. */
-static int wait_terminated(struct lab *lab, const struct running_node *n,
-			   const struct termination *t)
-{
-	int64_t until = clock__now() + KILL_NS;
-
-	for (;;) {
-		bool remaining = kill_rest(lab, n, t);
-		const struct lab_command *c;
-
-		collect_exits(lab);
-		for (size_t i = 0; (c = server_at(lab, i)); i++)
-			remaining |= c->node == n && c->running && !procs__is_alive(c->id.pid);
-		if (!remaining)
-			return 0;
-		if (clock__now() > until)
-			return -ETIMEDOUT;
-		poll(NULL, 0, 2);
-	}
-}
-
-/*
- * Restart the commands that a fault has terminated, except those that were hit by the name
- * @replaced, which may be NULL. Returns how many, or a negative errno.
- */
-static int restart_terminated(struct lab *lab, struct running_node *n, const char *replaced,
-			      struct error *err)
-{
-	/* A daemon of an action may have replaced a command, which returns as after a reboot. */
-	const bool is_empty = !lab__kill(lab, n->spec->name, NULL, 0);
-	int r, started = 0;
-	struct lab_command *server;
-	bool any_running = false;
-
-	for (size_t k = 0; k < n->spec->n_run; k++) {
-		struct lab_command *c = &n->commands[k];
-		const bool is_replaced = replaced && !strcmp(c->hit_name ?: "", replaced);
-
-		if (killed_by(c))
-			continue;
-		c->met_action |= is_replaced && !c->running;
-		if (!c->running && !is_replaced && (c->fault || (c->met_action && is_empty))) {
-			const char *rerun_by = has_daemon(lab, c) ? c->fault : NULL;
-
-			r = start_command(lab, c, err);
-			if (r)
-				return r;
-			c->rerun_by = rerun_by;
-			started++;
-		}
-		c->fault = NULL;
-		any_running |= c->running;
-	}
-	for (size_t i = 0; (server = server_at(lab, i)); i++)
-		if (server->node == n && !killed_by(server))
-			server->hit_name = NULL;
-	/*
-	 * If no command is running, daemons may still be. If there are none either, rerun the last
-	 * command.
-	 */
-	if (!any_running && n->spec->n_run && is_empty && !n->n_terminations) {
-		r = start_command(lab, &n->commands[n->spec->n_run - 1], err);
-		if (r)
-			return r;
-		started++;
-	}
-	return started;
-}
-
-int lab__restart(struct lab *lab, const char *node, const char *comm, struct error *err)
-{
-	struct running_node *n = lab_nodes__find(lab->nodes, node);
-	struct termination *t = NULL;
-	bool is_replaced;
-	int r;
-
-	for (size_t i = n ? n->n_terminations : 0; i-- > 0;)
-		if (!strcmp(n->terminations[i].comm ?: "", comm ?: ""))
-			t = &n->terminations[i];
-	if (!t)
-		return err__set(err, -ENOENT, "%s: nothing was terminated there", node);
-	r = wait_terminated(lab, n, t);
-	/* If an action has restarted the processes, a second instance would fail. */
-	is_replaced = comm && t->met_action && lab__kill(lab, node, comm, 0) > 0;
-	free(t->pids);
-	n->n_terminations--;
-	memmove(t, t + 1, (size_t)(n->terminations + n->n_terminations - t) * sizeof(*t));
-	if (r)
-		return err__set(err, r, "%s: its processes do not exit: %s", node, strerror(-r));
-	r = restart_terminated(lab, n, is_replaced ? comm : NULL, err);
-	return r < 0 ? r : 0;
-}
-
-const char *lab__next_not_restarted(struct lab *lab, const char **ret_node, const char **ret_comm)
-{
-	for (size_t i = 0; i < lab->n_daemons; i++) {
-		struct lab_daemon *d = lab->daemons[i];
-		const char *fault = TAKE_PTR(d->lost_by);
-
-		*ret_node = d->c.node->spec->name;
-		*ret_comm = d->c.text;
-		if (fault && !d->c.node->n_terminations && !lab__kill(lab, *ret_node, *ret_comm, 0))
-			return fault;
-	}
-	return NULL;
-}
-
-int lab__fail_disk(struct lab *lab, const char *node, const char *fault, struct error *err)
-{
-	const uint32_t failing = fault != NULL;
-	struct running_node *n = lab_nodes__find(lab->nodes, node);
-	struct lab_command *c;
-
-	if (!n || !n->disk)
-		return err__set(err, -ENOENT, "%s has no disk that can fail", node);
-	/*
-	 * Collect earlier exits first, so that they are not attributed to the new state of the
-	 * disk.
-	 */
-	collect_exits(lab);
-	if (pwrite(n->disk, &failing, sizeof(failing), offsetof(struct disk_page, failing)) < 0)
-		return err__set(err, -errno, "%s: %s", node, strerror(errno));
-	if (!fault && n->disk_fault && lab__count_syncs(lab, node, true)) {
-		n->disk_restored_ns = clock__now();
-		for (size_t i = 0; (c = server_at(lab, i)); i++)
-			if (c->node == n && c->running)
-				c->late_fault = n->disk_fault;
-	}
-	n->disk_fault = fault;
-	return fault ? 0 : restart_terminated(lab, n, NULL, err);
-}
-
-int lab__slow_disk(struct lab *lab, const char *node, int64_t latency_ns)
-{
-	const struct running_node *n = lab_nodes__find(lab->nodes, node);
-
-	if (!n || !n->disk)
-		return -ENOENT;
-	if (pwrite(n->disk, &latency_ns, sizeof(latency_ns),
-		   offsetof(struct disk_page, latency_ns)) < 0)
-		return -errno;
-	return 0;
-}
-
-uint64_t lab__count_syncs(const struct lab *lab, const char *node, bool failed)
-{
-	const struct running_node *n = lab_nodes__find(lab->nodes, node);
-	struct disk_page page;
-
-	if (!n || !n->disk || pread(n->disk, &page, sizeof(page), 0) != sizeof(page))
-		return 0;
-	return failed ? page.failed : page.delayed;
 }
 
 /* --- clock and disk faults -------------------------------------------------------------------- */
@@ -902,6 +266,28 @@ bool lab__clock_was_read(const struct lab *lab, const char *node)
 	       page.reads;
 }
 
+int lab__slow_disk(struct lab *lab, const char *node, int64_t latency_ns)
+{
+	const struct running_node *n = lab_nodes__find(lab->nodes, node);
+
+	if (!n || !n->disk)
+		return -ENOENT;
+	if (pwrite(n->disk, &latency_ns, sizeof(latency_ns),
+		   offsetof(struct disk_page, latency_ns)) < 0)
+		return -errno;
+	return 0;
+}
+
+uint64_t lab__count_syncs(const struct lab *lab, const char *node, bool failed)
+{
+	const struct running_node *n = lab_nodes__find(lab->nodes, node);
+	struct disk_page page;
+
+	if (!n || !n->disk || pread(n->disk, &page, sizeof(page), 0) != sizeof(page))
+		return 0;
+	return failed ? page.failed : page.delayed;
+}
+
 static int resize_disk(struct lab *lab, const struct running_node *n, uint64_t bytes)
 {
 	_cleanup_free_ char *path = xasprintf("%s/" LAB_DISK, n->dir);
@@ -1003,17 +389,7 @@ static void teardown(struct lab *lab, bool keep_files)
 	}
 	worker__unbind_pidns(lab->pidns.fd);
 	pidns__close(&lab->pidns);
-	for (size_t i = 0; i < lab->n_actions; i++) {
-		free(lab->actions[i]->log);
-		free(lab->actions[i]);
-	}
-	free(lab->actions);
-	for (size_t i = 0; i < lab->n_daemons; i++) {
-		free(lab->daemons[i]->c.text);
-		free(lab->daemons[i]);
-	}
-	free(lab->daemons);
-	free(lab->children);
+	servers__free(lab);
 	safe_close(lab->epoll);
 	safe_close(lab->event);
 	safe_close(lab->bridge_netns);
@@ -1192,7 +568,7 @@ static int command_start(struct ready_attempt *a, struct error *err)
 		.as = a->node->as,
 	};
 
-	return run_command(a->lab, &s, c, err);
+	return servers__run_command(a->lab, &s, c, err);
 }
 
 static enum attempt_result command_poll(struct ready_attempt *a)
@@ -1470,7 +846,7 @@ static int start_dependent(struct readiness_wait *w, struct node_readiness *x, s
 			return 0;
 	x->waiting = false;
 	start_timeout(x);
-	return start_node(w->lab, x->attempt.node, err);
+	return servers__start_node(w->lab, x->attempt.node, err);
 }
 
 static int step_all(struct readiness_wait *w, void (*on_ready)(const char *node, void *arg),
@@ -1517,7 +893,7 @@ int lab__wait_ready(struct lab *lab, const _Atomic int *stop,
 
 	readiness_wait__init(&w, lab);
 	for (;;) {
-		collect_exits(lab);
+		servers__collect_exits(lab);
 		r = check_all_commands(&w, err);
 		if (r)
 			return r;
@@ -1537,7 +913,7 @@ int lab__wait_ready(struct lab *lab, const _Atomic int *stop,
 	/*
 	 * Check again: another process may have responded on a port that the server could not bind.
 	 */
-	collect_exits(lab);
+	servers__collect_exits(lab);
 	for (size_t i = 0; i < w.n; i++) {
 		r = check_commands(w.v[i].attempt.node, &last_exited, err);
 		if (r)
