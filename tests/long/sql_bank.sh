@@ -86,4 +86,33 @@ for name in pg-repeatable pg-serializable pg-pooled maria-serializable; do
 			grep -q "\"workload\":\"$name\".*\"op\":\"transfer\".*\"cause\":\"$cause\"" "$tmp/run/events.jsonl"
 	done
 done
+
+cat >"$tmp/lag.yaml" <<'END'
+apiVersion: netchaos.dev/v1alpha1
+kind: Experiment
+spec:
+  duration: 5s
+  lab:
+    nodes:
+      primary:
+        user: postgres
+        sh: true
+        run: >-
+          PATH=/usr/lib/postgresql/15/bin:$PATH; initdb -D data -A trust --no-sync &&
+          echo host all,replication all all trust >>data/pg_hba.conf && exec postgres -D data -h '*' -k ''
+        ready: &ready {command: grep -q ^ready data/postmaster.pid, within: 90s}
+      replica:
+        user: postgres
+        sh: true
+        run: >-
+          PATH=/usr/lib/postgresql/15/bin:$PATH; pg_basebackup -h primary -D data -c fast --no-sync -R &&
+          exec postgres -D data -h '*' -k '' -c recovery_min_apply_delay=2s
+        depends_on: [primary]
+        ready: *ready
+  observe:
+    workloads: [{name: bank, system: postgres, check: bank, endpoints: [primary, replica], clients: 4, rate: 40/s, timeout: 20s}]
+END
+"$CHAOS" run -q --out "$tmp/lag" "$tmp/lag.yaml" >"$tmp/log" 2>&1
+is "a replica that does not have the accounts yet refuses transfers as read-only" read_only \
+	"$(jq -r 'select(.op == "transfer" and .node == "replica").cause' "$tmp/lag/events.jsonl" | sort -u | xargs)" || diag "$(cat "$tmp/log")"
 finish

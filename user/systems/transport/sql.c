@@ -336,13 +336,26 @@ static bool try_transfer(struct sql_store *s, const char *name, const struct req
 	return !missing && !res->no_table;
 }
 
+/* The accounts may not have reached a replica yet. It would have refused the transfer anyway. */
+static void refuse_as_replica(struct sql_store *s, bool no_table, struct response *resp)
+{
+	struct response write = no_table ? create_tables(s) : (struct response){0};
+
+	if (!no_table)
+		step(s, &(struct sql_result){0}, &write, "UPDATE chaos_data SET v = v WHERE 1 = 0");
+	if (write.cause == CAUSE_READ_ONLY)
+		*resp = write;
+}
+
 static void transfer(struct sql_store *s, const struct request *rq, struct response *resp)
 {
 	struct sql_result res = {0};
 	char name[201];
+	const bool found = try_transfer(s, quoted(s->store.spec.name, name), rq, &res, resp);
 
-	if (!try_transfer(s, quoted(s->store.spec.name, name), rq, &res, resp) &&
-	    !rq->accounts_exist) {
+	if (!found && rq->accounts_exist) {
+		refuse_as_replica(s, res.no_table, resp);
+	} else if (!found) {
 		const struct response created =
 			res.no_table ? create_tables(s) : (struct response){0};
 
