@@ -72,5 +72,14 @@ bridge 10.211.7.1 2222 netns:$B
 no-hooks 10.211.7.1 2222 cidr:10.211.7.2
 direct 10.211.7.2 7 netns:$B
 END
+ip netns exec "$A" python3 -uc 'import socket
+s = socket.create_connection(("127.0.0.1", 2222))
+print("open")
+s.recv(1)' >"$tmp/idle" 2>&1 &
+bg+=("$!")
+wait_until 120 test -s "$tmp/idle"
+inject reset --connections existing --from "pid:${bg[-1]}" --to "netns:$B" --for 2m
+check "an idle connection of a process is reset" wait_until 60 grep -q 'Connection.*Error' "$tmp/idle"
+heal
 check "another process keeps its connection" kill -0 "$bystander"
 finish

@@ -466,6 +466,26 @@ static bool is_selected(const struct scope_run *r, const struct flow_end *e)
 	return false;
 }
 
+/* If the connection from @a to @b is translated in the namespace of @a, returns its real server. */
+static struct flow_end behind_nat(const struct diagnosis *d, const struct flow_end *a,
+				  const struct flow_end *b)
+{
+	const struct discover_netns *n = a->netns;
+
+	for (const struct discover_nat *x = n->nat; x && x < n->nat + n->n_nat; x++) {
+		struct chaos_addr client, orig_dst;
+
+		if (x->client_port != a->port || x->orig_port != b->port || x->proto != IPPROTO_TCP)
+			continue;
+		client = addr__from(x->family, x->client);
+		orig_dst = addr__from(x->family, x->orig_dst);
+		if (addr__equal(&client, &a->addr) && addr__equal(&orig_dst, &b->addr))
+			return end_at(d, (uint32_t)(n - d->s->netns), x->family, x->server,
+				      x->server_port);
+	}
+	return *b;
+}
+
 /* If both ends are selected, that of the server stands for the connection. */
 static bool precedes(const struct snapshot *s, struct flow_socket x, struct flow_socket y)
 {
@@ -494,7 +514,12 @@ void scope_fault__connections(struct scope_run *r, const struct scope_fault *f,
 			    discover__is_connection(&s->netns[other_end.netns], other_end.socket) &&
 			    precedes(s, other_end, this_end))
 				continue;
-			if (is_selected(r, &a) && matches(&d, f, IPPROTO_TCP, &a, &b))
+			if (!is_selected(r, &a))
+				continue;
+			if (other_end.netns == DISCOVER_NONE &&
+			    !matches(&d, f, IPPROTO_TCP, &a, &b))
+				b = behind_nat(&d, &a, &b);
+			if (matches(&d, f, IPPROTO_TCP, &a, &b))
 				fn(&s->netns[i], k, arg);
 		}
 }
