@@ -45,6 +45,14 @@ is "requests, failures and dropped iterations are those of k6" \
 is "the failures are in the fault" pass "$(jq -r '.expectations[0].verdict' run/summary.json)"
 is "the time after k6 has exited is no outage" true "$(jq '(.availability.outage_s | numbers) < 10' run/summary.json)"
 
+# The sleep stands for a usage report that a firewall drops.
+printf '#!/bin/sh\n"%s" "$@"\nsleep 2\n' "$prefix/bin/k6" >slow
+chmod +x slow
+sed "s|$prefix/bin/k6|$tmp/slow|" e.yaml >slow.yaml
+"$CHAOS" run slow.yaml --out slow-run >out 2>&1
+check "k6 is not active while it only exits" jq -se '
+	(map(select(.type == "command"))[0] | .t_ns - .to_ns) >= 2e9' slow-run/events.jsonl
+
 if ! /usr/bin/python3 -c 'import grpc' 2>/dev/null; then
 	skip "gRPC" "no python3-grpcio"
 	finish

@@ -153,7 +153,7 @@ defect('models: a session may read an older value of another client', 'user/judg
        's.v[i].write != NO_OP && ops[i].complete_ns != T_INF', '!reads && ops[i].complete_ns != T_INF',
        family='health', caught_by='models_are_checked')
 defect('models: the final total of a bank is not checked', 'user/judge/analysis/workload/checks.c',
-       '!f || !f->ok || (!f->n_ranges && count_if_all_failed(c, VERB_TRANSFER) >= 0)', 'f || !f', family='health', caught_by='models_are_checked')
+       '!f || !f->ok || (!f->n_ranges && !must_exist)', 'f || !f || must_exist', family='health', caught_by='models_are_checked')
 defect('models: a refused release is no lost lock', 'user/judge/analysis/workload/checks.c',
        '(o->verb == VERB_RENEW || o->verb == VERB_RELEASE) &&', 'o->verb == VERB_RENEW &&', family='health',
        caught_by='models_are_checked')

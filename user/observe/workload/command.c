@@ -31,6 +31,8 @@
 /* So many lines in one read, after so long a silence, have been waiting in a buffer. */
 #define BATCH_LINES 10
 #define BATCH_SILENCE_NS NS_PER_S
+/* If k6 exits later than this after its last sample, samples are more likely to be missing. */
+#define K6_EXIT_MAX_NS (5 * NS_PER_S)
 #define CLOCK_ERROR_MAX_NS (3600 * NS_PER_S)
 
 /* The output of the command, or a file of results. */
@@ -376,8 +378,12 @@ static void follow(struct command_run *s, struct result_stream *output, struct r
  */
 static int64_t active_until(const struct command_run *s, int64_t exited_ns)
 {
-	const int64_t end_ns = s->interrupted_ns ?: exited_ns;
+	const int64_t k6_ns = k6_run__ended_by(&s->k6);
+	int64_t end_ns = s->interrupted_ns ?: exited_ns;
 
+	if (k6_ns < end_ns + s->realtime_offset_ns &&
+	    k6_ns > end_ns + s->realtime_offset_ns - K6_EXIT_MAX_NS)
+		end_ns = k6_ns - s->realtime_offset_ns;
 	return s->has_junit || s->has_tests || s->last_ns > end_ns ? s->last_ns : end_ns;
 }
 

@@ -181,6 +181,7 @@ void k6_samples__parse(struct k6_samples *k, struct result_sink *to, const char 
 	struct result x = {parse_time(json__text(data, "time", ""), now_ns),
 			   result__ns(value / 1000)};
 
+	k->last_ns = x.end_ns > k->last_ns ? x.end_ns : k->last_ns;
 	if (k->has_request)
 		complete_request(k, to, metric, value);
 	if (!strcmp(metric, "http_req_duration")) {
@@ -369,6 +370,7 @@ void k6_run__add(struct k6_run *run, struct result_sink *to, struct k6_samples *
 	run->lacking_calls += count_lacking_calls(k, run->interrupted);
 	run->lacks_checks |= k->unchecked > cut_off(k, run->interrupted);
 	run->dropped += k->dropped;
+	run->last_ns = k->last_ns > run->last_ns ? k->last_ns : run->last_ns;
 	run->failed_checks += k->failed_checks;
 	/* The very last sample may have been taken while k6 stopped. */
 	run->full_load |=
@@ -388,6 +390,14 @@ void k6_run__finish(struct k6_run *run, struct result_sink *to)
 	 */
 	if ((run->has_http || run->has_grpc) && run->has_progress)
 		run->unfinished = run->given_up;
+}
+
+/* An iteration that ends has samples. While one is waiting, there is only one of `vus` each second. */
+int64_t k6_run__ended_by(const struct k6_run *run)
+{
+	if (!run->last_ns)
+		return INT64_MAX;
+	return run->last_ns + (run->interrupted || run->unfinished ? NS_PER_S : 0);
 }
 
 /* Either the checks or the iterations alone could add up by chance, so both must. */

@@ -30,6 +30,7 @@ struct k6_samples {
 	struct result request; /* an HTTP request, whose rest is in a later sample */
 	bool has_request;
 	bool untagged;	    /* @request has no status, so only http_req_failed has its outcome */
+	int64_t last_ns;    /* the time of the latest sample, or 0 */
 	int64_t timeout_ns; /* the duration of the latest request that timed out */
 	double peak_vus, last_vus[2]; /* the virtual users, which k6 samples once a second */
 	int quiet_samples;	      /* of @last_vus, since an iteration last ended */
@@ -52,6 +53,7 @@ struct k6_run {
 	int64_t unfinished; /* iterations that k6 gave up at its end, after a second or more */
 	bool full_load;	    /* it ended with nearly as many virtual users as it had at any time */
 
+	int64_t last_ns;
 	bool has_http, has_grpc;
 	struct result *log_errors; /* until it is known whether they count */
 	size_t n_log_errors;
@@ -77,6 +79,11 @@ void k6_run__add(struct k6_run *run, struct result_sink *to, struct k6_samples *
 /* Call this once, after the log and all streams. It frees the memory of @run. */
 void k6_run__finish(struct k6_run *run, struct result_sink *to);
 
+/*
+ * Returns when the script had certainly ended, or INT64_MAX. k6 itself may exit seconds later, as when
+ * it cannot send its usage report.
+ */
+int64_t k6_run__ended_by(const struct k6_run *run);
 /* Returns whether gRPC calls may be missing, if @failures operations were reported as failed. */
 bool k6_run__lacks_calls(const struct k6_run *run, int64_t failures);
 
