@@ -69,6 +69,7 @@ struct timeline *timeline__new(const struct inject_context *ctx, int64_t lease_n
 						     .i = i,
 						     .windows = &tl->ctx->plan->windows[i],
 						     .cleared_ns = -1,
+						     .other_ns = -1,
 						     .started_ns = -1};
 	return tl;
 }
@@ -392,8 +393,11 @@ static int64_t trigger_time(struct timeline *tl, struct fault_state *fs, int64_t
 
 		return start < 0 ? -1 : start - a->wait_ns;
 	}
+	/* A fault on a role may wait for longer than the other takes to occur again. */
+	if (a->fault && fs->other_ns < 0)
+		fs->other_ns = other_fault_time(tl, a, fs->f->at_ns);
 	if (a->fault)
-		return other_fault_time(tl, a, fs->f->at_ns);
+		return fs->other_ns;
 	if (a->step)
 		return step_time(tl, a->step)->start_ns;
 	if (a->leader_change)

@@ -50,6 +50,7 @@ struct fault_state {
 	size_t undecided;   /* the first window in which the role of only_if may still change */
 	bool skipped;	    /* this window was missed */
 	const char *leader; /* the leader when it started to wait; NULL until one is known */
+	int64_t other_ns;   /* when the fault that it waits for started or ended, or -1 */
 	bool has_writes;
 	uint64_t writes; /* successful writes before it started to wait; valid if @has_writes */
 	bool warned_unreadable; /* that its HTTP match cannot parse TLS or HTTP/2 */
