@@ -83,6 +83,14 @@ for what in partition reset; do
 	wait "$pid" 2>/dev/null
 done
 
+coproc OLD { ip netns exec "$A" python3 "$tmp/old"; }
+pid=$OLD_PID
+read -r -t 60 -u "${OLD[0]}" _
+like "an aborted connection counts, although its reset goes the other way" "packets: [0-9]+ matched, [0-9]+ reset" \
+	"$("$CHAOS" inject reset --to "netns:$B" --dport 8080 --connections existing --for 3s 2>&1)"
+eval "exec ${OLD[1]}>&-"
+wait "$pid" 2>/dev/null
+
 # Another network of this host has the same addresses, as a second lab does.
 stranger=$(ip netns exec "$A" unshare -n bash -c 'ip link add eth0 up type veth peer name eth1 && ip link set eth1 up &&
 	ip addr add 192.0.2.1/24 dev eth0 && ip link set lo up && exec python3 -c "$0" "$@"' 'import socket, subprocess, sys

@@ -178,6 +178,14 @@ kill -TERM $pid
 wait $pid
 is "a signal completes the record of an inject without a duration" complete "$(jq -r .status "$d/endless/summary.json")"
 
+on m3 ip netns exec box timeout 120 python3 -uc 'import socket
+s = socket.create_connection(("10.77.0.1", 6379))
+print("open")
+s.recv(1)' >"$d/idle" 2>&1 &
+wait_until 60 test -s "$d/idle"
+out=$(chaos inject reset --connections existing --to ssh:m3 --for 2s)
+check "a reset of a machine reaches the idle connections of its containers" wait_until 60 grep -q 'Connection.*Error' "$d/idle" || diag "$out"
+
 # The receiver applies a fault, so it must know the subnet of the sender's containers.
 box_reaches()
 {

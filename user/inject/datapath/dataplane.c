@@ -45,6 +45,7 @@ struct dataplane {
 	int line_progs[N_LINE_PROGS];	/* -1: not loaded */
 	bool has_tcx;			/* the kernel supports it */
 
+	struct chaos_edge_counts *aborted; /* by fault, or NULL; see dataplane__add_aborted() */
 	struct hooks *hooks;
 	struct dp_series *series; /* NULL: the plan records none */
 	struct owners *owners;	  /* NULL: no member is selected by socket */
@@ -347,6 +348,7 @@ void dataplane__close(struct dataplane *dp)
 			delay_line__drain(dp->line, LINE_DRAIN_NS);
 	}
 	hooks__detach_all(dp->hooks);
+	free(dp->aborted);
 	/* The delay line still refers to the pins. */
 	pins__disable(dp->pins);
 	safe_close(dp->names);
@@ -689,9 +691,33 @@ int dataplane__hits(struct dataplane *dp, size_t fault, struct dp_edge_hits **re
 	return counters__hits(&dp->maps, &dp->tables, fault, ret, ret_n);
 }
 
+void dataplane__add_aborted(struct dataplane *dp, size_t fault, uint64_t n)
+{
+	struct chaos_edge_counts *c;
+
+	if (!n)
+		return;
+	dp->aborted = dp->aborted ?: xcalloc(dp->plan->n_faults, sizeof(*dp->aborted));
+	c = &dp->aborted[fault];
+	c->reset += n;
+	c->last_hit_ns = (uint64_t)clock__now();
+	c->first_hit_ns = c->first_hit_ns ?: c->last_hit_ns;
+}
+
 int dataplane__total(struct dataplane *dp, size_t fault, struct chaos_edge_counts *ret)
 {
-	return counters__total(&dp->maps, fault, ret);
+	const struct chaos_edge_counts *aborted = dp->aborted ? &dp->aborted[fault] : NULL;
+	const int r = counters__total(&dp->maps, fault, ret);
+
+	if (r || !aborted || aborted->reset <= ret->reset)
+		return r;
+	ret->matched += aborted->reset - ret->reset;
+	ret->reset = aborted->reset;
+	if (!ret->first_hit_ns || ret->first_hit_ns > aborted->first_hit_ns)
+		ret->first_hit_ns = aborted->first_hit_ns;
+	if (ret->last_hit_ns < aborted->last_hit_ns)
+		ret->last_hit_ns = aborted->last_hit_ns;
+	return 0;
 }
 
 int dataplane__traffic(struct dataplane *dp, const char *endpoint, struct chaos_traffic *ret)

@@ -94,7 +94,12 @@ struct dp_edge_hits {
 
 /* Returns the counters of @fault for each pair of endpoints with traffic. The caller frees *ret. */
 int dataplane__hits(struct dataplane *dp, size_t fault, struct dp_edge_hits **ret, size_t *ret_n);
-/* Sum over the edges of @fault. */
+/*
+ * Notes that user space has just aborted @n connections for @fault. The kernel counts their resets
+ * only if they match its rule, which they may not in direction or, after NAT, in address.
+ */
+void dataplane__add_aborted(struct dataplane *dp, size_t fault, uint64_t n);
+/* Sum over the edges of @fault. It has at least as many resets as connections were aborted. */
 int dataplane__total(struct dataplane *dp, size_t fault, struct chaos_edge_counts *ret);
 /* Returns the endpoint's total traffic so far. -ENOENT: it has no namespace on this host. */
 int dataplane__traffic(struct dataplane *dp, const char *endpoint, struct chaos_traffic *ret);

@@ -46,6 +46,7 @@ static int register_connections(struct established *set, const struct snapshot *
 struct reset_scan {
 	const struct dp_fault *f;
 	const struct snapshot *s;
+	uint64_t aborted;
 	int error; /* the first error */
 };
 
@@ -53,8 +54,12 @@ static void reset_connection(const struct discover_netns *n, size_t socket, void
 {
 	struct reset_scan *e = arg;
 	struct dp_connection c = connection_of(&n->sockets[socket]);
-	int r = dp_fault__resets(e->f, &c) ? snapshot__destroy_socket(e->s, n, socket) : 0;
+	int r;
 
+	if (!dp_fault__resets(e->f, &c))
+		return;
+	r = snapshot__destroy_socket(e->s, n, socket);
+	e->aborted += !r;
 	/* The connection, or its whole namespace, may have ended since the snapshot. */
 	if (!e->error && r != -ENOENT && r != -ESRCH && r != -ESTALE)
 		e->error = r;
@@ -73,7 +78,9 @@ static int reset_connections(const struct established *set, const struct snapsho
 
 	if (scope_run__parse_scope(r, scope))
 		return -EINVAL;
+	scope_run__add_containers(r, s);
 	scope_fault__connections(r, &r->faults[set->fault], s, reset_connection, &e);
+	dataplane__add_aborted(set->ctx->dp, set->fault, e.aborted);
 	return e.error;
 }
 

@@ -6,6 +6,7 @@
  */
 #include "inject/flows/scope.h"
 
+#include "inject/datapath/compile/compile.h"
 #include "lib/addr.h"
 #include "lib/algo/binary_search.h"
 #include "lib/algo/intern.h"
@@ -191,6 +192,7 @@ static bool read_member(const json_t *j, struct scope_member *m)
 
 	m->name = copy(j, "name");
 	m->device = copy(j, "device");
+	m->whole_machine = json_is_true(json_object_get(j, "whole_machine"));
 	read_numbers(j, "netns", &m->netns, &m->n_netns);
 	read_numbers(j, "processes", &m->processes, &m->n_processes);
 	m->prefixes = xcalloc(json_array_size(prefixes) + 1, sizeof(*m->prefixes));
@@ -352,6 +354,46 @@ static bool sorted_contains(const uint64_t *v, size_t n, uint64_t number)
 bool scope_member__has_netns(const struct scope_member *m, uint64_t inode)
 {
 	return sorted_contains(m->netns, m->n_netns, inode);
+}
+
+static bool is_behind_bridge(const struct netns_scan *inner, const struct netns_scan *outer)
+{
+	for (const struct link_info *x = inner->links; x && x < inner->links + inner->n_links;
+	     x++) {
+		const struct link_info *port = x->peer ? netns_scan__link(outer, x->peer) : NULL;
+
+		if (port && port->peer == x->ifindex &&
+		    compile__is_container_bridge(outer, netns_scan__link(outer, port->master)))
+			return true;
+	}
+	return false;
+}
+
+static bool has_netns(const struct scope_run *r, uint64_t inode)
+{
+	for (size_t i = 0; i < r->n_members; i++)
+		if (scope_member__has_netns(&r->members[i], inode))
+			return true;
+	return false;
+}
+
+void scope_run__add_containers(struct scope_run *r, const struct snapshot *s)
+{
+	for (struct scope_member *m = r->members; m < r->members + r->n_members; m++) {
+		const struct discover_netns *machine = NULL;
+
+		for (size_t i = 0; m->whole_machine && i < s->n_netns; i++)
+			if (scope_member__has_netns(m, s->netns[i].id.ino))
+				machine = &s->netns[i];
+		for (size_t i = 0; machine && i < s->n_netns; i++) {
+			if (has_netns(r, s->netns[i].id.ino) ||
+			    !is_behind_bridge(&s->netns[i].scan, &machine->scan))
+				continue;
+			m->netns = xreallocarray(m->netns, m->n_netns + 1, sizeof(*m->netns));
+			m->netns[m->n_netns++] = s->netns[i].id.ino;
+			qsort(m->netns, m->n_netns, sizeof(*m->netns), by_number);
+		}
+	}
 }
 
 static bool is_member(const struct scope_member *m, const struct flow_end *e)

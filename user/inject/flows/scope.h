@@ -45,7 +45,8 @@ struct scope_member {
 	size_t n_netns;
 	uint64_t *processes; /* pids whose sockets belong to the member; sorted */
 	size_t n_processes;
-	char *device; /* only this device of the namespace; or NULL */
+	char *device;	    /* only this device of the namespace; or NULL */
+	bool whole_machine; /* see scope_run__add_containers() */
 	struct chaos_prefix *prefixes;
 	size_t n_prefixes;
 };
@@ -93,6 +94,12 @@ void scopes__reset(struct scopes *s);
 /* Parse the run's scope.json and live.json, skipping invalid values. Returns 0 or -EINVAL. */
 int scope_run__parse_scope(struct scope_run *r, const json_t *scope);
 void scope_run__parse_live(struct scope_run *r, const json_t *live);
+
+/*
+ * Adds to each member that is a whole machine the namespaces of @s behind its container bridges,
+ * unless they are members themselves. Call it before the first match.
+ */
+void scope_run__add_containers(struct scope_run *r, const struct snapshot *s);
 
 /* Is @f active at @now_ns (CLOCK_MONOTONIC)? */
 bool scope_fault__active(const struct scope_fault *f, int64_t now_ns);

@@ -38,7 +38,8 @@ static json_t *member_json(const struct dp_member *m)
 			json_array_append_new(netns, json_integer((json_int_t)id.ino));
 	for (size_t i = 0; i < m->n_processes; i++)
 		json_array_append_new(processes, json_integer(m->processes[i].pid));
-	return json_pack("{s:s,s:o,s:o,s:s*,s:o}", "name", m->name, "netns", netns, "processes",
+	return json_pack("{s:s,s:o*,s:o,s:o,s:s*,s:o}", "name", m->name, "whole_machine",
+			 m->whole_machine ? json_true() : NULL, "netns", netns, "processes",
 			 processes, "device", m->ifname, "prefixes", prefixes);
 }
 

@@ -58,6 +58,7 @@ struct link_info {
 	bool up;
 	int master; /* ifindex of the bridge or bond that it is a port of, 0 = none */
 	int lower;  /* ifindex of the device below it in the same namespace (VLAN), 0 = none */
+	int peer; /* of a veth device: the ifindex of its other end in another namespace, 0 = none */
 	struct link_stats stats; /* zeros if the kernel reports none */
 };
 

@@ -108,6 +108,8 @@ int netns_scan__on_link(const struct nlmsghdr *h, void *data)
 	if (!t.v[IFLA_LINK_NETNSID] && strcmp(l->kind, "veth") != 0 &&
 	    strcmp(l->kind, "netkit") != 0 && (int)get_u32(t.v[IFLA_LINK]) != l->ifindex)
 		l->lower = (int)get_u32(t.v[IFLA_LINK]);
+	if (t.v[IFLA_LINK_NETNSID] && !strcmp(l->kind, "veth"))
+		l->peer = (int)get_u32(t.v[IFLA_LINK]);
 	return MNL_CB_OK;
 }
 
