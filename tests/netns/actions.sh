@@ -58,11 +58,15 @@ spec:
   faults:
     - {name: all, at: 1s, to: {role: follower}, command: {run: "[ ${node} = n2 ] || sleep 2", sh: true}}
     - {name: next, after: {fault: all}, to: n1, command: "true"}
+    - {name: blip, at: 1s, for: 500ms, every: 1s, times: 7, to: n1, command: "true"}
+    - {name: later, after: {fault: blip, ends: 1500ms}, to: {role: leader}, command: "true"}
   observe: {roles: [{resource: db, system: db, endpoints: [n1, n2, n3], every: 200ms}]}
 END
 "$CHAOS" run --out "$tmp/parts" "$tmp/parts.yaml" >"$tmp/out" 2>&1
 check "an action on all followers ends with the slowest" test "$(action parts next .from_ns)" -ge "$(action parts all-n3 .to_ns)" ||
 	diag "$(cat "$tmp/out")"
+check "a fault on a role follows the first occurrence of the one that it waits for" \
+	test "$(action parts later-n1 .from_ns)" -lt "$(action parts blip .from_ns | tail -n 1)"
 
 cat >"$tmp/bad.yaml" <<END
 apiVersion: netchaos.dev/v1alpha1
@@ -196,14 +200,16 @@ spec:
   vars: {serve: "echo >>starts; exec sleep 1000"}
   lab:
     nodes:
-      supervised: {sh: true, run: "while true; do sh -c '${serve}'; done", ready: &started {command: test -e starts, within: 60s}}
+      supervised: {sh: true, run: "while true; do sh -c '${serve}'; until grep -qs 'once.*first_hit' ../../events.jsonl; do timeout 0.05 tail -f /dev/null; done; done",
+                   ready: &started {command: test -e starts, within: 60s}}
       overlap: {sh: true, run: ["${serve}", "exec tail -f /dev/null"], ready: *started}
       wrapped: {sh: true, run: "(sh -c '${serve}' &); exec tail -f /dev/null", ready: *started}
       shared: {sh: true, run: "mkdir once && (tail -f /dev/null &) && (sh -c '${serve}' &)", ready: *started}
+      child: {sh: true, run: "sh -c '${serve}' & exec tail -f /dev/null", ready: *started}
       late: {sh: true, disk: 1MB, ready: *started,
              run: "[ ! -e starts ] || { ${serve}; }; echo >>starts; while sync starts; do sleep 0.05; done; until sync starts; do sleep 0.05; done; sleep 1; exit 1"}
   faults:
-    - {name: once, at: 1s, for: 1s, to: [supervised, wrapped, shared, overlap], kill: sleep}
+    - {name: once, at: 1s, for: 1s, to: [supervised, wrapped, shared, child, overlap], kill: sleep}
     - {name: long, at: 500ms, for: 7500ms, to: overlap, kill: tail}
     - {name: errors, at: 1s, for: 1s, to: late, disk: errors}
     - {name: count, at: 6s, to: [supervised, overlap, late], command: "grep -c ^ ${dir}/starts"}
@@ -212,8 +218,8 @@ END
 is "a server is restarted once: by its supervisor, beside a longer kill, and if it exits after its disk fault" \
 	"late 2,overlap 2,supervised 2," "$(action kills count '"\(.node) \(.output)"' | sort | tr '\n' ,)" || diag "$(cat "$tmp/out")"
 is "none has crashed" 0 "$(jq .servers.crashed "$tmp/kills/summary.json")"
-like "a daemon that cannot be restarted is an impairment" "not restarted on shared.*not restarted on wrapped" \
-	"$(jq -r 'select(.type == "impairment").text' "$tmp/kills/events.jsonl" | sort | tr '\n' ' ')"
+like "a server that cannot be restarted is an impairment" "not restarted on child.*not restarted on shared.*not restarted on wrapped" \
+	"$(jq -r 'select(.kind == "not_restarted").text' "$tmp/kills/events.jsonl" | sort | tr '\n' ' ')"
 
 # The daemon writes more than a pipe holds, once the run has ended.
 cat >"$tmp/server" <<END

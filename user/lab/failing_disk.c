@@ -63,6 +63,9 @@ struct delayed_calls {
 	size_t first, n;
 };
 
+/* Each supervisor is a process of its own, for one command. */
+static uint64_t own_bit;
+
 static void respond(int listener, struct disk_page *page, uint64_t id)
 {
 	struct seccomp_notif_resp response = {.id = id};
@@ -71,6 +74,8 @@ static void respond(int listener, struct disk_page *page, uint64_t id)
 		response.error = -EIO;
 	else
 		response.flags = SECCOMP_USER_NOTIF_FLAG_CONTINUE;
+	if (response.error)
+		__atomic_fetch_or(&page->failed_in, own_bit, __ATOMIC_RELAXED);
 	if (!ioctl(listener, SECCOMP_IOCTL_NOTIF_SEND, &response) && response.error)
 		__atomic_fetch_add(&page->failed, 1, __ATOMIC_RELAXED);
 }
@@ -161,12 +166,13 @@ static _Noreturn void supervisor_main(int sock, int file)
 	_exit(0);
 }
 
-bool failing_disk__attach(int page)
+bool failing_disk__attach(int page, uint64_t user_bit)
 {
 	struct init_request empty = {0};
 	int sock[2], listener, r = -1;
 	pid_t pid;
 
+	own_bit = user_bit;
 	if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, sock))
 		return false;
 	/*

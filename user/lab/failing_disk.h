@@ -16,6 +16,7 @@ struct disk_page {
 	uint32_t failing;	  /* 1: calls fail */
 	int64_t latency_ns;	  /* how long each call is delayed */
 	uint64_t failed, delayed; /* numbers of calls */
+	uint64_t failed_in;	  /* the @user_bit of each command that has had a call fail */
 };
 
 /*
@@ -23,6 +24,6 @@ struct disk_page {
  * Call it in a child of the lab's init that still has CAP_SYS_ADMIN. Async-signal-safe. Returns
  * false, with errno set, if the kernel refuses.
  */
-bool failing_disk__attach(int page);
+bool failing_disk__attach(int page, uint64_t user_bit);
 
 #endif

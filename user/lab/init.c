@@ -107,7 +107,8 @@ static _Noreturn void command_main(const char *dir, const struct as_user *as,
 	 * Do this before the command enters the node's namespace. It starts a process that must not
 	 * belong to the node, because faults pause and kill the node's processes.
 	 */
-	if (request_buf.req.disk_may_fail && !failing_disk__attach(fds[INIT_FD_DISK]))
+	if (request_buf.req.disk_may_fail &&
+	    !failing_disk__attach(fds[INIT_FD_DISK], request_buf.req.disk_bit))
 		fail(fds[INIT_FD_STATUS], SPAWN_SECCOMP);
 	if (setns(fds[INIT_FD_NETNS], CLONE_NEWNET))
 		fail(fds[INIT_FD_STATUS], SPAWN_NETNS);

@@ -36,6 +36,7 @@ struct init_request {
 	uint32_t n_strings;	/* INIT_START: the number of strings after the directory */
 	uint32_t n_environment; /* INIT_START: how many of the first are variables */
 	bool disk_may_fail;	/* INIT_START: INIT_FD_DISK is for failing_disk__attach() */
+	uint64_t disk_bit;	/* and so is this */
 	/* The directory, and for INIT_START the variables and arguments, each NUL-terminated. */
 	char text[];
 };

@@ -920,6 +920,6 @@ int lab__wait_ready(struct lab *lab, const _Atomic int *stop,
 			return r;
 	}
 	lab->ready = true;
-	lab__find_daemons(lab);
+	lab__poll(lab);
 	return 0;
 }

@@ -83,9 +83,9 @@ struct lab_exit {
 
 /*
  * Looks for new daemons: processes that the init has adopted, because their parent has exited. Their
- * failures are exits too. Call it several times a second.
+ * failures are exits too. Also notices restarted servers. Call it several times a second.
  */
-void lab__find_daemons(struct lab *lab);
+void lab__poll(struct lab *lab);
 
 /*
  * When the event descriptor is readable, lab__next_exit() returns 1 for each command that has
@@ -132,8 +132,8 @@ int lab__kill(struct lab *lab, const char *node, const char *comm, int sig);
  */
 int lab__terminate(struct lab *lab, const char *node, const char *comm, int sig, const char *fault);
 /*
- * Finds a daemon that a fault has terminated, that no command could bring back, and whose name no
- * process of its node has now. Returns that fault, or NULL if there is no further one.
+ * Finds a program that a fault has terminated, and that has not been seen since that fault ended.
+ * Returns the fault, or NULL if there is no further one.
  */
 const char *lab__next_not_restarted(struct lab *lab, const char **ret_node, const char **ret_comm);
 /*

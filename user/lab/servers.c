@@ -31,13 +31,17 @@
 /* A server whose disk has failed may take this long to give up. PostgreSQL waits 5 s for its children. */
 #define LATE_EXIT_NS (10 * NS_PER_S)
 
+/* A fault has terminated the processes named @comm, and none has been seen since it ended. */
+struct missing_server {
+	const char *node, *comm, *fault;
+};
+
 /* A process of a node that the init has adopted. */
 struct lab_daemon {
 	struct lab_command c;	    /* its text is the name of the process; its log is borrowed */
 	struct lab_command *origin; /* the command of `run` that it descends from, or NULL */
 	int64_t started_ns, adopted_ns; /* CLOCK_BOOTTIME */
-	const char *lost_by; /* the fault that has terminated it, if it may not have come back */
-	bool is_worker;	     /* it is an orphan because its server has died */
+	bool is_worker;			/* it is an orphan because its server has died */
 };
 
 /* --- exits and daemons ------------------------------------------------------------------------ */
@@ -64,10 +68,10 @@ static const char *disk_fault_of(const struct lab_command *c)
 									    : NULL;
 }
 
-/* Returns the fault that explains an exit of @c with @status now, or NULL. */
-static const char *terminated_by(const struct lab_command *c, int status)
+/* Returns the fault that explains an exit of @c now, or NULL. */
+static const char *terminated_by(const struct lab_command *c)
 {
-	return killed_by(c) ?: status || c->node->disk_fault ? disk_fault_of(c) : NULL;
+	return killed_by(c) ?: disk_fault_of(c);
 }
 
 /* The workers of a server become orphans just before its exit is reported, or after that. */
@@ -86,7 +90,7 @@ static void record_exit(struct lab *lab, struct lab_command *c, int status)
 
 	c->running = false;
 	c->status = status;
-	c->fault = terminated_by(c, status);
+	c->fault = terminated_by(c);
 	c->unreported = true;
 	/* A server may well abort if its disk fails, but no kill or restart makes it crash. */
 	c->exit = (struct lab_exit){.node = n->spec->name,
@@ -141,9 +145,6 @@ static void add_daemon(struct lab *lab, struct running_node *n, const struct lab
 		.adopted_ns = clock__boottime(),
 	};
 	d->is_worker = is_worker(d);
-	for (size_t i = 0; i < lab->n_daemons; i++)
-		if (lab->daemons[i]->c.node == n && !strcmp(lab->daemons[i]->c.text, p->comm))
-			lab->daemons[i]->lost_by = NULL;
 	for (size_t i = 0; i < lab->n_actions; i++)
 		if (lab->actions[i]->mounts == p->id.mounts)
 			d->c.log = lab->actions[i]->log;
@@ -156,7 +157,7 @@ static void add_daemon(struct lab *lab, struct running_node *n, const struct lab
 	*ARRAY_ADD(lab->daemons, lab->n_daemons) = d;
 }
 
-void lab__find_daemons(struct lab *lab)
+static void find_daemons(struct lab *lab)
 {
 	_cleanup_free_ char *before = lab->children;
 	_cleanup_free_ struct lab_process *v = NULL;
@@ -173,6 +174,14 @@ void lab__find_daemons(struct lab *lab)
 		if (n && !is_known(lab, n, v[i].id.ns_pid))
 			add_daemon(lab, n, &v[i]);
 	}
+}
+
+void lab__poll(struct lab *lab)
+{
+	find_daemons(lab);
+	for (size_t i = lab->n_missing; i-- > 0;)
+		if (lab__kill(lab, lab->missing[i].node, lab->missing[i].comm, 0) > 0)
+			lab->missing[i] = lab->missing[--lab->n_missing];
 }
 
 static bool has_daemon(const struct lab *lab, const struct lab_command *c)
@@ -202,7 +211,7 @@ static struct lab_command *command_for(const struct lab_daemon *d)
 static void record_daemon_exit(struct lab *lab, struct lab_daemon *d, int status)
 {
 	const bool is_server = !d->is_worker && clock__boottime() - d->adopted_ns >= DAEMON_MIN_NS;
-	const char *fault = terminated_by(&d->c, status);
+	const char *fault = terminated_by(&d->c);
 	struct lab_command *c = fault ? command_for(d) : NULL;
 
 	d->c.running = false;
@@ -210,9 +219,10 @@ static void record_daemon_exit(struct lab *lab, struct lab_daemon *d, int status
 		c->fault = fault;
 		c->hit_name = d->c.hit_name;
 	}
-	/* A command that also starts other daemons may fail while those run. */
-	d->lost_by = (!c || has_daemon(lab, c)) && d->c.hit_name && !d->is_worker ? fault : NULL;
-	if (process__crashed(status) || (status && is_server))
+	if (fault && !c && is_server && !killed_by(&d->c))
+		*ARRAY_ADD(lab->missing, lab->n_missing) =
+			(struct missing_server){d->c.node->spec->name, d->c.text, fault};
+	if (process__crashed(status) || (is_server && (status || (c && !killed_by(&d->c)))))
 		record_exit(lab, &d->c, status);
 }
 
@@ -234,7 +244,7 @@ static void record_exits(struct lab *lab, pid_t ns_pid, int status)
 		if (status || !lab->ready || c->fault)
 			continue;
 		/* A server that has only forked into the background has not exited. */
-		lab__find_daemons(lab);
+		find_daemons(lab);
 		c->unreported = !has_daemon(lab, c);
 	}
 	for (size_t i = 0; i < lab->e->n_nodes; i++) {
@@ -302,6 +312,12 @@ static char **environment_of(const struct running_node *n)
 	return v;
 }
 
+/* Returns the bit of @c in disk_page.failed_in. Actions, which are NULL, share the last one. */
+static uint64_t disk_bit(const struct running_node *n, const struct lab_command *c)
+{
+	return 1ULL << (c && c - n->commands < 63 ? c - n->commands : 63);
+}
+
 /* Run @s with the network, the variables, the clock and the disk of @n. */
 static int run_in_node(struct lab *lab, const struct running_node *n, struct spawn s,
 		       struct lab_command *c, struct error *err)
@@ -317,7 +333,11 @@ static int run_in_node(struct lab *lab, const struct running_node *n, struct spa
 static int start_command(struct lab *lab, struct lab_command *c, struct error *err)
 {
 	const struct running_node *n = c->node;
-	const struct spawn s = {.argv = c->argv, .dir = n->dir, .log = c->log, .as = n->as};
+	const struct spawn s = {.argv = c->argv,
+				.dir = n->dir,
+				.log = c->log,
+				.as = n->as,
+				.disk_bit = disk_bit(n, c)};
 	struct error why = {0};
 	int r = run_in_node(lab, n, s, c, &why);
 
@@ -362,16 +382,21 @@ int lab__start_action(struct lab *lab, const char *node, char *const *argv,
 	if (!n)
 		return err__set(err, -ENOENT, "%s is not a node of the lab", node);
 	log = xasprintf("%s/action-%zu.log", n->dir, lab->n_actions + 1);
-	r = run_in_node(
-		lab, n,
-		(struct spawn){.argv = argv, .dir = cwd ?: "/", .log = log, .log_flags = O_TRUNC},
-		&c, err);
+	r = run_in_node(lab, n,
+			(struct spawn){.argv = argv,
+				       .dir = cwd ?: "/",
+				       .log = log,
+				       .log_flags = O_TRUNC,
+				       .disk_bit = disk_bit(n, NULL)},
+			&c, err);
 	if (r)
 		return r;
 	for (size_t k = 0; k < n->spec->n_run; k++)
 		n->commands[k].met_action |= n->commands[k].running;
 	for (size_t k = 0; k < n->n_terminations; k++)
 		n->terminations[k].met_action = true;
+	/* From now on, an exit is more likely the work of the action. */
+	n->disk_restored_ns = 0;
 	a = xmalloc(sizeof(*a));
 	*a = (struct lab_action){.log = TAKE_PTR(log),
 				 .ns_pid = c.id.ns_pid,
@@ -460,7 +485,7 @@ int lab__terminate(struct lab *lab, const char *node, const char *comm, int sig,
 	struct termination *t;
 
 	servers__collect_exits(lab);
-	lab__find_daemons(lab);
+	find_daemons(lab);
 	if (!n)
 		return -ENOENT;
 	t = ARRAY_ADD(n->terminations, n->n_terminations);
@@ -529,7 +554,7 @@ static int restart_terminated(struct lab *lab, struct running_node *n, const cha
 			continue;
 		c->met_action |= is_replaced && !c->running;
 		if (!c->running && !is_replaced && (c->fault || (c->met_action && is_empty))) {
-			const char *rerun_by = has_daemon(lab, c) ? c->fault : NULL;
+			const char *rerun_by = !c->status && has_daemon(lab, c) ? c->fault : NULL;
 
 			r = start_command(lab, c, err);
 			if (r)
@@ -556,6 +581,19 @@ static int restart_terminated(struct lab *lab, struct running_node *n, const cha
 	return started;
 }
 
+static bool has_action_daemon(struct lab *lab, const struct running_node *n, const char *comm)
+{
+	find_daemons(lab);
+	for (size_t i = 0; i < lab->n_daemons; i++) {
+		const struct lab_daemon *d = lab->daemons[i];
+
+		/* The kernel keeps 15 characters of a name. */
+		if (d->c.node == n && d->c.running && !d->origin && !strncmp(d->c.text, comm, 15))
+			return true;
+	}
+	return false;
+}
+
 int lab__restart(struct lab *lab, const char *node, const char *comm, struct error *err)
 {
 	struct running_node *n = lab_nodes__find(lab->nodes, node);
@@ -570,7 +608,10 @@ int lab__restart(struct lab *lab, const char *node, const char *comm, struct err
 		return err__set(err, -ENOENT, "%s: nothing was terminated there", node);
 	r = wait_terminated(lab, n, t);
 	/* If an action has restarted the processes, a second instance would fail. */
-	is_replaced = comm && t->met_action && lab__kill(lab, node, comm, 0) > 0;
+	is_replaced = comm && t->met_action && has_action_daemon(lab, n, comm);
+	if (t->n_pids)
+		*ARRAY_ADD(lab->missing, lab->n_missing) =
+			(struct missing_server){n->spec->name, comm, t->fault};
 	free(t->pids);
 	n->n_terminations--;
 	memmove(t, t + 1, (size_t)(n->terminations + n->n_terminations - t) * sizeof(*t));
@@ -582,23 +623,39 @@ int lab__restart(struct lab *lab, const char *node, const char *comm, struct err
 
 const char *lab__next_not_restarted(struct lab *lab, const char **ret_node, const char **ret_comm)
 {
-	for (size_t i = 0; i < lab->n_daemons; i++) {
-		struct lab_daemon *d = lab->daemons[i];
-		const char *fault = TAKE_PTR(d->lost_by);
+	const struct missing_server *x;
 
-		*ret_node = d->c.node->spec->name;
-		*ret_comm = d->c.text;
-		if (fault && !d->c.node->n_terminations && !lab__kill(lab, *ret_node, *ret_comm, 0))
-			return fault;
-	}
-	return NULL;
+	lab__poll(lab);
+	if (!lab->n_missing)
+		return NULL;
+	x = &lab->missing[--lab->n_missing];
+	*ret_node = x->node;
+	*ret_comm = x->comm;
+	return x->fault;
+}
+
+/* The disk of @n works again, but the servers that have seen it fail may still give up. */
+static void expect_late_exits(struct lab *lab, struct running_node *n)
+{
+	const off_t offset = offsetof(struct disk_page, failed_in);
+	uint64_t failed_in;
+
+	if (pread(n->disk, &failed_in, sizeof(failed_in), offset) != sizeof(failed_in) ||
+	    pwrite(n->disk, &(uint64_t){0}, sizeof(failed_in), offset) < 0)
+		return;
+	n->disk_restored_ns = clock__now();
+	for (struct lab_command *c = n->commands; c < n->commands + n->spec->n_run; c++)
+		c->late_fault = failed_in & disk_bit(n, c) ? n->disk_fault : NULL;
+	for (struct lab_daemon **d = lab->daemons; d && d < lab->daemons + lab->n_daemons; d++)
+		if ((*d)->c.node == n)
+			(*d)->c.late_fault =
+				failed_in & disk_bit(n, (*d)->origin) ? n->disk_fault : NULL;
 }
 
 int lab__fail_disk(struct lab *lab, const char *node, const char *fault, struct error *err)
 {
 	const uint32_t failing = fault != NULL;
 	struct running_node *n = lab_nodes__find(lab->nodes, node);
-	struct lab_command *c;
 
 	if (!n || !n->disk)
 		return err__set(err, -ENOENT, "%s has no disk that can fail", node);
@@ -609,12 +666,8 @@ int lab__fail_disk(struct lab *lab, const char *node, const char *fault, struct 
 	servers__collect_exits(lab);
 	if (pwrite(n->disk, &failing, sizeof(failing), offsetof(struct disk_page, failing)) < 0)
 		return err__set(err, -errno, "%s: %s", node, strerror(errno));
-	if (!fault && n->disk_fault && lab__count_syncs(lab, node, true)) {
-		n->disk_restored_ns = clock__now();
-		for (size_t i = 0; (c = server_at(lab, i)); i++)
-			if (c->node == n && c->running)
-				c->late_fault = n->disk_fault;
-	}
+	if (!fault && n->disk_fault)
+		expect_late_exits(lab, n);
 	n->disk_fault = fault;
 	return fault ? 0 : restart_terminated(lab, n, NULL, err);
 }
@@ -632,4 +685,5 @@ void servers__free(struct lab *lab)
 	}
 	free(lab->daemons);
 	free(lab->children);
+	free(lab->missing);
 }

@@ -19,6 +19,8 @@ struct lab {
 	size_t n_actions;
 	struct lab_daemon **daemons;
 	size_t n_daemons;
+	struct missing_server *missing;
+	size_t n_missing;
 	char *children; /* procs__list_children() when the daemons were last looked for */
 	lab_progress_fn *progress;
 	void *progress_arg;

@@ -162,6 +162,7 @@ static int build_request(const struct spawn *s, struct init_request **ret, size_
 				     .n_strings = n,
 				     .n_environment = n_environment,
 				     .disk_may_fail = s->disk > 0,
+				     .disk_bit = s->disk_bit,
 				     .as = s->as};
 	to = stpcpy(req->text, s->dir) + 1;
 	for (n = 0; n < n_environment; n++)

@@ -65,7 +65,8 @@ struct spawn {
 	const char *log;   /* stdout and stderr are appended to it */
 	int log_flags;	   /* for open(2), besides O_APPEND: 0 or O_TRUNC */
 	int netns;
-	int disk; /* file with a struct disk_page if fsync() can fail, otherwise 0 */
+	int disk;	   /* file with a struct disk_page if fsync() can fail, otherwise 0 */
+	uint64_t disk_bit; /* see disk_page.failed_in */
 	char *const *environment; /* extra variables, NULL-terminated; may be NULL */
 	/* The user. Its only group is @as.gid, and HOME is @dir. */
 	struct as_user as;

@@ -31,6 +31,8 @@
 	/* A fault could not be applied to a process or a connection, or could not be undone, */ \
 	/* or its command failed. */                                                             \
 	X(FAULT_FAILED, "fault_failed")                                                          \
+	/* A server that a fault has terminated did not come back. */                            \
+	X(NOT_RESTARTED, "not_restarted")                                                        \
 	/* Probes or clients did not run. */                                                     \
 	X(WORKER_LOST, "worker_lost")                                                            \
 	/* The guards could not be evaluated. */                                                 \

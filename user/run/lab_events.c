@@ -89,7 +89,7 @@ static void restart_late(struct lab *lab, struct journal *j, const struct lab_ex
 	const int started = lab__fail_disk(lab, x->node, NULL, &err);
 
 	if (started < 0)
-		journal__impair_now(j, IMPAIRMENT_FAULT_FAILED, x->fault, "%s: not restarted: %s",
+		journal__impair_now(j, IMPAIRMENT_NOT_RESTARTED, x->fault, "%s: not restarted: %s",
 				    x->fault, err.msg);
 	if (started <= 0)
 		return;
@@ -127,7 +127,7 @@ void lab_events__check_restarts(struct lab *lab, struct journal *j)
 
 	while (lab && (fault = lab__next_not_restarted(lab, &node, &comm)))
 		journal__impair_now(
-			j, IMPAIRMENT_FAULT_FAILED, fault,
+			j, IMPAIRMENT_NOT_RESTARTED, fault,
 			"%s: %s was not restarted on %s, because no command of `run` starts it alone; give it one of its own",
 			fault, comm, node);
 }

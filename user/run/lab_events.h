@@ -22,7 +22,7 @@ int lab_events__start(struct lab *lab, const struct experiment *e, struct journa
 void lab_events__resume(const struct lab *lab, const struct experiment *e, struct journal *j);
 /* Records the commands that have exited. */
 void lab_events__record_exits(struct lab *lab, struct journal *j, struct observer *observer);
-/* Records an impairment for each daemon that a fault has left dead. @lab may be NULL. */
+/* Records an impairment for each server that a fault has left dead. @lab may be NULL. */
 void lab_events__check_restarts(struct lab *lab, struct journal *j);
 /* Rotates the logs of the servers that have grown too large, with a warning. */
 void lab_events__rotate_logs(struct lab *lab, struct journal *j);

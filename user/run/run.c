@@ -539,7 +539,7 @@ static void tick(struct run *run, int64_t now)
 
 	observer__tick(run->observer, now);
 	if (run->lab)
-		lab__find_daemons(run->lab);
+		lab__poll(run->lab);
 	if (now >= run->next_rotation_ns) {
 		run->next_rotation_ns = now + NS_PER_S;
 		lab_events__rotate_logs(run->lab, run->journal);

@@ -3,7 +3,7 @@
 from compare import defect, prop
 from scenario import add_fault, add_impairment, add_nodes, add_workload, family, isolate, uniform
 
-KINDS = ('lease_lapsed', 'window_missed', 'unfaulted_packets', 'not_attached', 'member_missed', 'nodes_disagreed')
+KINDS = ('lease_lapsed', 'window_missed', 'unfaulted_packets', 'not_attached', 'member_missed', 'nodes_disagreed', 'not_restarted')
 
 
 @family(weight=0.5, real=False)
@@ -39,11 +39,11 @@ def impaired_run_never_passes(t, run):
 
 
 @prop
-def only_a_disagreement_excuses_an_outage(t, run):
+def only_a_stronger_fault_excuses_an_outage(t, run):
     """The other kinds make a fault weaker, so requests that failed in spite of them still fail the run."""
     if t.s['family'] != 'impaired' or not t.s['impairments'] or not run.summary['requests']['failed']:
         return
-    expected = 'unknown' if t.s['impairments'][0]['kind'] == 'nodes_disagreed' else 'fail'
+    expected = 'unknown' if t.s['impairments'][0]['kind'] in ('nodes_disagreed', 'not_restarted') else 'fail'
     if (found := run.judge(expect=['requests.failed == 0'])['expectations'][0]['verdict']) != expected:
         yield f'expected {expected}, found {found}'
 

@@ -168,7 +168,7 @@ def expectations_follow_the_rules(t, run):
     for (e, value), result in zip(drawn, s['expectations']):
         if not e.window and not e.row['any_percentile'] and result['value'] != value:
             yield f"`{e.text}` is judged by {result['value']}, but summary.json has {value}"
-        if result['verdict'] not in e.verdicts(result, weak, uncertain, any(i['kind'] == 'nodes_disagreed' for i in t.s['impairments'])):
+        if result['verdict'] not in e.verdicts(result, weak, uncertain, any(i['kind'] in ('nodes_disagreed', 'not_restarted') for i in t.s['impairments'])):
             yield f"`{e.text}` is {result['verdict']}: found {result['found']}, reason {result['reason']}"
         if result['verdict'] == 'unknown' and not result['reason']:
             yield f'`{e.text}` is unknown without a reason'

@@ -441,7 +441,7 @@ static int revert_on_node(struct process_faults *pf, const struct process_fault_
 	r = fails_disk(f) ? lab__fail_disk(pf->ctx->lab, node, NULL, &err)
 			  : lab__restart(pf->ctx->lab, node, f->process.name, &err);
 	if (r < 0) {
-		journal__impair_now(pf->ctx->journal, IMPAIRMENT_FAULT_FAILED, f->name,
+		journal__impair_now(pf->ctx->journal, IMPAIRMENT_NOT_RESTARTED, f->name,
 				    "%s: not restarted: %s", f->name, err.msg);
 		return 0;
 	}

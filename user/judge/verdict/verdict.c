@@ -546,11 +546,12 @@ static void check_vacuous(const struct judgement *x, struct evaluation *j)
 	}
 }
 
-/* If nodes disagree about a fault, it may hit more servers than the experiment says. */
-static bool nodes_disagreed(const struct judgement *x)
+/* A fault may have hit more servers than the experiment says, or lasted longer. */
+static bool was_too_strong(const struct judgement *x)
 {
 	for (size_t i = 0; x->a && i < x->a->h->n_impairments; i++)
-		if (x->a->h->impairments[i].kind == IMPAIRMENT_NODES_DISAGREED)
+		if (x->a->h->impairments[i].kind == IMPAIRMENT_NODES_DISAGREED ||
+		    x->a->h->impairments[i].kind == IMPAIRMENT_NOT_RESTARTED)
 			return true;
 	return false;
 }
@@ -566,7 +567,7 @@ static bool is_exempt(const struct judgement *x, const struct evaluation *j)
 
 	return json_array_size(x->gaps.faults) && subject != SUBJECT_RUN &&
 	       (subject == SUBJECT_FAULT || !expect__is_worse(j->e, j->value) ||
-		(j->e->metric->performance && nodes_disagreed(x)));
+		(j->e->metric->performance && was_too_strong(x)));
 }
 
 /*
