@@ -140,9 +140,8 @@ struct dataplane *injector__dataplane(const struct injector *inj);
 bool injector__took_over(const struct injector *inj);
 
 /*
- * Adds "mechanism", "faults", "decisions", "actions" and "doomed" to the status of a run (run/run.h).
- * @full adds
- * the edges and endpoints of each fault, and "places".
+ * Adds "mechanism", "faults", "decisions", "actions" and "doomed" to the status of a run
+ * (run/run.h). @full adds the edges and endpoints of each fault, and "places".
  */
 void injector__add_status(struct injector *inj, bool full, json_t *status);
 /* A hash that changes with the members and the state of a fault, but not with counters. */

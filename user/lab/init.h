@@ -43,8 +43,8 @@ struct init_request {
 
 /*
  * The status that a command sends over INIT_FD_STATUS: first that it exists, then that it has its
- * namespaces, and an error if one occurred. The socket closes on exec. The kernel adds the sender's pid in the receiver's namespace
- * (SCM_CREDENTIALS).
+ * namespaces, and an error if one occurred. The socket closes on exec. The kernel adds the sender's
+ * pid in the receiver's namespace (SCM_CREDENTIALS).
  */
 enum spawn_step {
 	SPAWN_STARTED,

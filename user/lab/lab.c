@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* lab.c: creates a lab, waits until it is ready, applies clock and disk faults, and tears it down. */
+/*
+ * lab.c: creates a lab, waits until it is ready, applies clock and disk faults, and tears it down.
+ */
 #include "lab/lab.h"
 
 #include "clock_so.h"

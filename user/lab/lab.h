@@ -82,8 +82,8 @@ struct lab_exit {
 };
 
 /*
- * Looks for new daemons: processes that the init has adopted, because their parent has exited. Their
- * failures are exits too. Also notices restarted servers. Call it several times a second.
+ * Looks for new daemons: processes that the init has adopted, because their parent has exited.
+ * Their failures are exits too. Also notices restarted servers. Call it several times a second.
  */
 void lab__poll(struct lab *lab);
 
@@ -137,8 +137,8 @@ int lab__terminate(struct lab *lab, const char *node, const char *comm, int sig,
  */
 const char *lab__next_not_restarted(struct lab *lab, const char **ret_node, const char **ret_comm);
 /*
- * Ends a lab__terminate() with the same @comm: kills what is left of its processes, and restarts the
- * commands that have exited, except those that another active fault has terminated too.
+ * Ends a lab__terminate() with the same @comm: kills what is left of its processes, and restarts
+ * the commands that have exited, except those that another active fault has terminated too.
  */
 int lab__restart(struct lab *lab, const char *node, const char *comm, struct error *err);
 

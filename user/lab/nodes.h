@@ -28,8 +28,7 @@ struct lab_command {
 	off_t discarded;	/* bytes of its log that were discarded */
 	struct lab_exit exit;	/* the last one */
 	const char *fault;	/* the fault that terminated it, until it is restarted */
-	const char *
-		hit_name; /* a fault has signalled a process of it by this name, until it is restarted */
+	const char *hit_name;	/* an active fault has signalled a process of it by this name */
 	const char *late_fault; /* it has outlived this disk fault, which may yet make it exit */
 	const char
 		*rerun_by; /* this fault has run it again while a daemon of it was still running */

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * servers.c: supervises the servers of a lab: the commands of `run`, and the daemons that they or an
- * action leave to the init. It decides whether a fault explains an exit, and runs the commands again
- * when that fault ends. Each command has a mount namespace of its own, which tells whose a daemon is.
+ * servers.c: supervises the servers of a lab: the commands of `run`, and the daemons that they or
+ * an action leave to the init. It decides whether a fault explains an exit, and runs the commands
+ * again when that fault ends. Each command has a mount namespace of its own, which tells whose a
+ * daemon is.
  */
 #include "lab/servers.h"
 
@@ -27,13 +28,16 @@
 #define DAEMON_MIN_NS (1 * NS_PER_S)
 /* A server that replaces a killed one may start this long before the exit of that one is known. */
 #define REPLACEMENT_NS (100 * NS_PER_MS)
-
-/* A server whose disk has failed may take this long to give up. PostgreSQL waits 5 s for its children. */
+/* A fault that has ended less than this before the run has lasted as long as it should. */
+#define MISSING_MIN_NS (1 * NS_PER_S)
+/* A server whose disk has failed may take this long to give up; PostgreSQL takes 5 s. */
 #define LATE_EXIT_NS (10 * NS_PER_S)
 
 /* A fault has terminated the processes named @comm, and none has been seen since it ended. */
 struct missing_server {
-	const char *node, *comm, *fault;
+	const struct running_node *node;
+	const char *comm, *fault;
+	int64_t since_ns; /* CLOCK_MONOTONIC */
 };
 
 /* A process of a node that the init has adopted. */
@@ -63,9 +67,9 @@ static const char *disk_fault_of(const struct lab_command *c)
 {
 	const struct running_node *n = c->node;
 
-	return n->disk_fault
-		       ?: clock__now() - n->disk_restored_ns < LATE_EXIT_NS ? c->late_fault
-									    : NULL;
+	if (n->disk_fault)
+		return n->disk_fault;
+	return clock__now() - n->disk_restored_ns < LATE_EXIT_NS ? c->late_fault : NULL;
 }
 
 /* Returns the fault that explains an exit of @c now, or NULL. */
@@ -99,7 +103,8 @@ static void record_exit(struct lab *lab, struct lab_command *c, int status)
 				    .pid = c->id.pid,
 				    .status = status,
 				    .before_ready = !lab->ready,
-				    .fault = process__crashed(status) ? disk_fault_of(c) : c->fault ?: c->rerun_by,
+				    .fault = process__crashed(status) ? disk_fault_of(c)
+								      : (c->fault ?: c->rerun_by),
 				    .is_late = c->fault && !killed_by(c) && !n->disk_fault};
 	(void)!write(lab->event, &one, sizeof(one));
 	if (!status)
@@ -180,7 +185,7 @@ void lab__poll(struct lab *lab)
 {
 	find_daemons(lab);
 	for (size_t i = lab->n_missing; i-- > 0;)
-		if (lab__kill(lab, lab->missing[i].node, lab->missing[i].comm, 0) > 0)
+		if (lab__kill(lab, lab->missing[i].node->spec->name, lab->missing[i].comm, 0) > 0)
 			lab->missing[i] = lab->missing[--lab->n_missing];
 }
 
@@ -221,7 +226,7 @@ static void record_daemon_exit(struct lab *lab, struct lab_daemon *d, int status
 	}
 	if (fault && !c && is_server && !killed_by(&d->c))
 		*ARRAY_ADD(lab->missing, lab->n_missing) =
-			(struct missing_server){d->c.node->spec->name, d->c.text, fault};
+			(struct missing_server){d->c.node, d->c.text, fault, clock__now()};
 	if (process__crashed(status) || (is_server && (status || (c && !killed_by(&d->c)))))
 		record_exit(lab, &d->c, status);
 }
@@ -594,6 +599,19 @@ static bool has_action_daemon(struct lab *lab, const struct running_node *n, con
 	return false;
 }
 
+/*
+ * Returns whether a command has ended altogether with the processes named @comm, and so can be
+ * rerun.
+ */
+static bool has_own_command(const struct lab *lab, const struct running_node *n, const char *comm)
+{
+	for (const struct lab_command *c = n->commands; c < n->commands + n->spec->n_run; c++)
+		if (!c->running && !strcmp(c->hit_name ?: "", comm) &&
+		    (c->status || !has_daemon(lab, c)))
+			return true;
+	return false;
+}
+
 int lab__restart(struct lab *lab, const char *node, const char *comm, struct error *err)
 {
 	struct running_node *n = lab_nodes__find(lab->nodes, node);
@@ -609,9 +627,9 @@ int lab__restart(struct lab *lab, const char *node, const char *comm, struct err
 	r = wait_terminated(lab, n, t);
 	/* If an action has restarted the processes, a second instance would fail. */
 	is_replaced = comm && t->met_action && has_action_daemon(lab, n, comm);
-	if (t->n_pids)
+	if (t->n_pids && !has_own_command(lab, n, comm))
 		*ARRAY_ADD(lab->missing, lab->n_missing) =
-			(struct missing_server){n->spec->name, comm, t->fault};
+			(struct missing_server){n, comm, t->fault, clock__now()};
 	free(t->pids);
 	n->n_terminations--;
 	memmove(t, t + 1, (size_t)(n->terminations + n->n_terminations - t) * sizeof(*t));
@@ -623,15 +641,16 @@ int lab__restart(struct lab *lab, const char *node, const char *comm, struct err
 
 const char *lab__next_not_restarted(struct lab *lab, const char **ret_node, const char **ret_comm)
 {
-	const struct missing_server *x;
-
 	lab__poll(lab);
-	if (!lab->n_missing)
-		return NULL;
-	x = &lab->missing[--lab->n_missing];
-	*ret_node = x->node;
-	*ret_comm = x->comm;
-	return x->fault;
+	while (lab->n_missing) {
+		const struct missing_server *x = &lab->missing[--lab->n_missing];
+
+		*ret_node = x->node->spec->name;
+		*ret_comm = x->comm;
+		if (clock__now() - x->since_ns >= MISSING_MIN_NS)
+			return x->fault;
+	}
+	return NULL;
 }
 
 /* The disk of @n works again, but the servers that have seen it fail may still give up. */

@@ -44,8 +44,8 @@ json_t *coordination__report(const struct experiment *e, const json_t *status);
 
 /*
  * Returns the argument of observer__set_view() and injector__set_view() for @node: {last_acked, roles,
- * writes, actions [of each other node], lead_ns} for the decider, and {last_acked, decisions} for the
- * others.
+ * writes, actions [of each other node], lead_ns} for the decider, and {last_acked, decisions} for
+ * the others.
  */
 json_t *coordination__view(const json_t *reports, const char *node, const struct decider *decider);
 

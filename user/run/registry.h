@@ -47,7 +47,9 @@ int registration__fd(const struct registration *s);
  * *@ret_stop. An unresponsive client can block this for at most 100 ms.
  */
 void registration__serve(struct registration *s, const json_t *status, bool *ret_stop);
-/* Sends @status to the client of the latest stop request, if any. It replaces the first response. */
+/*
+ * Sends @status to the client of the latest stop request, if any. It replaces the first response.
+ */
 void registration__send_final(struct registration *s, const json_t *status);
 /* Atomically replaces the file @name (REGISTRY_SCOPE or REGISTRY_LIVE) with @j. */
 int registration__publish(struct registration *s, const char *name, const json_t *j);

@@ -603,9 +603,9 @@ static void finish(struct run *run, struct run_result *ret)
 	/* The timeline of an interrupted run ends now, not when its clients have timed out. */
 	if (journal__outcome(j) != RUN_COMPLETE)
 		journal__enter_phase(j, "final");
-	lab_events__check_restarts(run->lab, j);
 	injector__finish(run->injector, now,
 			 run->e->until_stopped ? now : earlier(now, step_tracker__end(run->steps)));
+	lab_events__check_restarts(run->lab, j);
 	observer__finish_traffic(run->observer, journal__now(j));
 	ret->faults = injector__results(run->injector);
 	run_status__tick(run->status, journal__now(j));

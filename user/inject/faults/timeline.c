@@ -313,8 +313,8 @@ static bool leader_changed(const struct timeline *tl, struct fault_state *fs, co
 
 /*
  * Returns the first window of @fs that has not ended everywhere, and sets @ret_ns to when the fault
- * last ended before it, or to -1. Each node ends an action when its own commands have exited, so the
- * slowest one counts.
+ * last ended before it, or to -1. Each node ends an action when its own commands have exited, so
+ * the slowest one counts.
  */
 static size_t progress_of(const struct timeline *tl, const struct fault_state *fs, int64_t *ret_ns)
 {

@@ -83,7 +83,9 @@ void timeline__finish(struct timeline *tl, int64_t now, int64_t end_ns);
 void timeline__set_view(struct timeline *tl, const json_t *view);
 /* Returns a new {FAULT: decisions__json()} if this node decides for others, otherwise NULL. */
 json_t *timeline__decisions(const struct timeline *tl);
-/* On each of several nodes: a new {FAULT: {next, cleared_ns}} of the actions, or NULL without any. */
+/*
+ * On each of several nodes: a new {FAULT: {next, cleared_ns}} of the actions, or NULL without any.
+ */
 json_t *timeline__actions(const struct timeline *tl);
 /* A number that grows when these change. */
 uint64_t timeline__n_decisions(const struct timeline *tl);

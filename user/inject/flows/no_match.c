@@ -451,8 +451,8 @@ json_t *scope_fault__explain_no_match(struct scope_run *r, const struct scope_fa
 }
 
 /*
- * Returns whether the socket of @e belongs to a member. Its address alone does not show that: another
- * network on this host, such as that of a second lab, may use the same addresses.
+ * Returns whether the socket of @e belongs to a member. Its address alone does not show that:
+ * another network on this host, such as that of a second lab, may use the same addresses.
  */
 static bool is_selected(const struct scope_run *r, const struct flow_end *e)
 {

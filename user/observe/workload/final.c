@@ -269,7 +269,9 @@ static void start_reader(struct final_reader *rd)
 
 	rd->report->result = NO_RESPONSE;
 	rd->report->max = -1;
-	/* The setup of a described system has its own timeout, and popped values must not get lost. */
+	/*
+	 * The setup of a described system has its own timeout, and popped values must not get lost.
+	 */
 	rd->report->deadline_ns = INT64_MAX;
 	if (l->ops && !l->cfg.custom && !rd->popped_fd) {
 		rd->report->deadline_ns = rd->deadline_ns;

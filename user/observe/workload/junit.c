@@ -102,7 +102,10 @@ static void add_content(struct text *t, const char *tag)
 	text__put(t, s, (size_t)(end - s));
 }
 
-/* mocha and jest-junit have the message in the text of the element, and some tools have only a type. */
+/*
+ * mocha and jest-junit have the message in the text of the element, and some tools have only a
+ * type.
+ */
 static void add_message(struct text *t, const char *failure)
 {
 	const size_t start = t->n;

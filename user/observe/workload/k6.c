@@ -67,8 +67,8 @@ static void classify_grpc(const json_t *tags, struct result *x)
 
 /*
  * With `reflect: true`, k6 makes calls of its own, which have no name, and of which the first fails
- * if the server has only v1alpha. If `systemTags` leave all calls without a name, such a failure may
- * be a real one. So it counts as malformed until a call has a name.
+ * if the server has only v1alpha. If `systemTags` leave all calls without a name, such a failure
+ * may be a real one. So it counts as malformed until a call has a name.
  */
 static bool is_reflection(struct k6_samples *k, struct result_sink *to, const json_t *tags)
 {
@@ -102,7 +102,10 @@ static void count_check(struct k6_samples *k, const json_t *tags, double value)
 		k->failed_checks = *n;
 }
 
-/* Reports the iterations that @s has dropped, now that its executor is known to have an arrival rate. */
+/*
+ * Reports the iterations that @s has dropped, now that its executor is known to have an arrival
+ * rate.
+ */
 static void report_dropped(struct k6_samples *k, struct result_sink *to, struct k6_scenario *s)
 {
 	const int64_t step_ns =
@@ -385,14 +388,16 @@ void k6_run__finish(struct k6_run *run, struct result_sink *to)
 	free(TAKE_PTR(run->log_errors));
 	run->n_log_errors = 0;
 	/*
-	 * The samples do not show what one scenario has given up while another ran on, and a virtual
-	 * user that waits for its minIterationDuration looks like one that hangs.
+	 * The samples do not show what one scenario has given up while another ran on, and a
+	 * virtual user that waits for its minIterationDuration looks like one that hangs.
 	 */
 	if ((run->has_http || run->has_grpc) && run->has_progress)
 		run->unfinished = run->given_up;
 }
 
-/* An iteration that ends has samples. While one is waiting, there is only one of `vus` each second. */
+/*
+ * An iteration that ends has samples. While one is waiting, there is only one of `vus` each second.
+ */
 int64_t k6_run__ended_by(const struct k6_run *run)
 {
 	if (!run->last_ns)

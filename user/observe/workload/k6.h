@@ -80,8 +80,8 @@ void k6_run__add(struct k6_run *run, struct result_sink *to, struct k6_samples *
 void k6_run__finish(struct k6_run *run, struct result_sink *to);
 
 /*
- * Returns when the script had certainly ended, or INT64_MAX. k6 itself may exit seconds later, as when
- * it cannot send its usage report.
+ * Returns when the script had certainly ended, or INT64_MAX. k6 itself may exit seconds later, as
+ * when it cannot send its usage report.
  */
 int64_t k6_run__ended_by(const struct k6_run *run);
 /* Returns whether gRPC calls may be missing, if @failures operations were reported as failed. */

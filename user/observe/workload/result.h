@@ -29,7 +29,9 @@ struct result_sink {
 	int64_t malformed; /* reports of an operation that could not be understood */
 };
 
-/* Converts @seconds, limited to 0 and the year 2096 so that the sum of two times cannot overflow. */
+/*
+ * Converts @seconds, limited to 0 and the year 2096 so that the sum of two times cannot overflow.
+ */
 static inline int64_t result__ns(double seconds)
 {
 	return (int64_t)(fmin(fmax(seconds, 0), 4e9) * NS_PER_S);

@@ -569,7 +569,10 @@ static void parse_node(struct event_parser *ep, struct history *h, const json_t 
 /* A server may take this long to shut down. It is the default stop timeout of systemd. */
 #define SHUTDOWN_NS (90 * NS_PER_S)
 
-/* Returns the last action that ran on the node or the machine of @e at most @delay_ns before it, or NULL. */
+/*
+ * Returns the last action that ran on the node or the machine of @e at most @delay_ns before it, or
+ * NULL.
+ */
 static const char *action_before(const struct history *h, const struct history_node_event *e,
 				 int64_t delay_ns)
 {

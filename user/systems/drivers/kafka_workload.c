@@ -15,8 +15,8 @@
  *
  * Each partition is read from where it ended before the run to the high watermark at the start of
  * that read. With read_committed, that means waiting for open transactions. The high watermark
- * stands still while the ISR is below its minimum, and until a dead follower has left the ISR. Writes
- * with acks=1 may then be beyond it.
+ * stands still while the ISR is below its minimum, and until a dead follower has left the ISR.
+ * Writes with acks=1 may then be beyond it.
  *
  * librdkafka starts threads, which are in the network namespace of the thread that creates the
  * handle. poll() calls its callbacks in our thread, except those for sent requests and for its log.

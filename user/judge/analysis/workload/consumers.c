@@ -6,7 +6,8 @@
  * A subscription is a group, or a consumer that is in none. It must receive each message at least
  * once. Counts are summed over the subscriptions; of times, lag and rebalances the highest counts.
  * A message waits from its acknowledgement until the subscription first receives it, unless the log
- * has lost it or the subscription has missed it. One that the server hides from all readers waits too.
+ * has lost it or the subscription has missed it. One that the server hides from all readers waits
+ * too.
  *
  *   missed      acknowledged, still in the log, and never received, although the subscription has
  *               passed it: if delivery is ordered, it has a later message of every partition;
