@@ -30,6 +30,7 @@ struct lab_command {
 	const char *fault;	/* the fault that terminated it, until it is restarted */
 	const char *hit_name;	/* an active fault has signalled a process of it by this name */
 	const char *late_fault; /* it has outlived this disk fault, which may yet make it exit */
+	int64_t late_until_ns;	/* CLOCK_MONOTONIC: until then */
 	const char
 		*rerun_by; /* this fault has run it again while a daemon of it was still running */
 	int status;	   /* exit status, as from waitpid */
@@ -59,7 +60,6 @@ struct running_node {
 	struct netns_id id;
 	struct termination *terminations; /* the active ones, oldest first */
 	size_t n_terminations;
-	int64_t disk_restored_ns; /* CLOCK_MONOTONIC: when its disk last stopped failing */
 	int64_t died_ns; /* CLOCK_BOOTTIME: when one of its servers last failed or was killed, or 0 */
 	const char *disk_fault;	      /* the active fault that makes its disk fail, or NULL */
 	struct lab_command *commands; /* spec->n_run elements of lab_nodes.commands */

@@ -62,20 +62,33 @@ static const char *killed_by(const struct lab_command *c)
 	return NULL;
 }
 
-/* Returns the disk fault that may make @c exit now, or NULL. */
-static const char *disk_fault_of(const struct lab_command *c)
+/* Returns the disk fault that may have made @c exit with @status now, or NULL. */
+static const char *disk_fault_of(const struct lab_command *c, int status)
 {
-	const struct running_node *n = c->node;
+	const bool was_stopped =
+		c->met_action && !process__crashed(status) && (!status || WIFSIGNALED(status));
 
-	if (n->disk_fault)
-		return n->disk_fault;
-	return clock__now() - n->disk_restored_ns < LATE_EXIT_NS ? c->late_fault : NULL;
+	if (c->node->disk_fault)
+		return c->node->disk_fault;
+	return clock__now() < c->late_until_ns && !was_stopped ? c->late_fault : NULL;
 }
 
-/* Returns the fault that explains an exit of @c now, or NULL. */
-static const char *terminated_by(const struct lab_command *c)
+/* Returns the fault that explains an exit of @c with @status now, or NULL. */
+static const char *terminated_by(const struct lab_command *c, int status)
 {
-	return killed_by(c) ?: disk_fault_of(c);
+	return killed_by(c) ?: disk_fault_of(c, status);
+}
+
+/*
+ * A command that is rerun beside a daemon of its own may fail, as when the port is taken. Returns
+ * the fault that has rerun @c if its program has not been seen since, else NULL.
+ */
+static const char *failed_rerun(const struct lab *lab, const struct lab_command *c)
+{
+	for (size_t i = 0; c->rerun_by && i < lab->n_missing; i++)
+		if (lab->missing[i].node == c->node && lab->missing[i].fault == c->rerun_by)
+			return c->rerun_by;
+	return NULL;
 }
 
 /* The workers of a server become orphans just before its exit is reported, or after that. */
@@ -94,7 +107,7 @@ static void record_exit(struct lab *lab, struct lab_command *c, int status)
 
 	c->running = false;
 	c->status = status;
-	c->fault = terminated_by(c);
+	c->fault = terminated_by(c, status);
 	c->unreported = true;
 	/* A server may well abort if its disk fails, but no kill or restart makes it crash. */
 	c->exit = (struct lab_exit){.node = n->spec->name,
@@ -103,8 +116,9 @@ static void record_exit(struct lab *lab, struct lab_command *c, int status)
 				    .pid = c->id.pid,
 				    .status = status,
 				    .before_ready = !lab->ready,
-				    .fault = process__crashed(status) ? disk_fault_of(c)
-								      : (c->fault ?: c->rerun_by),
+				    .fault = process__crashed(status)
+						     ? disk_fault_of(c, status)
+						     : (c->fault ?: failed_rerun(lab, c)),
 				    .is_late = c->fault && !killed_by(c) && !n->disk_fault};
 	(void)!write(lab->event, &one, sizeof(one));
 	if (!status)
@@ -216,7 +230,7 @@ static struct lab_command *command_for(const struct lab_daemon *d)
 static void record_daemon_exit(struct lab *lab, struct lab_daemon *d, int status)
 {
 	const bool is_server = !d->is_worker && clock__boottime() - d->adopted_ns >= DAEMON_MIN_NS;
-	const char *fault = terminated_by(&d->c);
+	const char *fault = terminated_by(&d->c, status);
 	struct lab_command *c = fault ? command_for(d) : NULL;
 
 	d->c.running = false;
@@ -380,7 +394,7 @@ int lab__start_action(struct lab *lab, const char *node, char *const *argv,
 {
 	struct running_node *n = lab_nodes__find(lab->nodes, node);
 	_cleanup_free_ char *cwd = getcwd(NULL, 0), *log = NULL;
-	struct lab_command c = {0};
+	struct lab_command c = {0}, *server;
 	struct lab_action *a;
 	int r;
 
@@ -396,12 +410,10 @@ int lab__start_action(struct lab *lab, const char *node, char *const *argv,
 			&c, err);
 	if (r)
 		return r;
-	for (size_t k = 0; k < n->spec->n_run; k++)
-		n->commands[k].met_action |= n->commands[k].running;
+	for (size_t i = 0; (server = server_at(lab, i)); i++)
+		server->met_action |= server->node == n && server->running;
 	for (size_t k = 0; k < n->n_terminations; k++)
 		n->terminations[k].met_action = true;
-	/* From now on, an exit is more likely the work of the action. */
-	n->disk_restored_ns = 0;
 	a = xmalloc(sizeof(*a));
 	*a = (struct lab_action){.log = TAKE_PTR(log),
 				 .ns_pid = c.id.ns_pid,
@@ -474,13 +486,6 @@ static void mark_hit(struct lab *lab, const struct termination *t)
 		for (size_t i = 0; (c = server_at(lab, i)); i++)
 			if (c->running && c->id.pid == pid)
 				c->hit_name = t->comm;
-	}
-	/* A command may wait for its daemon. */
-	for (size_t i = 0; i < lab->n_daemons; i++) {
-		struct lab_daemon *d = lab->daemons[i];
-
-		if (d->c.running && d->c.hit_name == t->comm && d->origin && d->origin->running)
-			d->origin->hit_name = t->comm;
 	}
 }
 
@@ -559,7 +564,7 @@ static int restart_terminated(struct lab *lab, struct running_node *n, const cha
 			continue;
 		c->met_action |= is_replaced && !c->running;
 		if (!c->running && !is_replaced && (c->fault || (c->met_action && is_empty))) {
-			const char *rerun_by = !c->status && has_daemon(lab, c) ? c->fault : NULL;
+			const char *rerun_by = has_daemon(lab, c) ? c->fault : NULL;
 
 			r = start_command(lab, c, err);
 			if (r)
@@ -606,16 +611,36 @@ static bool has_action_daemon(struct lab *lab, const struct running_node *n, con
 static bool has_own_command(const struct lab *lab, const struct running_node *n, const char *comm)
 {
 	for (const struct lab_command *c = n->commands; c < n->commands + n->spec->n_run; c++)
-		if (!c->running && !strcmp(c->hit_name ?: "", comm) &&
-		    (c->status || !has_daemon(lab, c)))
+		if (!c->running && !strcmp(c->hit_name ?: "", comm) && !has_daemon(lab, c))
 			return true;
 	return false;
+}
+
+/*
+ * Returns a daemon that another active fault keeps dead, and whose command has @comm too; or NULL.
+ */
+static const struct lab_daemon *find_shared(const struct lab *lab, const struct running_node *n,
+					    const char *comm)
+{
+	for (size_t i = 0; i < lab->n_daemons; i++) {
+		const struct lab_daemon *d = lab->daemons[i];
+
+		if (d->c.node != n || !d->origin || !d->c.hit_name || !killed_by(&d->c) ||
+		    !strcmp(d->c.hit_name, comm))
+			continue;
+		for (size_t k = 0; k < lab->n_daemons; k++)
+			if (lab->daemons[k]->origin == d->origin &&
+			    !strcmp(lab->daemons[k]->c.hit_name ?: "", comm))
+				return d;
+	}
+	return NULL;
 }
 
 int lab__restart(struct lab *lab, const char *node, const char *comm, struct error *err)
 {
 	struct running_node *n = lab_nodes__find(lab->nodes, node);
 	struct termination *t = NULL;
+	const struct lab_daemon *shared;
 	bool is_replaced;
 	int r;
 
@@ -635,6 +660,14 @@ int lab__restart(struct lab *lab, const char *node, const char *comm, struct err
 	memmove(t, t + 1, (size_t)(n->terminations + n->n_terminations - t) * sizeof(*t));
 	if (r)
 		return err__set(err, r, "%s: its processes do not exit: %s", node, strerror(-r));
+	shared = comm ? find_shared(lab, n, comm) : NULL;
+	if (shared) {
+		shared->origin->hit_name = shared->c.hit_name;
+		return err__set(
+			err, -EBUSY,
+			"%s: the command of %s also starts %s, which another fault has terminated; give each a command of its own",
+			node, comm, shared->c.text);
+	}
 	r = restart_terminated(lab, n, is_replaced ? comm : NULL, err);
 	return r < 0 ? r : 0;
 }
@@ -653,6 +686,12 @@ const char *lab__next_not_restarted(struct lab *lab, const char **ret_node, cons
 	return NULL;
 }
 
+static void allow_late_exit(struct lab_command *c)
+{
+	c->late_fault = c->node->disk_fault;
+	c->late_until_ns = clock__now() + LATE_EXIT_NS;
+}
+
 /* The disk of @n works again, but the servers that have seen it fail may still give up. */
 static void expect_late_exits(struct lab *lab, struct running_node *n)
 {
@@ -662,13 +701,15 @@ static void expect_late_exits(struct lab *lab, struct running_node *n)
 	if (pread(n->disk, &failed_in, sizeof(failed_in), offset) != sizeof(failed_in) ||
 	    pwrite(n->disk, &(uint64_t){0}, sizeof(failed_in), offset) < 0)
 		return;
-	n->disk_restored_ns = clock__now();
 	for (struct lab_command *c = n->commands; c < n->commands + n->spec->n_run; c++)
-		c->late_fault = failed_in & disk_bit(n, c) ? n->disk_fault : NULL;
-	for (struct lab_daemon **d = lab->daemons; d && d < lab->daemons + lab->n_daemons; d++)
-		if ((*d)->c.node == n)
-			(*d)->c.late_fault =
-				failed_in & disk_bit(n, (*d)->origin) ? n->disk_fault : NULL;
+		if (failed_in & disk_bit(n, c))
+			allow_late_exit(c);
+	for (size_t i = 0; i < lab->n_daemons; i++) {
+		struct lab_daemon *d = lab->daemons[i];
+
+		if (d->c.node == n && failed_in & disk_bit(n, d->origin))
+			allow_late_exit(&d->c);
+	}
 }
 
 int lab__fail_disk(struct lab *lab, const char *node, const char *fault, struct error *err)
