@@ -78,7 +78,10 @@ print("open")
 s.recv(1)' >"$tmp/idle" 2>&1 &
 bg+=("$!")
 wait_until 120 test -s "$tmp/idle"
-inject reset --connections existing --from "pid:${bg[-1]}" --to "netns:$B" --for 2m
+idle=${bg[-1]}
+"$CHAOS" inject reset --connections existing --from "pid:$idle" --not "netns:$B" --for 1s >/dev/null 2>&1
+check "a reset spares an excluded server behind a published port" kill -0 "$idle"
+inject reset --connections existing --from "pid:$idle" --to "netns:$B" --for 2m
 check "an idle connection of a process is reset" wait_until 60 grep -q 'Connection.*Error' "$tmp/idle"
 heal
 check "another process keeps its connection" kill -0 "$bystander"

@@ -186,6 +186,12 @@ bool inject_spec__add_backends(struct inject_spec *spec, const json_t *backends)
 	bool added = false;
 	const json_t *x;
 	size_t i;
+	/*
+	 * What is cut off from everything sees all of its packets, by whichever address they came.
+	 */
+	const bool isolates =
+		json_object_get(spec->faults.types, fault_keys[CHAOS_FAULT_PARTITION]) &&
+		!(spec->from.n && spec->to.n) && !side_with_address(spec);
 
 	json_array_foreach(backends, i, x) {
 		const char *addr = json__text(x, "address", NULL);
@@ -193,7 +199,7 @@ bool inject_spec__add_backends(struct inject_spec *spec, const json_t *backends)
 		char port[8];
 
 		snprintf(port, sizeof(port), "%d", (int)json__integer(x, "port", 0));
-		if (addr && !side)
+		if (addr && (!side || isolates))
 			continue;
 		if (addr && !side->backends)
 			side->backends = json_array();

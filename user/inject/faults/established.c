@@ -105,7 +105,7 @@ struct established *established__list(const struct inject_context *ctx, size_t f
 		snapshot__load(&set->snapshot, SNAPSHOT_TRAFFIC);
 	else
 		snapshot__load_without_owners(&set->snapshot, SNAPSHOT_TRAFFIC);
-	/* Only the client's own socket shows its process, and that has the address before DNAT. */
+	/* With NAT, the two sockets of a connection have different addresses. */
 	if (ctx->e->faults[fault].types & CHAOS_BIT_RESET && ctx->plan->dp.n_dnat_addrs)
 		snapshot__load_nat(&set->snapshot);
 	return set;

@@ -466,24 +466,47 @@ static bool is_selected(const struct scope_run *r, const struct flow_end *e)
 	return false;
 }
 
-/* If the connection from @a to @b is translated in the namespace of @a, returns its real server. */
+static bool is_at(const struct flow_end *e, uint8_t family, const uint8_t *addr, uint16_t port)
+{
+	const struct chaos_addr x = addr__from(family, addr);
+
+	return e->port == port && addr__equal(&x, &e->addr);
+}
+
+/* Returns the real peer of the socket @a, which knows it as @b, perhaps through NAT. */
 static struct flow_end behind_nat(const struct diagnosis *d, const struct flow_end *a,
 				  const struct flow_end *b)
 {
-	const struct discover_netns *n = a->netns;
+	for (uint32_t i = 0; i < d->s->n_netns; i++)
+		for (size_t k = 0; k < d->s->netns[i].n_nat; k++) {
+			const struct discover_nat *x = &d->s->netns[i].nat[k];
 
-	for (const struct discover_nat *x = n->nat; x && x < n->nat + n->n_nat; x++) {
-		struct chaos_addr client, orig_dst;
-
-		if (x->client_port != a->port || x->orig_port != b->port || x->proto != IPPROTO_TCP)
-			continue;
-		client = addr__from(x->family, x->client);
-		orig_dst = addr__from(x->family, x->orig_dst);
-		if (addr__equal(&client, &a->addr) && addr__equal(&orig_dst, &b->addr))
-			return end_at(d, (uint32_t)(n - d->s->netns), x->family, x->server,
-				      x->server_port);
-	}
+			if (x->proto != IPPROTO_TCP ||
+			    (x->client_port != a->port && x->client_port != b->port))
+				continue;
+			if (is_at(a, x->family, x->client, x->client_port) &&
+			    is_at(b, x->family, x->orig_dst, x->orig_port))
+				return end_at(d, i, x->family, x->server, x->server_port);
+			/* Masquerading keeps the port if it can. */
+			if (is_at(a, x->family, x->server, x->server_port) &&
+			    (x->snat ? b->port == x->client_port
+				     : is_at(b, x->family, x->client, x->client_port)))
+				return end_at(d, i, x->family, x->client, x->client_port);
+		}
 	return *b;
+}
+
+/*
+ * The peer counts as what it really is. Its other address counts only if the run names just that.
+ */
+static bool matches_through_nat(const struct diagnosis *d, const struct flow_end *a,
+				const struct flow_end *b)
+{
+	const struct flow_end real = behind_nat(d, a, b);
+
+	return matches(d, d->f, IPPROTO_TCP, a, &real) ||
+	       (!scope_run__member(d->r, &real) && scope_run__member(d->r, b) &&
+		matches(d, d->f, IPPROTO_TCP, a, b));
 }
 
 /* If both ends are selected, that of the server stands for the connection. */
@@ -514,12 +537,9 @@ void scope_fault__connections(struct scope_run *r, const struct scope_fault *f,
 			    discover__is_connection(&s->netns[other_end.netns], other_end.socket) &&
 			    precedes(s, other_end, this_end))
 				continue;
-			if (!is_selected(r, &a))
-				continue;
-			if (other_end.netns == DISCOVER_NONE &&
-			    !matches(&d, f, IPPROTO_TCP, &a, &b))
-				b = behind_nat(&d, &a, &b);
-			if (matches(&d, f, IPPROTO_TCP, &a, &b))
+			if (is_selected(r, &a) && (other_end.netns == DISCOVER_NONE
+							   ? matches_through_nat(&d, &a, &b)
+							   : matches(&d, f, IPPROTO_TCP, &a, &b)))
 				fn(&s->netns[i], k, arg);
 		}
 }
