@@ -84,5 +84,20 @@ check "a reset spares an excluded server behind a published port" kill -0 "$idle
 inject reset --connections existing --from "pid:$idle" --to "netns:$B" --for 2m
 check "an idle connection of a process is reset" wait_until 60 grep -q 'Connection.*Error' "$tmp/idle"
 heal
+ip netns exec "$A" nft 'add rule ip nat out tcp dport 2225 dnat to 10.211.7.2:8'
+ip netns exec "$B" python3 -uc 'import socket
+s = socket.create_server(("", 8))
+print("listening")
+c = s.accept()
+print("accepted")
+s.accept()' >"$tmp/holder" 2>&1 &
+bg+=("$!")
+wait_until 120 test -s "$tmp/holder"
+ip netns exec "$A" python3 -c 'import socket; socket.create_connection(("10.211.7.1", 2225)).recv(1)' >"$tmp/held" 2>&1 &
+bg+=("$!")
+wait_until 120 grep -q accepted "$tmp/holder"
+inject reset --connections existing --from "pid:${bg[-1]}" --to "pid:${bg[-2]}" --for 2m
+check "so is one between two processes" wait_until 60 grep -q 'Connection.*Error' "$tmp/held"
+heal
 check "another process keeps its connection" kill -0 "$bystander"
 finish

@@ -413,6 +413,8 @@ static struct diagnosis diagnosis__init(struct scope_run *r, const struct scope_
 	struct diagnosis d = {.s = s, .r = r, .f = f, .any_port = *f, .peers = peers__of(s)};
 	struct scope_fault *any = &d.any_port;
 
+	for (size_t i = 0; i < r->n_members; i++)
+		d.by_process |= r->members[i].n_processes > 0;
 	any->n_ports = any->n_sports = any->n_dports = 0;
 	any->edges = xcalloc(f->n_edges + 1, sizeof(*f->edges));
 	for (size_t i = 0; i < f->n_edges; i++) {
@@ -441,8 +443,6 @@ json_t *scope_fault__explain_no_match(struct scope_run *r, const struct scope_fa
 	d.arena = arena__new();
 	d.suggestions = json_array();
 	flow_labels__init(&d.labels, s, NULL, d.arena);
-	for (size_t i = 0; i < r->n_members; i++)
-		d.by_process |= r->members[i].n_processes > 0;
 	if (!find_translated(&d, &t) && !find_own_device(&d, &t) && after_run)
 		find_connections(&d, &t);
 	return t.n ? json_pack("{s:s,s:s*,s:O,s:o*}", "fact", t.v, "advice", d.advice.v, "instead",
