@@ -53,6 +53,28 @@ sed "s|$prefix/bin/k6|$tmp/slow|" e.yaml >slow.yaml
 check "k6 is not active while it only exits" jq -se '
 	(map(select(.type == "command"))[0] | .t_ns - .to_ns) >= 2e9' slow-run/events.jsonl
 
+# The requests hang until k6 gives them up, and the one of the teardown then succeeds.
+cat >hang.js <<'END'
+import http from 'k6/http';
+import {sleep} from 'k6';
+export const options = {scenarios: {s: {executor: 'constant-vus', vus: 2, duration: '6s', gracefulStop: '3s'}}};
+export default () => { http.get(__ITER < 20 ? 'http://web:8080/' : 'http://web:8081/'); sleep(0.05); };
+export const teardown = () => { http.get('http://web:8080/'); };
+END
+cat >hang.yaml <<END
+apiVersion: netchaos.dev/v1alpha1
+kind: Experiment
+spec:
+  duration: 20s
+  lab: {nodes: {web: {run: python3 -m http.server 8080, ready: {tcp: 8080, within: 90s}}}}
+  faults: [{at: 0s, to: web, loss: 100%, match: {ports: [8081]}}]
+  observe: {workloads: [{name: k6, timeout: 4m, command: "$prefix/bin/k6 run --no-usage-report --out json=\${results} hang.js"}]}
+END
+"$CHAOS" run hang.yaml --out hang >out 2>&1
+is "a gap is a lower bound if k6 has given up iterations" "at least" "$(jq -r '.bounds["availability.gap_s"]' hang/summary.json)" ||
+	diag "$(cat out)"
+like "and the finding says so" "without a successful response for at least" "$(jq -r '.findings[]' hang/summary.json)"
+
 if ! /usr/bin/python3 -c 'import grpc' 2>/dev/null; then
 	skip "gRPC" "no python3-grpcio"
 	finish

@@ -30,7 +30,7 @@
 #define REPLACEMENT_NS (100 * NS_PER_MS)
 /* A fault that has ended less than this before the run has lasted as long as it should. */
 #define MISSING_MIN_NS (1 * NS_PER_S)
-/* A server whose disk has failed may take this long to give up; PostgreSQL takes 5 s. */
+/* A server whose disk has failed may take this long to give up. PostgreSQL once needed 4.5 s. */
 #define LATE_EXIT_NS (10 * NS_PER_S)
 
 /* A fault has terminated the processes named @comm, and none has been seen since it ended. */

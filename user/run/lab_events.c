@@ -94,8 +94,9 @@ static void restart_late(struct lab *lab, struct journal *j, const struct lab_ex
 	if (started <= 0)
 		return;
 	record_node(j, x->node, "started");
-	journal__log(j, journal__now(j), "%s: restarted, because %s has made it exit", x->node,
-		     x->fault);
+	journal__log(j, journal__now(j),
+		     "%s: restarted, because it exited soon after %s had failed its sync calls",
+		     x->node, x->fault);
 }
 
 void lab_events__record_exits(struct lab *lab, struct journal *j, struct observer *observer)
@@ -128,7 +129,7 @@ void lab_events__check_restarts(struct lab *lab, struct journal *j)
 	while (lab && (fault = lab__next_not_restarted(lab, &node, &comm)))
 		journal__impair_now(
 			j, IMPAIRMENT_NOT_RESTARTED, fault,
-			"%s: %s was not restarted on %s, because no command of `run` starts it alone; give it one of its own",
+			"%s: %s was not restarted on %s, or has another name now; chaos can restart only a program that has a command of `run` to itself",
 			fault, comm, node);
 }
 

@@ -94,7 +94,9 @@ static void unavailability(struct finding *f)
 		if (!described)
 			finding__add(f, "went without %s ", success);
 		finding__add(f, "for %s%s",
-			     demand__is_coarse(gap->min_ns, gap->ns) ? "at most " : "",
+			     demand__is_coarse(gap->min_ns, gap->ns) ? "at most "
+			     : demand__lacks_requests(f->h)	     ? "at least "
+								     : "",
 			     as_seconds(gap->ns).v);
 		described = true;
 	}

@@ -296,11 +296,8 @@ static struct metric_value gap_of_clients(const struct analysis *a, struct gap x
 	const bool at_most =
 		x.ns != HISTORY_NONE && (demand__is_coarse(x.min_ns, x.ns) || a->clients.stalled ||
 					 a->latency.stall_ns > x.ns / 2);
-	bool unreported = false;
+	const bool unreported = demand__lacks_requests(a->h);
 
-	/* k6 reports nothing of a request that was still in flight when it gave up. */
-	for (size_t i = 0; i < a->h->n_workloads; i++)
-		unreported |= a->h->workloads[i].command.unfinished > 0;
 	return bounded_seconds(x.ns, x.ns != HISTORY_NONE && unreported && !at_most, at_most);
 }
 

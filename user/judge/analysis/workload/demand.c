@@ -279,3 +279,11 @@ bool demand__is_coarse(int64_t min_ns, int64_t max_ns)
 {
 	return max_ns - min_ns > IDLE_NS && max_ns - min_ns > max_ns / 4;
 }
+
+bool demand__lacks_requests(const struct history *h)
+{
+	for (size_t i = 0; i < h->n_workloads; i++)
+		if (h->workloads[i].command.unfinished > 0)
+			return true;
+	return false;
+}

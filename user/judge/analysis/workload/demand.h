@@ -72,4 +72,7 @@ int64_t demand__unserved_since(const struct demand *d, struct window w);
 /* Returns whether a time of @min_ns to @max_ns is so uncertain that @max_ns is only an upper bound. */
 bool demand__is_coarse(int64_t min_ns, int64_t max_ns);
 
+/* True if k6 has given up iterations. It reports nothing of their requests that were in flight. */
+bool demand__lacks_requests(const struct history *h);
+
 #endif
