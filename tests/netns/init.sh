@@ -89,10 +89,21 @@ http.server.HTTPServer(("", 8088), Handler).serve_forever()' &
 abrupt=$!
 bg+=("$abrupt")
 check "a service that resets its connections listens" wait_until 120 listens 8088
+# A stranger calls the same address all the time, in a network of its own.
+twin=tw$$
+pair_cleanup() { ip netns del "$twin"; }
+add_netns "$twin" && ip -n "$twin" link set lo up && ip -n "$twin" addr add 192.0.2.2/32 dev lo
+ip netns exec "$twin" python3 -c 'import socket, time
+server = socket.create_server(("", 6379))
+while True:
+    with socket.create_connection(("192.0.2.2", 6379)), server.accept()[0]:
+        time.sleep(0.01)' &
+stranger=$!
+bg+=("$stranger")
 init "connections that are reset" "pid:$abrupt" "netns:$B" --url http://localhost:8088/ --data "{\"a\": \"\$x\"}"
 like "the workload sends the same POST" '^        body: ".."a.": ."[$][$]x."}"' "$out"
 like "their server is a dependency" "^    - .name: $B-down" "$out"
-kill "$abrupt"
+kill "$abrupt" "$stranger"
 
 ip netns exec "$A" python3 -c 'import http.server
 seen = set()

@@ -446,8 +446,9 @@ static bool listens_at(const struct snapshot *s, const struct discover_owner *o,
 
 	return k->listening && k->proto == DISCOVER_TCP && k->local_port == port &&
 	       discover_socket__accepts(k, addr) &&
-	       (addr__is_loopback(addr) ? o->netns == netns
-					: has_address(&s->netns[o->netns], addr));
+	       (addr__is_loopback(addr) || has_address(&s->netns[netns], addr)
+			? o->netns == netns
+			: has_address(&s->netns[o->netns], addr));
 }
 
 /* Returns the argument of @p that follows @option, or "". */

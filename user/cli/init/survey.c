@@ -512,7 +512,11 @@ static void find_calls(struct survey *v, const struct snapshot *before)
 				continue;
 			from = k->accepted ? app_services__at(all, k->family, k->remote)
 					   : app_services__owner(all, n, i);
-			if (from == to)
+			/*
+			 * A stranger may have another server at the same address. If it calls this
+			 * one, the server's end shows that.
+			 */
+			if (from == to || (!from && !k->accepted && !netns->self))
 				continue;
 			call = call_of(v, from, to);
 			call->proxied |=
