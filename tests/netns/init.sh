@@ -92,7 +92,8 @@ check "a service that resets its connections listens" wait_until 120 listens 808
 # A stranger calls the same address all the time, in a network of its own.
 twin=tw$$
 pair_cleanup() { ip netns del "$twin"; }
-add_netns "$twin" && ip -n "$twin" link set lo up && ip -n "$twin" addr add 192.0.2.2/32 dev lo
+add_netns "$twin" && ip -n "$twin" link set lo up && ip -n "$twin" addr add 192.0.2.2/32 dev lo &&
+	ip -n "$twin" addr add 192.0.2.1/32 dev lo
 ip netns exec "$twin" python3 -c 'import socket, time
 server = socket.create_server(("", 6379))
 while True:
@@ -103,6 +104,8 @@ bg+=("$stranger")
 init "connections that are reset" "pid:$abrupt" "netns:$B" --url http://localhost:8088/ --data "{\"a\": \"\$x\"}"
 like "the workload sends the same POST" '^        body: ".."a.": ."[$][$]x."}"' "$out"
 like "their server is a dependency" "^    - .name: $B-down" "$out"
+init "the caller's address is not unique" --url http://localhost:8088/ --data "{\"a\": \"\$x\"}"
+like "the server is a dependency without a selector too" "^    - .name: $B-down" "$out"
 kill "$abrupt" "$stranger"
 
 ip netns exec "$A" python3 -c 'import http.server

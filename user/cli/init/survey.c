@@ -519,6 +519,8 @@ static void find_calls(struct survey *v, const struct snapshot *before)
 			if (from == to || (!from && !k->accepted && !netns->self))
 				continue;
 			call = call_of(v, from, to);
+			if (k->accepted)
+				call->caller = addr__from(k->family, k->remote);
 			call->proxied |=
 				!k->accepted && app_services__is_proxied(all, n, k->family,
 									 k->remote, k->remote_port);
@@ -564,8 +566,12 @@ static bool leads_to_dependency(const struct survey *v, const struct service_cal
 {
 	if (c->from)
 		return v->relevant[c->from - v->services.v] && (is_own_call(c) || c->follows);
-	return c->follows && v->entry &&
-	       (c->to->netns == v->entry->netns || (c->from_host && !v->entry->own_netns));
+	if (!c->follows || !v->entry)
+		return false;
+	/* The caller is not known if another network uses its address too. */
+	return c->to->netns == v->entry->netns || (c->from_host && !v->entry->own_netns) ||
+	       (!addr__is_loopback(&c->caller) &&
+		netns_scan__address(&v->snapshot.netns[v->entry->netns].scan, &c->caller));
 }
 
 /*

@@ -13,11 +13,12 @@
 struct service_call {
 	const struct app_service *from; /* NULL: not known */
 	const struct app_service *to;
-	bool used;	/* during our requests; otherwise the connection was idle */
-	bool from_host; /* a connection came from the network namespace of chaos */
-	bool proxied;	/* a connection goes through docker-proxy */
-	bool kept;	/* a connection is open after our requests, as in a pool */
-	bool follows;	/* it has begun and ended with our requests */
+	struct chaos_addr caller; /* the address of the last connection that @to has accepted */
+	bool used;		  /* during our requests; otherwise the connection was idle */
+	bool from_host;		  /* a connection came from the network namespace of chaos */
+	bool proxied;		  /* a connection goes through docker-proxy */
+	bool kept;		  /* a connection is open after our requests, as in a pool */
+	bool follows;		  /* it has begun and ended with our requests */
 	size_t activity; /* new connections, and segments of older ones, since the previous snapshot */
 };
 
