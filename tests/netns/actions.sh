@@ -208,18 +208,21 @@ spec:
       child: {sh: true, run: "sh -c '${serve}' & exec tail -f /dev/null", ready: *started}
       late: {sh: true, disk: 1MB, ready: *started,
              run: "[ ! -e starts ] || { ${serve}; }; echo >>starts; while sync starts; do sleep 0.05; done; until sync starts; do sleep 0.05; done; sleep 1; exit 1"}
+      twins: {sh: true, disk: 1MB, ready: *started,
+              run: "bash -c 'echo >>starts; while sync starts; do sleep 0.05; done' & bash -c 'while :; do sleep 1; done' & wait"}
   faults:
     - {name: once, at: 1s, for: 1s, to: [supervised, wrapped, shared, child, overlap], kill: sleep}
     - {name: long, at: 500ms, for: 7500ms, to: overlap, kill: tail}
-    - {name: errors, at: 1s, for: 1s, to: late, disk: errors}
+    - {name: errors, at: 1s, for: 1s, to: [late, twins], disk: errors}
     - {name: count, at: 6s, to: [supervised, overlap, late], command: "grep -c ^ ${dir}/starts"}
 END
 "$CHAOS" run --out "$tmp/kills" "$tmp/kills.yaml" >"$tmp/out" 2>&1
 is "a server is restarted once: by its supervisor, beside a longer kill, and if it exits after its disk fault" \
 	"late 2,overlap 2,supervised 2," "$(action kills count '"\(.node) \(.output)"' | sort | tr '\n' ,)" || diag "$(cat "$tmp/out")"
 is "none has crashed" 0 "$(jq .servers.crashed "$tmp/kills/summary.json")"
-like "a server that cannot be restarted is an impairment" "not restarted on child.*not restarted on shared.*not restarted on wrapped" \
-	"$(jq -r 'select(.kind == "not_restarted").text' "$tmp/kills/events.jsonl" | sort | tr '\n' ' ')"
+like "a server that cannot be restarted is an impairment" "^bash twins,sleep child,sleep shared,sleep wrapped,$" \
+	"$(jq -r 'select(.kind == "not_restarted").text | capture("(?<a>[a-z]+) was not restarted on (?<b>[a-z]+)") | "\(.a) \(.b)"' \
+		"$tmp/kills/events.jsonl" | sort | tr '\n' ,)"
 
 # The daemon writes more than a pipe holds, once the run has ended.
 cat >"$tmp/server" <<END

@@ -922,6 +922,7 @@ int lab__wait_ready(struct lab *lab, const _Atomic int *stop,
 			return r;
 	}
 	lab->ready = true;
+	lab->ready_ns = clock__boottime();
 	lab__poll(lab);
 	return 0;
 }

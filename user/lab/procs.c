@@ -82,8 +82,7 @@ int procs__each(const struct pidns *ns, procs_fn *fn, void *arg)
 	return 0;
 }
 
-struct child_search {
-	pid_t init;
+struct process_search {
 	struct lab_process *v;
 	size_t n;
 };
@@ -97,7 +96,7 @@ static char *read_proc(pid_t pid, const char *name)
 	return file__read_at(AT_FDCWD, path, 65536, true, &text, &len) < 0 ? NULL : text;
 }
 
-static void add_child(pid_t pid, int pidfd, const struct netns_id *netns, void *arg)
+static void add_process(pid_t pid, int pidfd, const struct netns_id *netns, void *arg)
 {
 	enum { FIELD_COMM = 2, FIELD_PARENT = 4, FIELD_START = 22 }; /* of stat; see proc(5) */
 	_cleanup_free_ char *text = read_proc(pid, "stat"), *status = read_proc(pid, "status");
@@ -105,7 +104,7 @@ static void add_child(pid_t pid, int pidfd, const struct netns_id *netns, void *
 	const char *comm = strchr(text ?: "", '('), *end = strrchr(comm ?: "", ')'), *c = end;
 	char *pids = end && status ? strstr(status, "\nNSpid:") : NULL;
 	int64_t fields[FIELD_START + 1] = {0};
-	struct child_search *s = arg;
+	struct process_search *s = arg;
 	struct lab_process *p;
 	struct stat st;
 
@@ -114,24 +113,23 @@ static void add_child(pid_t pid, int pidfd, const struct netns_id *netns, void *
 		return;
 	for (int i = FIELD_COMM + 1; i <= FIELD_START && (c = strchr(c + 1, ' ')); i++)
 		fields[i] = strtoll(c, NULL, 10);
-	if (fields[FIELD_PARENT] != s->init)
-		return;
 	/* The last number of the line is that in the innermost namespace. */
 	*strchrnul(pids + 1, '\n') = '\0';
 	p = ARRAY_ADD(s->v, s->n);
 	*p = (struct lab_process){
 		.id = {pid, (pid_t)strtol(strrchr(pids, '\t') ?: "", NULL, 10), st.st_ino},
+		.parent = (pid_t)fields[FIELD_PARENT],
 		.netns = *netns,
 		.started_ns = fields[FIELD_START] * (NS_PER_S / sysconf(_SC_CLK_TCK)),
 	};
 	snprintf(p->comm, sizeof(p->comm), "%.*s", (int)(end - comm - 1), comm + 1);
 }
 
-size_t procs__children(const struct pidns *ns, struct lab_process **ret)
+size_t procs__list(const struct pidns *ns, struct lab_process **ret)
 {
-	struct child_search s = {ns->init};
+	struct process_search s = {0};
 
-	procs__each(ns, add_child, &s);
+	procs__each(ns, add_process, &s);
 	*ret = s.v;
 	return s.n;
 }

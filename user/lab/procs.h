@@ -24,19 +24,19 @@ int procs__each(const struct pidns *ns, procs_fn *fn, void *arg);
  */
 int procs__kill(const struct pidns *ns, const struct netns_id *netns, const char *comm, int sig);
 
-/* A child of the init. */
 struct lab_process {
 	struct spawned id;
+	pid_t parent;
 	struct netns_id netns;
 	int64_t started_ns; /* CLOCK_BOOTTIME, rounded down to a clock tick */
 	char comm[16];
 };
 
-/* Finds the children of the init of @ns. The caller frees *@ret. Returns their number. */
-size_t procs__children(const struct pidns *ns, struct lab_process **ret);
+/* Finds the processes of procs__each(). The caller frees *@ret. Returns their number. */
+size_t procs__list(const struct pidns *ns, struct lab_process **ret);
 /*
- * Returns their pids as text for the caller to free, or NULL if the kernel does not list them. This
- * is much cheaper.
+ * Returns the pids of the init's children as text for the caller to free, or NULL if the kernel
+ * does not list them. This is much cheaper.
  */
 char *procs__list_children(const struct pidns *ns);
 /* Finds the processes named @comm in @netns. The caller frees *@ret. Returns their number. */

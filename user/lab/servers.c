@@ -20,6 +20,7 @@
 #include <stdio.h>
 #include <string.h>
 #include <sys/epoll.h>
+#include <sys/param.h>
 #include <sys/wait.h>
 
 /* How long processes get to exit after SIGKILL. */
@@ -33,11 +34,22 @@
 /* A server whose disk has failed may take this long to give up. PostgreSQL once needed 4.5 s. */
 #define LATE_EXIT_NS (10 * NS_PER_S)
 
-/* A fault has terminated the processes named @comm, and none has been seen since it ended. */
+/* A fault has terminated servers named @comm, and fewer than @count have been seen since it ended. */
 struct missing_server {
 	const struct running_node *node;
-	const char *comm, *fault;
+	char comm[16];
+	const char *fault;
+	size_t count;
 	int64_t since_ns; /* CLOCK_MONOTONIC */
+};
+
+/*
+ * A server that was running when a disk fault began. The init does not report its exit if it has
+ * another parent, such as a shell that has started several.
+ */
+struct exposed_server {
+	struct missing_server as_missing; /* since_ns is the end of the fault, or 0 */
+	struct spawned id;
 };
 
 /* A process of a node that the init has adopted. */
@@ -48,7 +60,7 @@ struct lab_daemon {
 	bool is_worker;			/* it is an orphan because its server has died */
 };
 
-/* --- exits and daemons ------------------------------------------------------------------------ */
+/* --- causes of exits, and daemons ------------------------------------------------------------- */
 
 /* Returns the latest active fault that has terminated @c, or NULL. */
 static const char *killed_by(const struct lab_command *c)
@@ -185,23 +197,111 @@ static void find_daemons(struct lab *lab)
 	lab->children = procs__list_children(&lab->pidns);
 	if (lab->lost || (before && lab->children && !strcmp(before, lab->children)))
 		return;
-	count = procs__children(&lab->pidns, &v);
+	count = procs__list(&lab->pidns, &v);
 	for (size_t i = 0; i < count; i++) {
 		const char *name = lab__node_of(lab, &v[i].netns);
 		struct running_node *n = name ? lab_nodes__find(lab->nodes, name) : NULL;
 
-		if (n && !is_known(lab, n, v[i].id.ns_pid))
+		if (n && v[i].parent == lab->pidns.init && !is_known(lab, n, v[i].id.ns_pid))
 			add_daemon(lab, n, &v[i]);
+	}
+}
+
+/* --- servers that do not come back ------------------------------------------------------------ */
+
+/* Returns whether @p, one of the @count processes @v, is on @n and no worker of its own program. */
+static bool is_server_on(const struct running_node *n, const struct lab_process *p,
+			 const struct lab_process *v, size_t count)
+{
+	for (size_t i = 0; i < count; i++)
+		if (v[i].id.pid == p->parent && !strcmp(v[i].comm, p->comm))
+			return false;
+	return netns_id__equal(&p->netns, &n->id);
+}
+
+static size_t count_servers(const struct missing_server *x, const struct lab_process *v,
+			    size_t count)
+{
+	size_t found = 0;
+
+	for (size_t i = 0; i < count; i++)
+		found += !strcmp(v[i].comm, x->comm) && is_server_on(x->node, &v[i], v, count);
+	return found;
+}
+
+static struct missing_server missing_server(const struct running_node *n, const char *comm,
+					    const char *fault)
+{
+	struct missing_server x = {.node = n, .fault = fault, .count = 1, .since_ns = clock__now()};
+
+	/* The kernel keeps 15 characters of a name. */
+	snprintf(x.comm, sizeof(x.comm), "%s", comm);
+	return x;
+}
+
+static void add_missing(struct lab *lab, struct missing_server x)
+{
+	for (struct missing_server *m = lab->missing; m < lab->missing + lab->n_missing; m++)
+		if (m->node == x.node && m->fault == x.fault && !strcmp(m->comm, x.comm)) {
+			m->count = MAX(m->count, x.count);
+			return;
+		}
+	*ARRAY_ADD(lab->missing, lab->n_missing) = x;
+}
+
+/* Notes the servers of @n that nothing would bring back if the disk fault @fault ended them. */
+static void expose_servers(struct lab *lab, const struct running_node *n, const char *fault)
+{
+	const int64_t until_ns = MAX(lab->ready_ns, clock__boottime() - DAEMON_MIN_NS);
+	_cleanup_free_ struct lab_process *v = NULL;
+	const size_t count = procs__list(&lab->pidns, &v);
+
+	for (const struct lab_process *p = v; p < v + count; p++) {
+		struct exposed_server x = {missing_server(n, p->comm, fault), p->id};
+		bool is_server = p->started_ns <= until_ns && is_server_on(n, p, v, count);
+
+		for (size_t k = 0; k < n->spec->n_run; k++)
+			is_server &= n->commands[k].id.pid != p->id.pid;
+		/* What an action is still waiting for is its job. */
+		for (size_t k = 0; k < lab->n_actions; k++)
+			is_server &= !lab->actions[k]->running ||
+				     lab->actions[k]->mounts != p->id.mounts;
+		if (!is_server)
+			continue;
+		x.as_missing.count = count_servers(&x.as_missing, v, count);
+		x.as_missing.since_ns = 0;
+		*ARRAY_ADD(lab->exposed, lab->n_exposed) = x;
+	}
+}
+
+static void check_exposed(struct lab *lab)
+{
+	for (size_t i = lab->n_exposed; i-- > 0;) {
+		const struct missing_server *x = &lab->exposed[i].as_missing;
+		const bool is_alive = procs__is_alive(lab->exposed[i].id.pid);
+
+		if (!x->since_ns || (is_alive && clock__now() < x->since_ns + LATE_EXIT_NS))
+			continue;
+		if (!is_alive && !x->node->n_terminations)
+			add_missing(lab, *x);
+		lab->exposed[i] = lab->exposed[--lab->n_exposed];
 	}
 }
 
 void lab__poll(struct lab *lab)
 {
+	_cleanup_free_ struct lab_process *v = NULL;
+	size_t count;
+
 	find_daemons(lab);
+	check_exposed(lab);
+	count = lab->n_missing ? procs__list(&lab->pidns, &v) : 0;
 	for (size_t i = lab->n_missing; i-- > 0;)
-		if (lab__kill(lab, lab->missing[i].node->spec->name, lab->missing[i].comm, 0) > 0)
+		if (count_servers(&lab->missing[i], v, count) >= lab->missing[i].count)
 			lab->missing[i] = lab->missing[--lab->n_missing];
 }
+
+/* --- exits ------------------------------------------------------------------------------------ */
 
 static bool has_daemon(const struct lab *lab, const struct lab_command *c)
 {
@@ -239,8 +339,7 @@ static void record_daemon_exit(struct lab *lab, struct lab_daemon *d, int status
 		c->hit_name = d->c.hit_name;
 	}
 	if (fault && !c && is_server && !killed_by(&d->c))
-		*ARRAY_ADD(lab->missing, lab->n_missing) =
-			(struct missing_server){d->c.node, d->c.text, fault, clock__now()};
+		add_missing(lab, missing_server(d->c.node, d->c.text, fault));
 	if (process__crashed(status) || (is_server && (status || (c && !killed_by(&d->c)))))
 		record_exit(lab, &d->c, status);
 }
@@ -566,6 +665,10 @@ static int restart_terminated(struct lab *lab, struct running_node *n, const cha
 		if (!c->running && !is_replaced && (c->fault || (c->met_action && is_empty))) {
 			const char *rerun_by = has_daemon(lab, c) ? c->fault : NULL;
 
+			/* If a command that starts afresh does not bring up its servers, they have failed. */
+			for (size_t i = lab->n_exposed; !rerun_by && i-- > 0;)
+				if (lab->exposed[i].id.mounts == c->id.mounts)
+					lab->exposed[i] = lab->exposed[--lab->n_exposed];
 			r = start_command(lab, c, err);
 			if (r)
 				return r;
@@ -653,8 +756,7 @@ int lab__restart(struct lab *lab, const char *node, const char *comm, struct err
 	/* If an action has restarted the processes, a second instance would fail. */
 	is_replaced = comm && t->met_action && has_action_daemon(lab, n, comm);
 	if (t->n_pids && !has_own_command(lab, n, comm))
-		*ARRAY_ADD(lab->missing, lab->n_missing) =
-			(struct missing_server){n, comm, t->fault, clock__now()};
+		add_missing(lab, missing_server(n, comm, t->fault));
 	free(t->pids);
 	n->n_terminations--;
 	memmove(t, t + 1, (size_t)(n->terminations + n->n_terminations - t) * sizeof(*t));
@@ -701,6 +803,9 @@ static void expect_late_exits(struct lab *lab, struct running_node *n)
 	if (pread(n->disk, &failed_in, sizeof(failed_in), offset) != sizeof(failed_in) ||
 	    pwrite(n->disk, &(uint64_t){0}, sizeof(failed_in), offset) < 0)
 		return;
+	for (struct exposed_server *x = lab->exposed; x < lab->exposed + lab->n_exposed; x++)
+		if (x->as_missing.node == n && !x->as_missing.since_ns)
+			x->as_missing.since_ns = clock__now();
 	for (struct lab_command *c = n->commands; c < n->commands + n->spec->n_run; c++)
 		if (failed_in & disk_bit(n, c))
 			allow_late_exit(c);
@@ -724,6 +829,8 @@ int lab__fail_disk(struct lab *lab, const char *node, const char *fault, struct 
 	 * disk.
 	 */
 	servers__collect_exits(lab);
+	if (fault && !n->disk_fault)
+		expose_servers(lab, n, fault);
 	if (pwrite(n->disk, &failing, sizeof(failing), offsetof(struct disk_page, failing)) < 0)
 		return err__set(err, -errno, "%s: %s", node, strerror(errno));
 	if (!fault && n->disk_fault)
@@ -746,4 +853,5 @@ void servers__free(struct lab *lab)
 	free(lab->daemons);
 	free(lab->children);
 	free(lab->missing);
+	free(lab->exposed);
 }

@@ -10,17 +10,20 @@ struct lab {
 	struct lab_nodes *nodes;
 	int bridge_netns;
 	struct pidns pidns;
-	pid_t redactor; /* removes the secrets from the files if chaos is killed; 0: none */
-	bool ready;	/* all nodes were ready */
-	bool lost;	/* the init has died, and with it all processes */
-	int epoll;	/* watches the socket to the init, and @event */
-	int event;	/* an eventfd that is set while there is an unreported exit */
+	pid_t redactor;	  /* removes the secrets from the files if chaos is killed; 0: none */
+	bool ready;	  /* all nodes were ready */
+	int64_t ready_ns; /* CLOCK_BOOTTIME: since when */
+	bool lost;	  /* the init has died, and with it all processes */
+	int epoll;	  /* watches the socket to the init, and @event */
+	int event;	  /* an eventfd that is set while there is an unreported exit */
 	struct lab_action **actions;
 	size_t n_actions;
 	struct lab_daemon **daemons;
 	size_t n_daemons;
 	struct missing_server *missing;
 	size_t n_missing;
+	struct exposed_server *exposed;
+	size_t n_exposed;
 	char *children; /* procs__list_children() when the daemons were last looked for */
 	lab_progress_fn *progress;
 	void *progress_arg;
