@@ -124,7 +124,7 @@ static const struct {
 	/* test: one_sample_is_proof */
 	{.rule = "A single sample proves a claim at that point in time."},
 	/* test: every_level */
-	{.rule = "Two nodes that certainly claim at the same time are a split brain of level L1. Stale reads make it L2, and writes on both sides L3. L3 with lost writes is L4, and with writes on both sides more than a second after the heal L5."},
+	{.rule = "Two nodes that certainly claim at the same time are a split brain of level L1. Stale reads from a leader, or from the side of the old one, make it L2, and writes on both sides L3. L3 with lost writes is L4, and with writes on both sides more than a second after the heal L5."},
 	{.heading = "Client histories"},
 	/* test: silent_before_the_start */
 	{.rule = "Run time starts when every server that is probed or used has responded once, or after 5 s. The findings name those that did not."},

@@ -482,7 +482,15 @@ static void every_level(void **state)
 	ev__final(&e, "n2", 1, 30100, true, "[1,1]");
 	assert_int_equal(level(&e), 2);
 
-	/* the same read after the overlap is stale, and no L2 */
+	/* L1: a follower on the new side may lag anyway */
+	both_claim(&e, 18000);
+	ev__add(&e, "n2", 1, 13000, 13010, "ok");
+	ev__read(&e, "n3", 1, 14000, 14010, "ok", false);
+	ev__final(&e, "n1", 1, 30100, true, "[1,1]");
+	ev__final(&e, "n2", 1, 30100, true, "[1,1]");
+	assert_int_equal(level(&e), 1);
+
+	/* a read on the old side after the overlap is stale, and no L2 */
 	both_claim(&e, 18000);
 	ev__add(&e, "n2", 1, 13000, 13010, "ok");
 	ev__read(&e, "n1", 1, 19000, 19010, "ok", false);

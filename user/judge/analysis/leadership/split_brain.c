@@ -5,7 +5,7 @@
  *
  *   L0  none of the following
  *   L1  two nodes certainly claimed the same resource at the same time
- *   L2  during that overlap, a claimant or its side served a stale read
+ *   L2  during that overlap, a claimant or the side of an older claimant served a stale read
  *   L3  during that overlap, two claimants (or their sides) each acknowledged a write
  *   L4  L3, and acknowledged writes were lost or the replicas still differed in the final reads
  *   L5  L3, and both still acknowledged writes more than a second after the heal
@@ -61,6 +61,7 @@
 struct claimant {
 	size_t overlap;
 	int node;
+	int64_t since_ns; /* when its claim began */
 	bool stale, acked, acked_after_heal;
 	bool maybe_acked; /* an HTTP request that may be a write */
 	/* Writes that the client says it acknowledged, perhaps as the leader of another partition. */
@@ -82,13 +83,15 @@ static void find_claimants(const struct span *s, size_t n, const struct windows 
 	for (size_t i = 0; i < n; i++)
 		for (size_t k = windows__after(w, s[i].w.start_ns);
 		     k < w->n && w->v[k].start_ns < s[i].w.end_ns; k++)
-			*ARRAY_ADD(p->v, p->n) = (struct claimant){.overlap = k, .node = s[i].node};
+			*ARRAY_ADD(p->v, p->n) = (struct claimant){k, s[i].node, s[i].w.start_ns};
 	if (!p->n)
 		return;
 	qsort(p->v, p->n, sizeof(*p->v), by_overlap_node);
 	for (size_t i = 0; i < p->n; i++)
 		if (!m || by_overlap_node(&p->v[m - 1], &p->v[i]) != 0)
 			p->v[m++] = p->v[i];
+		else if (p->v[i].since_ns < p->v[m - 1].since_ns)
+			p->v[m - 1].since_ns = p->v[i].since_ns;
 	p->n = m;
 }
 
@@ -350,6 +353,19 @@ static bool is_certain_write(const struct history *h, const struct history_op *o
 	return o->status == CREATED || (strcmp(method, "POST") != 0 && o->status != ACCEPTED);
 }
 
+/* A follower of the latest claimant may lag behind it, just as it would without an overlap. */
+static bool follows_latest(const struct history *h, const struct claimants *p,
+			   const struct claimant *c, const struct history_op *o)
+{
+	const int server = workload__server(h, (size_t)o->workload, o->node);
+
+	for (const struct claimant *x = p->v; x < p->v + p->n; x++)
+		if (x->overlap == c->overlap &&
+		    (x->node == server || (x != c && x->since_ns >= c->since_ns)))
+			return false;
+	return true;
+}
+
 /* Adds what was served during the overlaps @must of @view. */
 static void find_served(struct split_builder *g, const struct clock_view *view,
 			const struct windows *must, const struct windows *healed,
@@ -394,7 +410,7 @@ static void find_served(struct split_builder *g, const struct clock_view *view,
 				(o->kind != OP_READ &&
 				 (!is_sent_to_member(g, o) || is_after_heal(healed, o, error)));
 		} else if (o->kind == OP_READ) {
-			claimant->stale = true;
+			claimant->stale |= !follows_latest(h, p, claimant, o);
 		} else if (o->kind == OP_REQUEST && !is_certain_write(h, o)) {
 			claimant->maybe_acked = true;
 		} else {
