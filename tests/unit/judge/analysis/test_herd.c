@@ -345,6 +345,30 @@ static int flood_served(int i)
 	return i >= 100 && i < 120 ? 0 : short_flood(i);
 }
 
+static int ramp_up(int i)
+{
+	return i < 200 ? 2 : 40;
+}
+
+static int ramp_up_served(int i)
+{
+	return i >= 100 && i < 200 ? 0 : ramp_up(i);
+}
+
+static void a_load_that_stays_is_no_flood(void **state)
+{
+	_cleanup_json_ json_t *s = NULL;
+	struct ev_record e;
+
+	(void)state;
+	start_with_partition(&e, "");
+	bins(&e, (struct herd_series){"n1", "n2", 80, 100, 300, ramp_up,
+				      .first_bytes = ramp_up_served});
+	s = ev__until(&e, 30000, "end");
+	assert_string_at(s, "herd.kind", "none");
+	assert_true(any_contains(at(s, "findings"), NULL, "peaked at 400/s"));
+}
+
 /* The clients are not chaos's own. A partition lasts from 10 to 12 s. */
 static void a_harmless_fault_changes_no_kind(void **state)
 {
@@ -598,6 +622,7 @@ int main(void)
 		cmocka_unit_test(a_few_retries_are_not_a_storm),
 		cmocka_unit_test(an_intermediary_retries),
 		cmocka_unit_test(a_harmless_fault_changes_no_kind),
+		cmocka_unit_test(a_load_that_stays_is_no_flood),
 		cmocka_unit_test(a_metastable_failure),
 		cmocka_unit_test(vanished_load_is_not_metastable),
 		cmocka_unit_test(a_repeating_fault_is_not_a_retry_period),

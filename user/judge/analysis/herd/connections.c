@@ -11,7 +11,8 @@
  *   reconnect flood   a burst after any heal, at a service whose requests failed during the fault,
  *                     that also stands out from the attempts during the fault; or a burst within
  *                     5 s after many established connections closed at once. Bursts that also occur
- *                     without a fault, such as those of a periodic job, do not count
+ *                     without a fault, such as those of a periodic job, do not count. Neither does
+ *                     a rate that stays high while the requests succeed
  *   connection storm  an accept queue became full during a surge of connections, while the server
  *                     was responding. The queue of a server that hangs fills at any rate
  */
@@ -283,6 +284,17 @@ static struct window own_heal(const struct history *h, const struct herd *x,
 	return e->heal;
 }
 
+/* Returns whether the rate stays near @peak while requests succeed, as it does after a ramp-up. */
+static bool is_new_load(const struct history *h, const struct herd *x, const struct connections *c,
+			const struct episode *e, struct window heal, double peak)
+{
+	struct window last = {heal.start_ns + window__length(heal) * 2 / 3, heal.end_ns};
+
+	return window__length(heal) >= SHORT_NS &&
+	       !exceeds(peak, mean_in(&c->herd, last), 1.5, 4) &&
+	       herd_metric__health(h, x, c->m, e, &(struct windows){&last, 1}) == HEALTH_SERVED;
+}
+
 /* A burst after the heal of an episode. */
 struct burst {
 	enum herd_sign sign; /* HERD_SIGNS if there is none */
@@ -319,7 +331,7 @@ static struct burst find_burst(const struct history *h, const struct timing *t, 
 	    recurs(&c, b.heal, peak))
 		return b;
 	b.sign = SIGN_BURST;
-	if (!failed_in_fault(h, x, c.m, e))
+	if (!failed_in_fault(h, x, c.m, e) || is_new_load(h, x, &c, e, b.heal, peak))
 		return b;
 	if (window__length(baseline) < HERD_BASELINE_MIN_NS)
 		x->kind_unknown = HERD_NO_BASELINE;
