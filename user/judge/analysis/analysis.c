@@ -34,7 +34,7 @@ void analysis__finish(struct analysis *a)
 	availability__compute(a->h, &a->timing, a->failovers, &a->outcomes, &a->demands,
 			      &a->availability);
 	replication__compute(a->h, &a->timing, &a->writes, NULL, &a->replication);
-	goodput__compute(a->h, &a->timing, &a->writes, &a->demands, &a->goodput);
+	goodput__compute(a->h, &a->timing, &a->writes, &a->outcomes, &a->demands, &a->goodput);
 	clients__compute(a->h, &a->timing, &a->outcomes, &a->demands, &a->recovery, &a->clients);
 	a->availability.first_ack_at_most |= a->clients.stalled;
 	a->availability.heal_tail_at_most |= a->clients.stalled;

@@ -141,8 +141,8 @@ static void split_at(struct blocks *b, int64_t t)
 	b->start_ns[s + 1] = t;
 }
 
-static void divide_run(const struct history *h, const struct timing *t, const struct statistic *w,
-		       struct blocks *b)
+static void divide_run(const struct history *h, const struct timing *t, const struct outcomes *x,
+		       const struct statistic *w, struct blocks *b)
 {
 	int64_t first = t->first_fault_ns, clear = t->last_clear_ns;
 
@@ -152,6 +152,14 @@ static void divide_run(const struct history *h, const struct timing *t, const st
 	b->width_ns = t->end_ns / BLOCKS_MAX > BLOCK_NS ? t->end_ns / BLOCKS_MAX : BLOCK_NS;
 	b->strata = 1;
 	b->start_ns[1] = w->only == 0 ? first : t->end_ns;
+	/* The goodput before the faults leaves out the start of a closed loop; see outcomes.c. */
+	for (size_t i = 0; w->only == 0 && i < h->n_workloads; i++) {
+		const int64_t start_ns = x->series[2 * i].baseline_start_ns;
+
+		if (start_ns > timing__active(h, t, i).start_ns && start_ns > b->start_ns[0] &&
+		    start_ns < first)
+			b->start_ns[0] = start_ns;
+	}
 	if (w->only == 2) {
 		/* Goodput after the faults is from the last fifth of the recovery; see goodput.c. */
 		b->start_ns[0] = t->end_ns - (t->end_ns - clear) / 5;
@@ -250,8 +258,8 @@ static bool fill_blocks(const struct history *h, const struct statistic *w, stru
 	size_t at;
 
 	timing__compute(h, &t);
-	divide_run(h, &t, w, b);
 	outcomes__compute(h, &t, &x);
+	divide_run(h, &t, &x, w, b);
 	timing__free(&t);
 	if (b->all < 5)
 		return false;

@@ -1622,7 +1622,8 @@ const struct metric metric_table[] = {
 	 .performance = true,
 	 .unit = UNIT_PER_S,
 	 .field = OF(goodput.baseline_per_s),
-	 .help = "Successful writes and HTTP requests per second before the faults, without writes that were lost later.",
+	 .help = "Successful writes and HTTP requests per second before the faults, without writes that were lost later. "
+		 "If a closed loop had a clearly different rate at first, only the second half of that time counts.",
 	 .needs = {&need_workloads},
 	 .if_absent = "there was no time before the first fault",
 	 .worse = WORSE_LOWER,

@@ -54,6 +54,54 @@ static void a_guard_takes_no_think_time_for_a_gap(void **state)
 	}
 }
 
+/* One client of a closed loop, whose responses take @ms[0] for 4 s, @ms[1], and @ms[2] from the heal. */
+static bool closed_loop_recovers(const int ms[3])
+{
+	_cleanup_json_ json_t *s = NULL;
+	struct ev_record e;
+
+	ev__run(&e, (struct ev_run){
+			    .resources = "",
+			    .workloads = "{\"name\":\"set\",\"system\":\"redis\",\"check\":\"set\","
+					 "\"nodes\":[\"n2\"],\"clients\":1,\"mode\":\"closed\"}"});
+	ev__armed(&e, "cut", 10000);
+	ev__cleared(&e, "cut", 12000, 5);
+	for (int t = 0, took; t < 30000; t += took) {
+		took = ms[(t >= 4000) + (t >= 12000)];
+		ev__add(&e, "n2", t, t, t + took, "ok");
+	}
+	s = ev__until(&e, 30000, "final");
+	assert_number(s, "recovery.goodput_baseline_per_s", 1000.0 / ms[1]);
+	return json_is_number(at(s, "recovery.time_s"));
+}
+
+static void the_start_of_a_closed_loop_is_no_baseline(void **state)
+{
+	(void)state;
+	assert_false(closed_loop_recovers((const int[]){100, 20, 30}));
+	assert_true(closed_loop_recovers((const int[]){100, 20, 20}));
+	assert_true(closed_loop_recovers((const int[]){5, 20, 20}));
+}
+
+/* From 4 s on, n1 refuses writes. No fault is active. */
+static void a_handover_needs_no_fault(void **state)
+{
+	(void)state;
+	for (int alongside = 0; alongside < 2; alongside++) {
+		_cleanup_json_ json_t *s = NULL;
+		struct ev_record e;
+
+		ev__run(&e, (struct ev_run){.faults = "", .resources = ""});
+		for (int t = 0; t < 30000; t += 100) {
+			ev__add(&e, "n2", t, t, t + 1, t >= 4000 || alongside ? "ok" : "fail");
+			ev__add(&e, "n1", t + 1, t + 50, t + 51, t < 4000 ? "ok" : "fail");
+		}
+		s = ev__until(&e, 30000, "final");
+		/* A server that has accepted writes alongside another is no replica. */
+		assert_int_equal(json_number_value(at(s, "requests.error_rate")) > 0.3, alongside);
+	}
+}
+
 static void names_the_fault_that_ended_the_service(void **state)
 {
 	_cleanup_json_ json_t *s = NULL;
@@ -395,6 +443,8 @@ int main(void)
 		cmocka_unit_test(one_slow_request_among_few_is_no_outage),
 		cmocka_unit_test(rare_requests_give_only_a_bound),
 		cmocka_unit_test(a_longer_partition_hides_no_heal),
+		cmocka_unit_test(the_start_of_a_closed_loop_is_no_baseline),
+		cmocka_unit_test(a_handover_needs_no_fault),
 		cmocka_unit_test(a_pause_is_no_relapse),
 		cmocka_unit_test(a_guard_waits_for_the_last_fifth),
 		cmocka_unit_test(a_guard_takes_no_think_time_for_a_gap),

@@ -3,8 +3,8 @@
  * goodput.c: computes goodput before and after the faults.
  *
  * Goodput counts successful requests, and acknowledged writes that were not lost later. Its
- * baseline is the mean before the first fault, from when a response can have arrived. Each workload
- * counts for the time in which it ran, without the wait for its last responses.
+ * baseline is the mean before the first fault, from when a response can have arrived or a closed loop
+ * has become steady. Each workload counts for the time in which it ran, without the wait for its last responses.
  */
 #include "judge/analysis/workload/goodput.h"
 #include "judge/analysis/arrivals.h"
@@ -77,7 +77,7 @@ static int64_t load_end(const struct history *h, const struct timing *t, const s
 }
 
 void goodput__compute(const struct history *h, const struct timing *t, const struct writes *w,
-		      const struct demands *d, struct goodput *g)
+		      const struct outcomes *x, const struct demands *d, struct goodput *g)
 {
 	const int64_t cut = t->first_fault_ns == HISTORY_NONE ? t->end_ns : t->first_fault_ns;
 	const int64_t heal = t->last_clear_ns;
@@ -93,7 +93,7 @@ void goodput__compute(const struct history *h, const struct timing *t, const str
 		const struct window active = timing__active(h, t, i);
 		const struct window load = {active.start_ns, load_end(h, t, d, i) + lag(h, i)};
 		const struct window served = window__intersect(active, load);
-		const struct window before = {active.start_ns + lag(h, i), cut};
+		const struct window before = {x->series[2 * i].baseline_start_ns + lag(h, i), cut};
 		_cleanup_(arrivals__free) struct arrivals a = {0};
 
 		arrivals__collect(&good, &a);

@@ -5,6 +5,7 @@
 
 #include "judge/analysis/timing.h"
 #include "judge/analysis/workload/demand.h"
+#include "judge/analysis/workload/outcomes.h"
 #include "judge/analysis/workload/writes.h"
 #include "record/reader/history.h"
 
@@ -15,6 +16,6 @@ struct goodput {
 /* Returns the duration of the fastest successful write or request, or 0 if that is below 100 ms. */
 int64_t goodput__min_response_time(const struct history *h, size_t workload);
 void goodput__compute(const struct history *h, const struct timing *t, const struct writes *w,
-		      const struct demands *d, struct goodput *g);
+		      const struct outcomes *x, const struct demands *d, struct goodput *g);
 
 #endif

@@ -3,8 +3,8 @@
  * outcomes.c: classifies the requests.
  *
  * A write that a replica refuses is not a failure while another node accepts writes. A replica
- * refuses all writes: from the start of the run, or from some time after a fault until the end or
- * another failover. A broken server may do the same, so there must be more evidence:
+ * refuses all writes: from the start of the run, or from one change of the leader until the end or
+ * the next change. A broken server may do the same, so there must be more evidence:
  *
  * - A built-in driver knows the refusal of a replica, and names it by CAUSE_READ_ONLY.
  * - With a custom system, or in a record without causes, any error may be such a refusal, unless
@@ -47,6 +47,9 @@
 #define FEW_RESPONSES 3
 /* With this many responses, those that are slower than all but one are too rare to matter. */
 #define MANY_RESPONSES 40
+/* A rate is steady if it varies by less than this fraction in a baseline of this length. */
+#define STEADY 0.1
+#define STEADY_MIN_NS (2 * NS_PER_S)
 /* Response times vary by this much on any host. */
 #define JITTER_NS (2 * NS_PER_MS)
 
@@ -65,16 +68,24 @@ struct site {
 
 struct writer {
 	int64_t acks, last_ns; /* last_ns begins as the first acknowledgement */
-	int baseline_nodes;    /* that acknowledged a write before the first fault */
 	int node;	       /* that of last_ns */
 	int64_t other_node_ns; /* the last one at any other node, or HISTORY_NONE */
+};
+
+/* Which nodes have acknowledged the writes of a workload before the first fault. */
+struct baseline_writers {
+	const struct site *primary; /* the first, or the last that had refused writes before */
+	int64_t since_ns;
+	bool several; /* another has acknowledged one alongside it */
 };
 
 struct classifier {
 	const struct history *h;
 	const struct timing *t;
 	struct site *sites;
-	struct writer *writers; /* by workload */
+	struct writer *writers;		   /* by workload */
+	struct baseline_writers *baseline; /* by workload */
+	int64_t baseline_end_ns;	   /* HISTORY_NONE if there is no baseline */
 	bool *typed; /* by workload: its driver has a typed error for read-only replicas */
 	int64_t *last_write_ns; /* by workload: when a write may last have succeeded */
 	int64_t acks;
@@ -86,6 +97,7 @@ static void cleanup_classifier(struct classifier *c)
 		free(c->sites[i].replica.v);
 	free(c->sites);
 	free(c->writers);
+	free(c->baseline);
 	free(c->typed);
 	free(c->last_write_ns);
 }
@@ -112,7 +124,7 @@ static bool may_be_replica(const struct classifier *c, const struct history_op *
 	const int server = workload__server(c->h, (size_t)o->workload, o->node);
 	bool known_follower = false;
 
-	if (s->acked_in_baseline && c->writers[o->workload].baseline_nodes > 1)
+	if (s->acked_in_baseline && c->baseline[o->workload].several)
 		return false;
 	for (size_t r = 0; r < c->h->n_resources && server >= 0; r++) {
 		struct history_role role;
@@ -140,13 +152,16 @@ static bool follows_fault(const struct timing *t, int64_t at)
 	return i < t->faults.n && t->faults.v[i].start_ns <= at;
 }
 
-/* The server of @s has refused all writes until @until, which is INT64_MAX at the end. */
-static void end_refusals(const struct timing *t, struct site *s, int64_t until)
+/*
+ * The server of @s has refused all writes until @until, which is INT64_MAX at the end. Without a
+ * baseline, only the faults tell a change of the leader from a server that fails for a while.
+ */
+static void end_refusals(const struct classifier *c, struct site *s, int64_t until)
 {
 	if (s->refusing_ns == HISTORY_NONE)
 		return;
-	if (!s->acked || (t->faults.n && s->refusing_ns >= t->first_fault_ns &&
-			  (until == INT64_MAX || follows_fault(t, until))))
+	if (!s->acked || c->baseline_end_ns != HISTORY_NONE || until == INT64_MAX ||
+	    follows_fault(c->t, until))
 		*ARRAY_ADD(s->replica.v, s->replica.n) =
 			(struct window){s->acked ? s->refusing_ns : -HISTORY_T_MAX, until};
 	s->refusing_ns = HISTORY_NONE;
@@ -158,7 +173,7 @@ static int64_t first_disruption(const struct history *h, const struct timing *t)
 	int64_t first_ns = t->end_ns;
 
 	if (!t->faults.n || t->first_fault_ns > BASELINE_MIN_NS)
-		return t->faults.n ? t->first_fault_ns : HISTORY_NONE;
+		return t->faults.n ? t->first_fault_ns : t->end_ns;
 	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++)
 		if (f->actual.n && f->actual.v[0].start_ns < first_ns &&
 		    (f->partition || f->processes_of.n ||
@@ -167,11 +182,22 @@ static int64_t first_disruption(const struct history *h, const struct timing *t)
 	return first_ns < t->end_ns ? first_ns : HISTORY_NONE;
 }
 
+/* The server of @s has acknowledged the write @o. That of an old leader may have been in flight. */
+static void note_baseline_write(struct baseline_writers *b, struct site *s,
+				const struct history_op *o)
+{
+	s->acked_in_baseline = true;
+	if (!b->primary || s->refusing_ns != HISTORY_NONE)
+		*b = (struct baseline_writers){s, o->return_ns, b->several};
+	else if (s != b->primary)
+		b->several |= !s->acked || o->invoke_ns > b->since_ns;
+}
+
 static void find_replicas(struct classifier *c)
 {
-	const int64_t baseline_end_ns = first_disruption(c->h, c->t);
 	const size_t n_sites = c->h->n_workloads * c->h->nodes.n;
 
+	c->baseline_end_ns = first_disruption(c->h, c->t);
 	for (size_t i = 0; i < n_sites; i++)
 		c->sites[i].refusing_ns = c->sites[i].last_failure_ns = HISTORY_NONE;
 	for (size_t i = 0; i < c->h->n_ops; i++) {
@@ -189,19 +215,17 @@ static void find_replicas(struct classifier *c)
 		}
 		if (o.kind != OP_ADD || o.outcome != OP_OK)
 			continue;
-		end_refusals(c->t, s, o.return_ns);
+		if (o.return_ns < c->baseline_end_ns)
+			note_baseline_write(&c->baseline[o.workload], s, &o);
+		end_refusals(c, s, o.return_ns);
 		s->acked = true;
 		c->acks++;
 		if (!c->writers[o.workload].acks++)
 			c->writers[o.workload] =
-				(struct writer){1, o.return_ns, 0, o.node, HISTORY_NONE};
-		if (!s->acked_in_baseline && o.return_ns < baseline_end_ns) {
-			s->acked_in_baseline = true;
-			c->writers[o.workload].baseline_nodes++;
-		}
+				(struct writer){1, o.return_ns, o.node, HISTORY_NONE};
 	}
 	for (size_t i = 0; i < n_sites; i++) {
-		end_refusals(c->t, &c->sites[i], INT64_MAX);
+		end_refusals(c, &c->sites[i], INT64_MAX);
 		c->sites[i].is_read_replica =
 			c->sites[i].refused_reads &&
 			finals__is_read_replica(c->h, i / c->h->nodes.n, (int)(i % c->h->nodes.n));
@@ -396,12 +420,50 @@ static int64_t baseline_end(const struct history *h, const struct timing *t,
 	return next_ns == INT64_MAX || t->first_fault_ns > from_ns ? t->first_fault_ns : next_ns;
 }
 
+/*
+ * Returns when the baseline of a closed loop begins. A cold cache or a full token bucket can give it
+ * another rate at first. Its second half is the baseline if it is clearly different, and steady or
+ * still rising.
+ */
+static int64_t baseline_start(const struct history *h, size_t workload, int64_t end_ns)
+{
+	const struct history_workload *w = &h->workloads[workload];
+	const struct window all = window__intersect(w->active, (struct window){0, end_ns});
+	const int64_t quarter_ns = window__length(all) / 4;
+	double n[4] = {0}, first, second;
+
+	if (!w->closed || window__length(all) < STEADY_MIN_NS)
+		return all.start_ns;
+	for (size_t i = 0; i < h->n_ops; i++) {
+		const struct history_op o = history__op(h, i);
+		const int64_t k = (o.return_ns - all.start_ns) / quarter_ns;
+
+		if (k >= 4)
+			break;
+		if ((size_t)o.workload == workload && k >= 0)
+			n[k]++;
+	}
+	first = n[0] + n[1];
+	second = n[2] + n[3];
+	if (second < MANY_RESPONSES ||
+	    fabs(first - second) < fmax(2 * STEADY * second, 3 * sqrt(first + second)))
+		return all.start_ns;
+	if (fabs(n[2] - n[3]) <= STEADY * second / 2 || (first < second && n[2] < n[3]))
+		return all.start_ns + 2 * quarter_ns;
+	return all.start_ns;
+}
+
 static void measure_series(const struct history *h, const struct timing *t, struct outcomes *x)
 {
 	_cleanup_free_ struct series_sums *sums = xcalloc(2 * h->n_workloads + 1, sizeof(*sums));
 
-	for (size_t i = 0; i < 2 * h->n_workloads; i++)
-		x->series[i].baseline_end_ns = baseline_end(h, t, &h->workloads[i / 2]);
+	for (size_t w = 0; w < h->n_workloads; w++) {
+		struct request_series *s = &x->series[2 * w];
+
+		s[0].baseline_end_ns = s[1].baseline_end_ns = baseline_end(h, t, &h->workloads[w]);
+		s[0].baseline_start_ns = s[1].baseline_start_ns =
+			baseline_start(h, w, s->baseline_end_ns);
+	}
 	for (size_t i = 0; i < h->n_ops; i++) {
 		const struct history_op o = history__op(h, i);
 		struct series_sums *s = &sums[request__series(&o)];
@@ -409,7 +471,7 @@ static void measure_series(const struct history *h, const struct timing *t, stru
 		const int64_t end_ns = x->series[request__series(&o)].baseline_end_ns;
 		const bool later = o.return_ns > end_ns;
 
-		if (!later) {
+		if (!later && o.return_ns >= x->series[request__series(&o)].baseline_start_ns) {
 			s->n++;
 			s->response_ns += (double)ns;
 		}
@@ -429,7 +491,8 @@ static void measure_series(const struct history *h, const struct timing *t, stru
 		set_closed_loop(&h->workloads[w],
 				window__length(window__intersect(
 					h->workloads[w].active,
-					(struct window){0, x->series[2 * w].baseline_end_ns})),
+					(struct window){x->series[2 * w].baseline_start_ns,
+							x->series[2 * w].baseline_end_ns})),
 				&sums[2 * w], &x->series[2 * w]);
 	for (size_t i = 0; i < 2 * h->n_workloads; i++)
 		x->series[i].usual_ns = sums[i].n_warm < MANY_RESPONSES / 4
@@ -443,6 +506,7 @@ void outcomes__compute(const struct history *h, const struct timing *t, struct o
 
 	c.sites = xcalloc(h->n_workloads * h->nodes.n + 1, sizeof(*c.sites));
 	c.writers = xcalloc(h->n_workloads + 1, sizeof(*c.writers));
+	c.baseline = xcalloc(h->n_workloads + 1, sizeof(*c.baseline));
 	ret->result = xcalloc(h->n_ops + 1, sizeof(*ret->result));
 	ret->at_primary = xcalloc(h->n_ops + 1, sizeof(*ret->at_primary));
 	ret->series = xcalloc(2 * h->n_workloads + 1, sizeof(*ret->series));

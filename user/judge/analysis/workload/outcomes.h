@@ -60,7 +60,8 @@ struct request_series {
 	int64_t usual_ns;
 	/* closed loop: the mean think time and response time before the first fault; else 0 */
 	double think_ns, response_ns;
-	int64_t baseline_end_ns; /* usually the start of the first fault */
+	int64_t baseline_start_ns; /* usually the start of the workload */
+	int64_t baseline_end_ns;   /* usually the start of the first fault */
 };
 
 struct outcomes {
