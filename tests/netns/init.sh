@@ -57,7 +57,7 @@ limited=$!
 bg+=("$limited")
 check "a service with a rate limit listens" wait_until 120 listens 8089
 init "a rate limit" "pid:$limited" --url http://localhost:8089/
-is "its response is not the expected one" "" "$(grep expect_status <<<"$out")"
+is "neither its response nor a redirection is expected" "expect_status: [200..299]" "$(grep -o 'expect_status.*' <<<"$out")"
 kill "$limited"
 
 # No interface has this address, as if it were on another machine.

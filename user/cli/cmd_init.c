@@ -310,6 +310,9 @@ static void add_status(struct text *t, const struct survey *v)
 		text__add(t, "        expect_status: [%d]", status);
 	if (rejected)
 		text__add(t, "  # its response without a fault\n");
+	/* The default takes a redirection for a success, even one to an error page. */
+	if (!v->grpc && status / 100 == 2)
+		text__add(t, "        expect_status: [200..299]\n");
 	if (status == 429)
 		text__add(
 			t,
