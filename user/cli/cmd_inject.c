@@ -502,8 +502,8 @@ static bool fork_command(struct inject_args *a, int *ret_status)
 		return false;
 	a->run.command = &a->command;
 	snprintf(a->sender, sizeof(a->sender), "tree:%d", a->command.root);
-	a->probes_nat = inject_spec__lacks_sender(&a->spec);
-	if (inject_spec__lacks_sender(&a->spec))
+	a->probes_nat = a->run.from_command = inject_spec__lacks_sender(&a->spec);
+	if (a->run.from_command)
 		a->spec.from.v[a->spec.from.n++].text = a->sender;
 	return true;
 }

@@ -154,6 +154,10 @@ static int execute(const struct experiment *e, struct run_options *opts,
 		else
 			cli__report_no_match("nothing was hit", run->command ? NULL : run->no_match,
 					     no_match.reasons, e->faults[0].name);
+		if (run->from_command && !res.impairment &&
+		    !matched_without_hit(e, json_array_get(res.faults, 0)))
+			fputs("chaos: without --from, the fault applies only to the command's own packets; if a service makes the call, select it with --from\n",
+			      stderr);
 		status = run->endless ? EXIT_PASS : EXIT_EXPECTATION;
 	}
 	if (res.impairment) {

@@ -17,6 +17,7 @@ struct inject_run {
 	bool named;	    /* by --name, so it replaces the earlier run of that name */
 	const char *text;   /* the experiment; with @labels, for inject__translate_errors() */
 	struct inject_command *command; /* the fault lasts as long as it runs; or NULL */
+	bool from_command;		/* the fault applies only to its packets */
 	const json_t *labels;
 	const json_t *no_match; /* result of cli__no_match_reasons() before the run; or NULL */
 };

@@ -98,6 +98,8 @@ void parse_token(struct reader *r, const struct yaml_node *n, void *options)
 		if (!strcasecmp(o->headers[i].name, "Authorization"))
 			reader__error(r, n->pos,
 				      "`token` and the header Authorization; expected one of them");
+	if (n->text && !strncasecmp(n->text, "Bearer ", strlen("Bearer ")))
+		reader__error(r, n->pos, "expected the token alone, since chaos adds `Bearer `");
 	x = ARRAY_ADD(o->headers, o->n_headers);
 	x->name = xstrdup("Authorization");
 	x->value = xstrdup("Bearer ");

@@ -435,7 +435,7 @@ int experiment__parse_as(const char *file, const char *text, size_t len, uint64_
 			parse_check_addresses(&reader);
 			if (!reader__errors(&reader))
 				parse_check_kills(&reader);
-			parse_check_logs(&reader);
+			parse_check_workloads(&reader);
 			parse_set_slots(e);
 			parse_check_client(&reader);
 		}

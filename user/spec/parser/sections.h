@@ -16,8 +16,8 @@ void parse_lab(struct reader *r, const struct yaml_node *n, void *obj);
 void parse_steps(struct reader *r, const struct yaml_node *n, void *obj);
 void parse_faults(struct reader *r, const struct yaml_node *n, void *obj);
 
-/* Reports logs without consumers, once all workloads are parsed. */
-void parse_check_logs(struct reader *r);
+/* Reports logs without consumers and workloads that share data, once all workloads are parsed. */
+void parse_check_workloads(struct reader *r);
 /* Gives the workloads the slot of the first role probe of a Redis cluster. */
 void parse_set_slots(struct experiment *e);
 

@@ -142,7 +142,8 @@ static void read_method(struct reader *r, const struct yaml_node *n, void *http)
 			      (*h->method >= 'a' && *h->method <= 'z'))
 		reader__error(r, n->pos, "`%.64s` is not a valid method; expected e.g. %s",
 			      h->method,
-			      h->grpc ? "shop.v1.Orders/Create" : "GET or POST, in upper case");
+			      h->grpc ? "shop.v1.Orders/Create, without a leading slash"
+				      : "GET or POST, in upper case");
 }
 
 static void read_ok(struct reader *r, const struct yaml_node *n, void *http)
@@ -658,6 +659,62 @@ static void check_own_topic(struct reader *r, size_t index)
 				x->name ?: "", w->topic.name);
 }
 
+static bool names_workload(const char *text)
+{
+	return text && strstr(text, "${workload}");
+}
+
+/* Returns whether the operations of @c on @object can tell its workloads apart. */
+static bool separates_workloads(const struct custom_workload *c, const char *object)
+{
+	bool found = names_workload(c->session) || names_workload(c->hello);
+
+	for (const struct custom_exchange *x = c->exchanges; x < c->exchanges + c->n_exchanges;
+	     x++) {
+		if (strcmp(x->check, object) != 0)
+			continue;
+		found |= names_workload(x->text) || names_workload(x->body);
+		for (size_t i = 0; i < x->http.n_headers; i++)
+			found |= names_workload(x->http.headers[i].value);
+	}
+	return found || !custom__find(c, object, NULL);
+}
+
+static bool uses_server(const struct workload *w, const char *endpoint)
+{
+	for (size_t i = 0; !w->target && i < w->n_endpoints; i++)
+		if (!strcmp(w->endpoints[i], endpoint))
+			return true;
+	return w->target && !strcmp(w->target, endpoint);
+}
+
+static bool share_a_server(const struct workload *a, const struct workload *b)
+{
+	for (size_t i = 0; !a->target && i < a->n_endpoints; i++)
+		if (uses_server(b, a->endpoints[i]))
+			return true;
+	return a->target && uses_server(b, a->target);
+}
+
+/* The same holds for the values of a custom system. A lock has none. */
+static void check_own_data(struct reader *r, size_t index)
+{
+	const struct workload *w = &r->e->workloads[index];
+	const struct custom_system *s = w->system ? experiment__system(r->e, w->system) : NULL;
+	const char *object = object__of_check(w->check ?: "none");
+
+	if (!s || !s->workload || is_check(w, "none") || is_check(w, "lock") ||
+	    separates_workloads(s->workload, object))
+		return;
+	for (const struct workload *x = r->e->workloads; x < w; x++)
+		if (!strcmp(x->system ?: "", w->system) &&
+		    !strcmp(object__of_check(x->check ?: "none"), object) && share_a_server(x, w))
+			return reader__error(
+				r, w->pos,
+				"workload %s already writes to this %s, and each would take the other's values for its own; expected ${workload} in the operations of system `%s`, or one workload",
+				x->name ?: "", object, w->system);
+}
+
 void parse_set_slots(struct experiment *e)
 {
 	size_t k = 0;
@@ -668,7 +725,7 @@ void parse_set_slots(struct experiment *e)
 		e->workloads[i].login.slot = e->roles[k].config.slot;
 }
 
-void parse_check_logs(struct reader *r)
+void parse_check_workloads(struct reader *r)
 {
 	const struct experiment *e = r->e;
 
@@ -684,6 +741,7 @@ void parse_check_logs(struct reader *r)
 				"a log needs consumers; expected another workload, e.g. {name: readers, consumes: %s}",
 				w->name);
 		check_own_topic(r, i);
+		check_own_data(r, i);
 	}
 }
 

@@ -222,10 +222,11 @@ static bool is_prefix(const char *word)
 }
 
 /* The name of a container or pod has no colon, but the value of a label may. */
-static bool names_container(const char *s)
+static bool names_netns(const char *s)
 {
 	return !strchr(s, '=') &&
-	       (!strncmp(s, "container:", strlen("container:")) ||
+	       (!strncmp(s, "netns:", strlen("netns:")) ||
+		!strncmp(s, "container:", strlen("container:")) ||
 		!strncmp(s, "compose:", strlen("compose:")) || !strncmp(s, "pod:", strlen("pod:")));
 }
 
@@ -255,7 +256,7 @@ static int check_has_kind(const char *s, struct error *err)
 	const uint16_t port = selector__split_port(s, &host);
 	char ports[8] = "";
 
-	if (port && s[strlen(host)] == ':' && names_container(host))
+	if (port && s[strlen(host)] == ':' && names_netns(host))
 		return err__set(err, -EINVAL, "`%.64s`: a port follows `#`; expected `%.64s#%u`", s,
 				host, port);
 	if (strchr(host, ':') ||

@@ -165,6 +165,15 @@ static const struct error_case cases[] = {
 	     "    - {name: a, system: kafka, check: set, endpoints: n1, topic: t}\n"
 	     "    - {name: b, system: kafka, check: set, endpoints: n1, topic: t}\n",
 	 "f.yaml:10:7: workload a already writes to the topic `t`; expected another topic, or one workload with several `endpoints`"},
+	{LAB "  observe:\n    workloads:\n"
+	     "    - {name: a, system: kv, check: counter, endpoints: n1}\n"
+	     "    - {name: b, system: kv, check: counter, endpoints: n1}\n"
+	     "  systems:\n  - name: kv\n    workload:\n      counter:\n"
+	     "        inc: {http: 'http://${ip}/inc'}\n"
+	     "        read: {http: 'http://${ip}/', ok: '([0-9]+)'}\n",
+	 "f.yaml:10:7: workload a already writes to this counter, and each would take the other's values for its own; expected ${workload} in the operations of system `kv`, or one workload"},
+	{LAB "  observe: {workloads: [{name: w, system: http, url: 'http://a/', token: Bearer x}]}\n",
+	 "f.yaml:7:74: expected the token alone, since chaos adds `Bearer `"},
 	{LAB "  observe: {workloads: [{name: w, system: redis, check: set, endpoints: n1, acks: 1}]}\n",
 	 "f.yaml:7:83: `acks` does not apply to system redis"},
 	{LAB "  observe: {roles: [{resource: r, system: kafka, endpoints: n1, partition: 1}]}\n",
@@ -367,7 +376,7 @@ static const struct error_case cases[] = {
 	{LAB "  observe:\n    workloads:\n    - name: w\n      endpoints: n1\n      system: grpc\n      url: http://x\n      message:\n        1: ${key}\n",
 	 "f.yaml:14:12: `${key}` would be sent as a string, ..."},
 	{LAB "  observe: {workloads: [{name: w, endpoints: n1, system: grpc, url: http://x, method: Get}]}\n",
-	 "f.yaml:7:87: `Get` is not a valid method; expected e.g. shop.v1.Orders/Create"},
+	 "f.yaml:7:87: `Get` is not a valid method; expected e.g. shop.v1.Orders/Create, without a leading slash"},
 	{LAB "  observe: {workloads: [{name: w, system: http, url: ftp://x, endpoints: n1}]}\n",
 	 "f.yaml:7:54: `ftp://x` is not a valid URL; expected e.g. http://${server.ip}:8080/${key}"},
 	{LAB "  observe: {workloads: [{name: w, system: http, url: 'http://${n9.ip}/${key}', endpoints: n1}]}\n",
