@@ -36,9 +36,10 @@ static int split_arguments(int argc, char **argv, json_t *machines, json_t *rest
 			if (selector__parse_short(arg, &s, &err))
 				return cli__fail(EXIT_USAGE, &err);
 			machine = s.ssh;
+			/* The prefix is part of the machine if that is a URL. */
+			arg += strncmp(arg, "ssh://", strlen("ssh://")) ? strlen("ssh:") : 0;
 			if (!s.whole_machine)
-				json_array_append_new(
-					rest, json_string(arg + strlen("ssh:/") + strlen(machine)));
+				json_array_append_new(rest, json_string(arg + strlen(machine) + 1));
 		} else {
 			json_array_append_new(rest, json_string(arg));
 			continue;

@@ -418,7 +418,8 @@ int selector__parse_short(const char *s, struct selector *ret, struct error *err
 	if (!strcmp(kind, "host"))
 		r = parse_short_host(strchr(text, ':') + 1, &sel, err);
 	else if (!strcmp(kind, "ssh"))
-		r = parse_short_ssh(strchr(text, ':') + 1, &sel, err);
+		r = parse_short_ssh(strncmp(text, "ssh://", 6) ? strchr(text, ':') + 1 : text, &sel,
+				    err);
 	else
 		r = parse_short_query(text, &sel, err);
 	if (r)
