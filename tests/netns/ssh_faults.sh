@@ -131,6 +131,8 @@ on m2 ip addr add 10.77.0.100/24 dev eth0
 check "two holders are reported" wait_until 20 grep -q 'several machines have the address 10.77.0.100' "$d/inject" || diag "$(cat "$d/inject")"
 kill -TERM $pid
 wait $pid
+like "also if they have had it from the start" "several machines have the address 10.77.0.100" \
+	"$(chaos inject loss 100% --from ssh:m2 --from ssh:m3 --to ssh:m1 --for 1s)"
 on m2 ip addr del 10.77.0.100/24 dev eth0
 on m3 ip addr del 10.77.0.100/24 dev eth0
 

@@ -255,7 +255,7 @@ static bool reload_members(struct reconciler *rc)
 
 	if (r)
 		inject_context__updated(rc->ctx, UPDATE_MEMBERS_FILE, message);
-	if (r > 0 && rc->selection->e->has_ssh)
+	if (rc->selection->members && rc->selection->e->has_ssh)
 		check_floating_addresses(rc);
 	return r > 0;
 }

@@ -213,28 +213,6 @@ static bool has_address(const json_t *list, const char *address)
 	return false;
 }
 
-/* Returns an address of @machine that has become that of several during the run, or NULL. */
-static json_t *contested_address(const struct member_combiner *c, const char *machine)
-{
-	const json_t *list = json_object_get(json_object_get(c->inventories, machine), "addresses");
-	char buf[INET6_ADDRSTRLEN];
-	const char *other;
-	json_t *x;
-
-	for (size_t i = 0; i < json_array_size(list); i++) {
-		if (!address_at(list, i, buf) || json__text(c->owners, buf, NULL))
-			continue;
-		json_object_foreach((json_t *)c->inventories, other, x) {
-			const json_t *first = json_object_get(x, "first_addresses");
-
-			if (first && !has_address(first, buf) &&
-			    has_address(json_object_get(x, "addresses"), buf))
-				return json_string(buf);
-		}
-	}
-	return NULL;
-}
-
 /* Returns whether @text is an address in the subnet of address @i of the namespace @ns. */
 static bool in_subnet(const json_t *ns, size_t i, const char *text)
 {
@@ -246,6 +224,52 @@ static bool in_subnet(const json_t *ns, size_t i, const char *text)
 	return address_at(json_object_get(ns, "addresses"), i, buf) && !addr__parse(buf, &own) &&
 	       !addr__parse(text, &peer) && len > 0 && len <= 128 &&
 	       addr__in(&peer, &own, (unsigned int)len);
+}
+
+/* Returns whether a machine has got @address during the run. */
+static bool is_new(const struct member_combiner *c, const char *address)
+{
+	const char *machine;
+	json_t *x;
+
+	json_object_foreach((json_t *)c->inventories, machine, x) {
+		const json_t *first = json_object_get(x, "first_addresses");
+
+		if (first && !has_address(first, address) &&
+		    has_address(json_object_get(x, "addresses"), address))
+			return true;
+	}
+	return false;
+}
+
+/* Returns whether @address is in the subnet of one that identifies the namespace @ns. */
+static bool is_beside_unique(const struct member_combiner *c, const json_t *ns, const char *address)
+{
+	const json_t *list = json_object_get(ns, "addresses");
+	char buf[INET6_ADDRSTRLEN];
+
+	for (size_t i = 0; i < json_array_size(list); i++)
+		if (address_at(list, i, buf) && json__text(c->owners, buf, NULL) &&
+		    in_subnet(ns, i, address))
+			return true;
+	return false;
+}
+
+/*
+ * Returns a floating address that @machine shares with another, or NULL. One that they have shared
+ * from the start may also be that of docker0, which has a subnet of its own.
+ */
+static json_t *contested_address(const struct member_combiner *c, const char *machine,
+				 const json_t *ns)
+{
+	const json_t *list = json_object_get(json_object_get(c->inventories, machine), "addresses");
+	char buf[INET6_ADDRSTRLEN];
+
+	for (size_t i = 0; i < json_array_size(list); i++)
+		if (address_at(list, i, buf) && !json__text(c->owners, buf, NULL) &&
+		    (is_new(c, buf) || is_beside_unique(c, ns, buf)))
+			return json_string(buf);
+	return NULL;
 }
 
 /* Returns whether the namespace @ns of @machine is in the same subnet as another machine. */
@@ -350,7 +374,7 @@ static json_t *instance_json(const struct member_combiner *c, const char *machin
 			 json_sprintf("%lld", (long long)json__integer(ns, "netns", 0)), "node",
 			 machine, "ips", ips, "server_ip", direct ? server_index(ips, ns) : 0,
 			 "own", own, "subnets", own ? container_subnets(c, machine, ns) : NULL,
-			 "contested", contested_address(c, machine));
+			 "contested", contested_address(c, machine, ns));
 }
 
 /* A single instance takes the name of its endpoint. Several are ENDPOINT/MACHINE[/NETNS]. */
