@@ -187,6 +187,9 @@ static void sweeps_use_the_verdicts_of_their_runs(void **state)
 #define LOST                                                                  \
 	"{\"verdict\":\"fail\",\"defaults\":[{\"expr\":\"writes.lost == 0\"," \
 	"\"verdict\":\"fail\",\"found\":\"7\"}]}"
+#define BASELINE(error_rate)                                                                                    \
+	"{\"verdict\":\"pass\",\"phases\":[{\"window\":\"baseline\",\"requests\":30,\"error_rate\":" error_rate \
+	"}]}"
 	static const struct {
 		const char *trial, *control;
 		bool last_tested;
@@ -198,6 +201,11 @@ static void sweeps_use_the_verdicts_of_their_runs(void **state)
 		{EXIT, PASS, false, "fail",
 		 "web exited after a cut between web and db began: exit status 0."},
 		{EXIT, EXIT, true, "pass", ""},
+		{"{\"recovery\":{\"time_s\":\"never\"}}", PASS, true, "fail",
+		 "No recovery: after a cut between web and db, the service had not recovered when the trial ended."},
+		{BASELINE("0.34"), BASELINE("0"), true, "unknown",
+		 "Inconclusive, because the run with a cut between web and db has no verdict: more requests than usual failed before the fault."},
+		{BASELINE("0.34"), BASELINE("0.3"), true, "pass", ""},
 		{LOST, PASS, true, "fail",
 		 "The run with a cut between web and db failed: writes.lost == 0, found 7."},
 		{LOST, LOST, true, "fail", "The run without a fault failed."},

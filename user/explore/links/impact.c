@@ -19,7 +19,10 @@
 
 /* Responses are slower if their median exceeds twice that of the baseline by this much. */
 #define SLOWER_NS (100 * NS_PER_MS)
-/* Users have not recovered if goodput in this last interval is below half of the baseline. */
+/*
+ * A trial may be too short for `recovery.time` to be `never`. Users have not recovered either if
+ * goodput in this last interval is below half of the baseline.
+ */
 #define FINAL_INTERVAL_NS NS_PER_S
 /* Fewer calls than this are not a retry storm. */
 #define CALLS_MIN 10
@@ -43,6 +46,7 @@ struct link_episode {
 	int64_t fault_start_ns;
 	int64_t end_ns;
 	const json_t *control; /* the summary of the run without faults */
+	bool never_recovered;  /* according to the verdict of the trial */
 	/* requests */
 	struct hist baseline, ok, failed; /* latencies */
 	size_t requests, failed_before, pending, ok_at_end;
@@ -210,7 +214,7 @@ static enum link_impact classify(struct link_episode *x)
 
 	if (!x->requests || !x->baseline.n)
 		return IMPACT_UNKNOWN;
-	if ((double)x->ok_at_end < expected / 2 && x->degraded_at_end)
+	if (x->never_recovered || ((double)x->ok_at_end < expected / 2 && x->degraded_at_end))
 		return IMPACT_NO_RECOVERY;
 	if (hangs(x))
 		return IMPACT_HANGS;
@@ -482,6 +486,17 @@ json_t *link__not_tested(const char *fault, const char *reason)
 	return o;
 }
 
+bool link__fails_without_fault(const json_t *summary, const json_t *control)
+{
+	const json_t *now = json_array_get(json_object_get(summary, "phases"), 0);
+	const json_t *usual = json_array_get(json_object_get(control, "phases"), 0);
+	const double n = json__number(now, "requests", 0), n0 = json__number(usual, "requests", 0);
+
+	return n && n0 && !strcmp(json__text(now, "window", ""), "baseline") &&
+	       is_more(json__number(now, "error_rate", 0) * n, n,
+		       json__number(usual, "error_rate", 0) * n0, n0);
+}
+
 json_t *link__judge(const struct history *h, const json_t *summary, const json_t *control)
 {
 	const struct history_fault *f = &h->faults[0];
@@ -493,12 +508,16 @@ json_t *link__judge(const struct history *h, const json_t *summary, const json_t
 		return link__not_tested(f->name, "the fault was never armed");
 	x.w = f->actual.v[0];
 	x.fault_start_ns = x.w.start_ns;
+	x.never_recovered =
+		!strcmp(json__text(json_object_get(summary, "recovery"), "time_s", ""), "never");
 	read_requests(&x);
-	if (x.baseline.n) {
+	if (!x.baseline.n) {
+		o = link__not_tested(f->name, "no request succeeded before the fault");
+	} else if (link__fails_without_fault(summary, control)) {
+		o = link__not_tested(f->name, "more requests than usual failed before the fault");
+	} else {
 		o = describe(&x, 0);
 		judge_run(o, summary, control);
-	} else {
-		o = link__not_tested(f->name, "no request succeeded before the fault");
 	}
 	killed = killed_servers(summary, control, x.w.start_ns);
 	json_object_set_new(o, "killed", killed);

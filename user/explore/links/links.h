@@ -82,6 +82,12 @@ json_t *link__judge(const struct history *h, const json_t *summary, const json_t
 /* Return an element of `faults` for a trial that could not be run, because of @reason. */
 json_t *link__not_tested(const char *fault, const char *reason);
 
+/*
+ * Return whether significantly more requests failed before any fault of the run @summary than in
+ * the run @control, as when an earlier trial has damaged the service.
+ */
+bool link__fails_without_fault(const json_t *summary, const json_t *control);
+
 /* Return whether users were served at the end of @trial, an element of `faults`. */
 bool link__has_served_users(const json_t *trial);
 

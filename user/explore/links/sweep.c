@@ -286,8 +286,10 @@ static bool process_trial(struct sweep *s, const struct pool_result *res)
 	return !t->done;
 }
 
-/* Returns 1 if no request succeeds even without a fault, 0 if one does, or a negative errno. */
-static int is_down(struct sweep *s, struct error *err)
+enum health { HEALTH_GOOD, HEALTH_DEGRADED, HEALTH_DOWN };
+
+/* Returns the health of the service in a run without a fault, or a negative errno. */
+static int check_health(struct sweep *s, struct error *err)
 {
 	const struct variant v = {
 		.duration_ns = HEALTH_CHECK_NS, .seed = s->o->seed, .removed_endpoints = s->killed};
@@ -295,6 +297,7 @@ static int is_down(struct sweep *s, struct error *err)
 	_cleanup_free_ char *path = path_of(s, "health-check");
 	struct pool_result res = {0};
 	struct error ignored = {0};
+	bool degraded;
 	int r;
 
 	run_dir__remove(path);
@@ -305,14 +308,23 @@ static int is_down(struct sweep *s, struct error *err)
 	if (r)
 		return r;
 	r = load_history(s, "health-check", &res, &h, &ignored);
+	degraded = link__fails_without_fault(res.summary, s->control_summary);
 	json_decref(res.summary);
 	/* If no run can start, the remaining trials end at once, and give the reason. */
 	if (r)
-		return 0;
+		return HEALTH_GOOD;
 	for (size_t i = 0; i < h->n_ops; i++)
 		if (history__op(h, i).outcome == OP_OK)
-			return 0;
-	return 1;
+			return degraded ? HEALTH_DEGRADED : HEALTH_GOOD;
+	return HEALTH_DOWN;
+}
+
+/* Like check_health(), but a service that has recovered during the first check is good. */
+static int wait_healthy(struct sweep *s, struct error *err)
+{
+	const int r = check_health(s, err);
+
+	return r == HEALTH_DEGRADED ? check_health(s, err) : r;
 }
 
 /* Marks each trial without a result as not tested, because of @reason. */
@@ -357,9 +369,14 @@ static int test_links(struct sweep *s, link_trial_fn *trial_done, struct error *
 				   again && (s->e->has_lab || t->users_served));
 		done += !again;
 		/* Each trial of a lab has servers of its own. */
-		r = s->e->has_lab || t->users_served || done == s->n_trials ? 0 : is_down(s, err);
+		r = s->e->has_lab || t->users_served || done == s->n_trials ? 0
+									    : wait_healthy(s, err);
 		if (r > 0) {
-			skip_remaining(s, "not run, because the service was down; restart it");
+			skip_remaining(
+				s,
+				r == HEALTH_DOWN
+					? "not run, because the service was down; restart it"
+					: "not run, because requests still failed after an earlier fault; restart the service");
 			return 0;
 		}
 		if (r)

@@ -62,7 +62,7 @@ static void no_recovery(struct finding *f)
 	if (finding__is_true(f, ".recovers"))
 		return;
 	name_trial(f, "No recovery: after", trial_with(f, "never came back"));
-	finding__add(f, ", the service was still unavailable when the trial ended");
+	finding__add(f, ", the service had not recovered when the trial ended");
 }
 
 static void no_timeout(struct finding *f)
