@@ -29,6 +29,7 @@ END
 cat >lines.sh <<'END'
 echo "the token is $TOKEN"
 echo '{"ok": true, "duration": 0.001, "status": 200}'
+printf '\r 50%%|#####     |' >&2
 echo '{"ok": false, "duration": 0.002, "status": 503, "error": "busy"}'
 echo '{"ok": false, "duration": 0.003, "cause": "timeout", "error": "slow"}'
 echo '{"ok": false, "duration": null}'
@@ -67,7 +68,7 @@ verdict()
 	jq -r --arg e "commands[$1].exit_status == 0" '.. | objects | select(.expr == $e).verdict' run/summary.json
 }
 like "each test that ran is an operation" '^ok; fail test_cut_off: ConnectionRefusedError[^;]*$' "$(operations suite)"
-is "so is each JSON line" "ok 200; fail 503 busy; unknown slow" "$(operations lines)"
+is "so is each JSON line, also beside a progress bar" "ok 200; fail 503 busy; unknown slow" "$(operations lines)"
 is "a file of an earlier run is ignored" ok "$(operations files)"
 is "they count in the metrics" "6 3" "$(jq -r '.requests | "\(.due) \(.failed)"' run/summary.json)"
 is "a command starts at \`at\`" true "$(jq -s 'map(select(.workload == "lines" and .type == "op").intended_ns) | min >= 1e9' run/events.jsonl)"

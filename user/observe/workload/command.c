@@ -35,7 +35,7 @@
 #define K6_EXIT_MAX_NS (5 * NS_PER_S)
 #define CLOCK_ERROR_MAX_NS (3600 * NS_PER_S)
 
-/* The output of the command, or a file of results. */
+/* The standard output or standard error of the command, or a file of results. */
 struct result_stream {
 	int fd;
 	bool is_output;
@@ -349,18 +349,21 @@ static void read_files(struct command_run *s)
 }
 
 /* Follows the command until it exits or must be killed. */
-static void follow(struct command_run *s, struct result_stream *output, struct result_stream *file)
+static void follow(struct command_run *s, struct result_stream output[2],
+		   struct result_stream *file)
 {
 	const struct command_job *job = s->job;
 	struct pollfd p[] = {{.fd = s->program.pidfd, .events = POLLIN},
-			     {.fd = output->fd, .events = POLLIN}};
+			     {.fd = output[0].fd, .events = POLLIN},
+			     {.fd = output[1].fd, .events = POLLIN}};
 	bool more = false;
 
 	while (!p[0].revents &&
 	       (!s->interrupted_ns || clock__now() < s->interrupted_ns + job->shared->grace_ns)) {
 		poll(p, ARRAY_SIZE(p), more ? 0 : POLL_MS);
-		if (p[1].revents && !read_chunk(s, output))
-			p[1].fd = -1;
+		for (int i = 0; i < 2; i++)
+			if (p[i + 1].revents && !read_chunk(s, &output[i]))
+				p[i + 1].fd = -1;
 		follow_file(s, file);
 		more = read_chunk(s, file) > 0;
 		if (!s->interrupted_ns && !p[0].revents &&
@@ -431,24 +434,28 @@ void command__run(void *arg)
 	_cleanup_close_ int file_fd =
 		job->results ? open(job->results, O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC)
 			     : -1;
-	_cleanup_close_ int output_fd = -1;
-	struct result_stream output, file = new_stream(&s, -1, false);
+	_cleanup_close_ int stdout_fd = -1, stderr_fd = -1;
+	struct result_stream output[2], file = new_stream(&s, -1, false);
 	int64_t exited_ns;
 	int status;
 
 	if (halt__wait_until(job->halt, job->from_ns))
 		return;
 	s.started_ns = clock__now();
-	job->shared->exec_errno = -program__start(job->argv, PROGRAM_STDERR, &s.program);
+	/* In a shared pipe, a progress bar would become part of the next result. */
+	job->shared->exec_errno = -program__start(job->argv, PROGRAM_STDERR_PIPE, &s.program);
 	if (job->shared->exec_errno)
 		return;
-	output_fd = TAKE_FD(s.program.out);
-	output = new_stream(&s, output_fd, true);
+	stdout_fd = TAKE_FD(s.program.out);
+	stderr_fd = TAKE_FD(s.program.err);
+	output[0] = new_stream(&s, stdout_fd, true);
+	output[1] = new_stream(&s, stderr_fd, true);
 	file.fd = TAKE_FD(file_fd);
-	follow(&s, &output, &file);
+	follow(&s, output, &file);
 	exited_ns = clock__now();
 	status = program__kill(&s.program);
-	read_last_output(&s, &output);
+	read_last_output(&s, &output[0]);
+	read_last_output(&s, &output[1]);
 	follow_file(&s, &file);
 	read_rest(&s, &file);
 	if (file.fd >= 0)

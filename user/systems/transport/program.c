@@ -68,6 +68,7 @@ static int open_pipe(int *ret_read, int *ret_write)
 static int start(char *const *argv, char **env, unsigned int pipes, int err, struct program *ret)
 {
 	_cleanup_close_ int in_r = -1, in_w = -1, out_r = -1, out_w = -1, rep_r = -1, rep_w = -1;
+	_cleanup_close_ int err_r = -1, err_w = -1;
 	const bool foreground = err == STDERR_FILENO;
 	struct program p = PROGRAM_NONE;
 	int r = open_pipe(&out_r, &out_w);
@@ -81,6 +82,13 @@ static int start(char *const *argv, char **env, unsigned int pipes, int err, str
 		r = open_pipe(&in_r, &in_w);
 		if (r)
 			return r;
+	}
+	if (pipes & PROGRAM_STDERR_PIPE) {
+		r = open_pipe(&err_r, &err_w);
+		if (r)
+			return r;
+		err = err_w;
+		fcntl(err_r, F_SETFL, O_NONBLOCK);
 	}
 	if (!foreground) {
 		r = open_pipe(&p.death_pipe[0], &p.death_pipe[1]);
@@ -109,6 +117,7 @@ static int start(char *const *argv, char **env, unsigned int pipes, int err, str
 		return r;
 	}
 	p.out = TAKE_FD(out_r);
+	p.err = TAKE_FD(err_r);
 	p.in = TAKE_FD(in_w);
 	fcntl(p.out, F_SETFL, O_NONBLOCK);
 	if (p.in >= 0)
@@ -140,6 +149,7 @@ int program__kill(struct program *p)
 	safe_close(p->pidfd);
 	safe_close(p->in);
 	safe_close(p->out);
+	safe_close(p->err);
 	safe_close(p->death_pipe[0]);
 	safe_close(p->death_pipe[1]);
 	*p = PROGRAM_NONE;

@@ -14,18 +14,20 @@ struct program {
 	/* For sock__send() and sock__recv(). */
 	int in;		   /* write end of its stdin; -1 = it reads /dev/null */
 	int out;	   /* read end of its stdout */
+	int err;	   /* read end of its stderr, with PROGRAM_STDERR_PIPE; else -1 */
 	int death_pipe[2]; /* closing either end of this pipe kills the process group */
 };
 
-#define PROGRAM_NONE ((struct program){.pidfd = -1, .in = -1, .out = -1, .death_pipe = {-1, -1}})
+#define PROGRAM_NONE \
+	((struct program){.pidfd = -1, .in = -1, .out = -1, .err = -1, .death_pipe = {-1, -1}})
 
 /*
  * Run @argv (looked up in PATH) in the namespaces of the calling thread. The program is killed when
  * that thread dies, and its process group when the calling process does. Returns 0, or a negative
  * errno if it could not be executed. Its stdout is always a pipe. @pipes: also make a pipe for its
- * stdin, and send its stderr into the pipe of stdout.
+ * stdin, and send its stderr into the pipe of stdout, or into a pipe of its own.
  */
-enum { PROGRAM_STDIN = 1, PROGRAM_STDERR = 2 };
+enum { PROGRAM_STDIN = 1, PROGRAM_STDERR = 2, PROGRAM_STDERR_PIPE = 4 };
 int program__start(char *const *argv, unsigned int pipes, struct program *ret);
 /*
  * The same for an interactive program: it inherits our stderr and process group, so it receives the
