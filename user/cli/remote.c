@@ -84,6 +84,7 @@ int cli__run_remotely(const struct command *command, int argc, char **argv)
 	json_auto_t *machines = json_array(), *rest = json_pack("[s]", command->name);
 	json_auto_t *documents = NULL;
 	const json_t *x;
+	bool is_found = false;
 	int worst;
 	size_t i;
 
@@ -100,6 +101,11 @@ int cli__run_remotely(const struct command *command, int argc, char **argv)
 		int status = run_on(json_string_value(x), rest, json_array_size(machines) > 1,
 				    documents);
 
+		/* A run that was stopped on one machine has ended on the others too. */
+		if (is_found && status == EXIT_USAGE)
+			continue;
+		is_found |= !status && !strcmp(command->name, "stop") &&
+			    *(json_string_value(json_array_get(rest, 1)) ?: "-") != '-';
 		worst = status > worst ? status : worst;
 	}
 	if (documents)

@@ -81,6 +81,10 @@ static void node_run(struct reader *r, const struct yaml_node *n, void *obj)
 			parse_template(r, reader__item(n, i));
 		else
 			node->n_run--;
+		if (i && *(reader__item(n, i)->text ?: "") == '-')
+			return reader__error(
+				r, reader__item(n, i)->pos,
+				"each element of `run` is a command of its own; expected a program and its arguments in one string, as in `run: server --port 80`");
 	}
 }
 
