@@ -262,6 +262,11 @@ static int open_workload(struct workload_set *ws, struct active_workload *aw, in
 			"workload %s: ${key} is 0 in all requests, since there is one key; for more, set `keys`, or use ${uuid} for a value that each request has for itself",
 			w->name);
 	copy_addresses(aw);
+	/* Behind NAT, this is not the address that the user has given to ssh. */
+	if (ws->cfg->e->has_ssh && aw->target && aw->target->remote && aw->n_instances &&
+	    !aw->clients[0].instance->remote)
+		journal__log(ws->cfg->journal, 0, "workload %s: using %s at %s", w->name,
+			     aw->target->name, aw->target_ip);
 	cfg = (struct load_config){
 		.w = *w,
 		.custom = system ? system->workload : NULL,
