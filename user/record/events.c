@@ -370,6 +370,7 @@ static const struct field_spec replica[] = {
 	{"lacks", VALUE, SINCE(2), .help = "The value of that write."},
 	{"lacked_ns", TIME, .help = "When the read began that did not find that write."},
 	{"found", VALUE, .help = "A value that it had, whose write got no response."},
+	{"reads", COUNT, SINCE(2), .help = "The reads that chaos has sent to it since the previous sample."},
 	{0},
 };
 

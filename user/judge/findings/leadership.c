@@ -111,7 +111,7 @@ static void claims_only(struct finding *f)
 			"Overlapping claims, during which it is not known which leader accepted writes");
 	else
 		describe_overlap(
-			f, "Overlapping claims, during which at most one side accepted writes");
+			f, "Overlapping claims, during which at most one side acknowledged writes");
 }
 
 static void same_epoch(struct finding *f)

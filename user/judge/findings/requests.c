@@ -285,6 +285,10 @@ static void recovery_unfinished(struct finding *f)
 	else if (r->time.at_least && !timing__knows_faults(f->h, INT64_MAX))
 		finding__add(f,
 			     "A record breaks off before goodput had recovered from the last heal");
+	else if (r->time.at_least && r->time.ns < IMMEDIATE_NS)
+		finding__add(
+			f,
+			"The run ended too soon after the last heal to show a recovery; set a longer `duration`, or end the fault earlier");
 	else if (r->time.at_least)
 		finding__add(
 			f,

@@ -55,6 +55,7 @@ struct replica_reader {
 	size_t last_instance;	    /* the instance whose writes were read last */
 	uint64_t indeterminate;	    /* for ledger__next_indeterminate() */
 	uint64_t samples;
+	int64_t reads; /* since the last sample that was recorded */
 	struct rng rng;
 	bool was_down;	 /* the sample before this one has failed */
 	int64_t read_ns; /* when the last read began */
@@ -70,6 +71,7 @@ static bool has(struct replica_reader *r, int64_t value)
 	r->failed |= halt__is_set(&r->owner->worker.halt);
 	if (r->failed)
 		return false;
+	r->reads++;
 	r->read_ns = clock__now();
 	resp = store__execute(r->store, &rq, r->read_ns + r->load->cfg.w.timeout_ns);
 	r->failed = resp.outcome != OUTCOME_OK;
@@ -288,6 +290,7 @@ static void record(const struct replica_reader *r, int64_t start_ns, int64_t fou
 	}
 	if (found != NO_VALUE)
 		fields__int(o, "found", found);
+	fields__int(o, "reads", r->reads);
 	journal__append(l->journal, EVENT_REPLICA, now, o);
 }
 
@@ -311,6 +314,7 @@ static bool sample(struct replica_reader *r, bool all)
 	else
 		value = NO_VALUE;
 	record(r, start, value);
+	r->reads = 0;
 	return true;
 }
 

@@ -364,6 +364,7 @@ struct history_replica_sample {
 	int64_t lacks_from_ns, lacked_ns;
 	int64_t lacks; /* the value of that write, or HISTORY_NONE */
 	int64_t found; /* a value that it had, whose write got no response; or HISTORY_NONE */
+	int64_t reads; /* since the previous sample, or HISTORY_NONE */
 };
 
 /* A time in which clients of a workload could not run. */

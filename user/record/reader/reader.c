@@ -984,6 +984,7 @@ static void parse_replica(struct event_parser *ep, struct history *h, const json
 	s->lacked_ns = event__int(ep, o, "lacked_ns");
 	s->lacks = event__int(ep, o, "lacks");
 	s->found = event__int(ep, o, "found");
+	s->reads = event__int(ep, o, "reads");
 }
 
 static void parse_consumer(struct event_parser *ep, struct history *h, const json_t *o)

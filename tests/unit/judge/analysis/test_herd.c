@@ -231,6 +231,27 @@ static void the_backlog_of_a_workload_is_no_flood(void **state)
 	}
 }
 
+static void the_reads_of_a_replica_are_no_flood(void **state)
+{
+	(void)state;
+	for (int reads = 1; reads < 100; reads += 59) {
+		_cleanup_json_ json_t *s = NULL;
+		struct ev_record e;
+
+		start_with_partition(&e, CLIENTS);
+		bins(&e, (struct herd_series){"n1", "n2", 80, 100, 300, flood_syn});
+		ev__add(&e, "n1", 1, 100, 101, "ok");
+		ev__line(
+			&e,
+			"{\"t_ns\":20250000000,\"type\":\"replica\",\"workload\":\"set\",\"node\":\"n1\","
+			"\"has_until_ns\":20200000000,\"reads\":%d}",
+			reads);
+		s = ev__until(&e, 30000, "end");
+		assert_int_equal(any_contains(at(s, "herd.evidence"), "kind", "reconnect flood"),
+				 reads == 1);
+	}
+}
+
 /*
  * One operation every 100 ms. During the partition each needs three attempts, the third after the
  * heal. With @forever, the service never recovers, and every operation is attempted three times.
@@ -623,6 +644,7 @@ int main(void)
 		cmocka_unit_test(an_intermediary_retries),
 		cmocka_unit_test(a_harmless_fault_changes_no_kind),
 		cmocka_unit_test(a_load_that_stays_is_no_flood),
+		cmocka_unit_test(the_reads_of_a_replica_are_no_flood),
 		cmocka_unit_test(a_metastable_failure),
 		cmocka_unit_test(vanished_load_is_not_metastable),
 		cmocka_unit_test(a_repeating_fault_is_not_a_retry_period),

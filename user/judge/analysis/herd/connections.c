@@ -162,6 +162,14 @@ static void count_first_attempts(const struct history *h, struct bin_counts *by_
 		    a.return_ns - a.invoke_ns > 2 * c->width_ns)
 			c->v[bin_at(c, a.return_ns)]++;
 	}
+	/* After a heal, chaos reads many values to see whether a replica has caught up. */
+	for (size_t i = 0; i < h->n_replica_samples; i++) {
+		const struct history_replica_sample *s = &h->replica_samples[i];
+		struct bin_counts *c = &by_workload[s->workload];
+
+		if (bin_at(c, s->t_ns) < c->n && s->reads > 0)
+			c->v[bin_at(c, s->t_ns)] += s->reads;
+	}
 }
 
 static void collect_service(const struct history *h, const struct herd *x,
