@@ -16,7 +16,7 @@ void parse_lab(struct reader *r, const struct yaml_node *n, void *obj);
 void parse_steps(struct reader *r, const struct yaml_node *n, void *obj);
 void parse_faults(struct reader *r, const struct yaml_node *n, void *obj);
 
-/* Reports logs without consumers and workloads that share data, once all workloads are parsed. */
+/* Reports logs without consumers, shared data and ambiguous ports, once all workloads are parsed. */
 void parse_check_workloads(struct reader *r);
 /* Gives the workloads the slot of the first role probe of a Redis cluster. */
 void parse_set_slots(struct experiment *e);

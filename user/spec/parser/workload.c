@@ -715,6 +715,55 @@ static void check_own_data(struct reader *r, size_t index)
 				x->name ?: "", object, w->system);
 }
 
+/*
+ * The `ports` of an endpoint may be those of its peers, or that of a second server beside one on
+ * the standard port @usual. Only the user knows.
+ */
+static void check_usual_port(struct reader *r, struct pos pos, const char *name, const char *system,
+			     uint16_t usual)
+{
+	const struct endpoint *ep = experiment__endpoint(r->e, name);
+
+	if (!ep || !usual || !ep->n_selectors || endpoint__is_address(ep) ||
+	    r->ctx->scope != EXPERIMENT_LOCAL)
+		return;
+	for (const struct selector *s = ep->selectors; s < ep->selectors + ep->n_selectors; s++) {
+		bool has = !s->ports.n;
+
+		for (size_t i = 0; i < s->ports.n; i++)
+			has |= s->ports.v[i].lo <= usual && usual <= s->ports.v[i].hi;
+		if (has)
+			return;
+	}
+	reader__error(
+		r, pos,
+		"the standard port of %s, %u, is not among the `ports` of `%s`; expected `port: %u` here, or `port: %u` if that is the same server",
+		system, usual, name, ep->selectors->ports.v[0].lo, usual);
+}
+
+static void check_usual_ports(struct reader *r)
+{
+	const struct experiment *e = r->e;
+
+	for (const struct workload *w = e->workloads; w && w < e->workloads + e->n_workloads; w++) {
+		const struct store_ops *s = w->system ? find_store(w->system) : NULL;
+
+		for (size_t i = 0;
+		     s && !w->port && !w->http.url && i < (w->target ? 1 : w->n_endpoints); i++)
+			check_usual_port(r, w->pos, w->target ?: w->endpoints[i], w->system,
+					 s->port);
+	}
+	for (const struct probe_spec *w = e->roles; w && w < e->roles + e->n_roles; w++) {
+		const struct system *s = w->system ? system__find(w->system) : NULL;
+
+		for (size_t i = 0; s && !w->config.port && !w->config.url && i < w->n_endpoints;
+		     i++)
+			check_usual_port(r, w->pos, w->endpoints[i], w->system,
+					 (w->config.topic ? s->role.topic_port : 0)
+						 ?: s->role.port);
+	}
+}
+
 void parse_set_slots(struct experiment *e)
 {
 	size_t k = 0;
@@ -743,6 +792,8 @@ void parse_check_workloads(struct reader *r)
 		check_own_topic(r, i);
 		check_own_data(r, i);
 	}
+	if (!reader__errors(r))
+		check_usual_ports(r);
 }
 
 static bool sends_http(const struct workload *w)

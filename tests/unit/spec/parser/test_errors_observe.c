@@ -174,6 +174,9 @@ static const struct error_case cases[] = {
 	 "f.yaml:10:7: workload a already writes to this counter, and each would take the other's values for its own; expected ${workload} in the operations of system `kv`, or one workload"},
 	{LAB "  observe: {workloads: [{name: w, system: http, url: 'http://a/', token: Bearer x}]}\n",
 	 "f.yaml:7:74: expected the token alone, since chaos adds `Bearer `"},
+	{LAB "  endpoints: {db: {netns: n1, ports: [6380]}}\n"
+	     "  observe: {workloads: [{name: w, system: redis, check: set, endpoints: n2, target: db}]}\n",
+	 "f.yaml:8:25: the standard port of redis, 6379, is not among the `ports` of `db`; expected `port: 6380` here, or `port: 6379` if that is the same server"},
 	{LAB "  observe: {workloads: [{name: w, system: redis, check: set, endpoints: n1, acks: 1}]}\n",
 	 "f.yaml:7:83: `acks` does not apply to system redis"},
 	{LAB "  observe: {roles: [{resource: r, system: kafka, endpoints: n1, partition: 1}]}\n",
