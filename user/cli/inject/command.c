@@ -7,12 +7,11 @@
 #include "lib/clock.h"
 #include "lib/file.h"
 #include "lib/os/environment.h"
+#include "lib/os/privilege.h"
 #include "lib/os/process.h"
 #include "lib/os/wait.h"
 
 #include <fcntl.h>
-#include <grp.h>
-#include <pwd.h>
 #include <string.h>
 #include <sys/pidfd.h>
 #include <sys/prctl.h>
@@ -23,34 +22,6 @@ enum { EXIT_CANNOT_EXECUTE = 126, EXIT_NOT_FOUND = 127, EXIT_SIGNAL = 128 };
 
 /* ---- the command ---- */
 
-/* The ID in the environment variable @name; 0 if it is not set, or if we are not root. */
-static id_t sudo_id(const char *name)
-{
-	const char *text = geteuid() == 0 ? environment__get(name) : NULL;
-
-	return text ? (id_t)strtoul(text, NULL, 10) : 0;
-}
-
-/* Only the fault needs root. A test suite would otherwise leave files that belong to root. */
-static int become_invoking_user(void)
-{
-	const uid_t uid = sudo_id("SUDO_UID");
-	const gid_t gid = sudo_id("SUDO_GID");
-	const struct passwd *pw = uid ? getpwuid(uid) : NULL;
-
-	if (!uid)
-		return 0;
-	if (pw) {
-		setenv("HOME", pw->pw_dir, 1);
-		setenv("USER", pw->pw_name, 1);
-		setenv("LOGNAME", pw->pw_name, 1);
-	}
-	if ((pw ? initgroups(pw->pw_name, gid) : setgroups(0, NULL)) || setresgid(gid, gid, gid) ||
-	    setresuid(uid, uid, uid))
-		return -errno;
-	return 0;
-}
-
 static _Noreturn void command_main(char *const *argv, int gate, const sigset_t *mask, pid_t parent)
 {
 	char go;
@@ -58,7 +29,8 @@ static _Noreturn void command_main(char *const *argv, int gate, const sigset_t *
 
 	sigprocmask(SIG_SETMASK, mask, NULL);
 	environ = environment__caller();
-	r = become_invoking_user();
+	/* Only the fault needs root. A test suite would otherwise leave files that belong to root. */
+	r = privilege__become_sudo_user();
 	if (r)
 		_exit(cli__error(EXIT_CANNOT_EXECUTE, "cannot become the user who ran sudo: %s",
 				 strerror(-r)));
@@ -191,7 +163,7 @@ static int not_found(const char *program)
 			program);
 	return cli__error(
 		EXIT_NOT_FOUND, "%s: command not found%s", program,
-		sudo_id("SUDO_UID")
+		privilege__sudo_user()
 			? "; sudo replaces PATH, so give its full path, or use `sudo env PATH=\"$PATH\" chaos ...`"
 			: "");
 }

@@ -2,9 +2,12 @@
 #include "lib/os/privilege.h"
 
 #include "lib/cleanup.h"
+#include "lib/os/environment.h"
 #include "lib/text.h"
 
 #include <fcntl.h>
+#include <grp.h>
+#include <pwd.h>
 #include <stdio.h>
 #include <sys/prctl.h>
 #include <sys/syscall.h>
@@ -167,4 +170,36 @@ int privilege__open_as_user(const char *path, int flags)
 void privilege__set_undumpable(void)
 {
 	prctl(PR_SET_DUMPABLE, 0, 0, 0, 0);
+}
+
+/* The ID in the environment variable @name; 0 if it is not set, or if we are not root. */
+static id_t sudo_id(const char *name)
+{
+	const char *text = geteuid() == 0 ? environment__get(name) : NULL;
+
+	return text ? (id_t)strtoul(text, NULL, 10) : 0;
+}
+
+uid_t privilege__sudo_user(void)
+{
+	return sudo_id("SUDO_UID");
+}
+
+int privilege__become_sudo_user(void)
+{
+	const uid_t uid = privilege__sudo_user();
+	const gid_t gid = sudo_id("SUDO_GID");
+	const struct passwd *pw = uid ? getpwuid(uid) : NULL;
+
+	if (!uid)
+		return 0;
+	if (pw) {
+		setenv("HOME", pw->pw_dir, 1);
+		setenv("USER", pw->pw_name, 1);
+		setenv("LOGNAME", pw->pw_name, 1);
+	}
+	if ((pw ? initgroups(pw->pw_name, gid) : setgroups(0, NULL)) || setresgid(gid, gid, gid) ||
+	    setresuid(uid, uid, uid))
+		return -errno;
+	return 0;
 }

@@ -10,6 +10,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
+#include <sys/types.h>
 
 #define CAP_BIT(cap) (1ULL << (cap))
 
@@ -70,5 +71,13 @@ int privilege__open_as_user(const char *path, int flags);
  * all, and so use the capabilities of the most privileged. Executed programs are dumpable again.
  */
 void privilege__set_undumpable(void);
+
+/* Returns the user who has become root by sudo, or 0 if there is none. */
+uid_t privilege__sudo_user(void);
+/*
+ * Become that user for good, if there is one, and set HOME, USER and LOGNAME. This clears the
+ * parent's death signal. Returns 0 or a negative errno.
+ */
+int privilege__become_sudo_user(void);
 
 #endif

@@ -6,6 +6,7 @@
 #include "lib/json.h"
 #include "lib/log.h"
 #include "lib/os/environment.h"
+#include "lib/os/privilege.h"
 #include "lib/os/process.h"
 #include "lib/str/argv.h"
 #include "lib/text.h"
@@ -131,8 +132,20 @@ static const char **ssh_argv(char **command, size_t n, const char *machine)
 	return argv;
 }
 
+/* Under sudo, the configuration, the keys and the known hosts are those of the invoking user. */
+static void leave_root(pid_t parent)
+{
+	const int r = privilege__become_sudo_user();
+
+	if (r)
+		dprintf(STDERR_FILENO, "cannot become the user who ran sudo: %s\n", strerror(-r));
+	if (r || process__set_death_signal(SIGTERM, parent))
+		_exit(STATUS_SSH);
+}
+
 static int spawn(struct connection *c, const char *file, const char *const *argv, struct error *err)
 {
+	const pid_t self = getpid();
 	_cleanup_close_ int ours = -1, theirs = -1, stderr_read = -1, stderr_write = -1;
 	int fds[2];
 
@@ -153,7 +166,10 @@ static int spawn(struct connection *c, const char *file, const char *const *argv
 	if (c->pid < 0)
 		return err__set(err, c->pid, "cannot start a process: %m");
 	if (!c->pid) {
-		execvpe(file, (char *const *)argv, environment__caller());
+		environ = environment__caller();
+		if (c->state == AWAITING_GREETING && !environment__get("CHAOS_SSH_COMMAND"))
+			leave_root(self);
+		execvp(file, (char *const *)argv);
 		dprintf(STDERR_FILENO, "cannot run `%s`: %s\n", file, strerror(errno));
 		_exit(STATUS_SSH);
 	}
