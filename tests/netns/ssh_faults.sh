@@ -693,6 +693,27 @@ printf 'Host routed\nHostName 10.77.1.1\nHostKeyAlias 10.77.0.1\n' >>"$d/ssh_con
 out=$(chaos inject partition --l2 --isolate ssh:routed -- sh -c 'ip neigh flush dev br0 && sleep 8 && ! ping -qc1 -W1 10.77.0.1')
 is "a routed connection survives a partition of the link layer" 0 $? || diag "$out"
 
+# The outer packets of a tunnel are those of the machine too, so that an isolation would drop them.
+"${controller[@]}" timeout 200 socat UDP-DATAGRAM:10.77.0.1:5000,bind=:5000 TUN:10.77.2.254/24,up &
+pid=$!
+on m1 timeout 200 socat UDP-DATAGRAM:10.77.0.254:5000,bind=:5000 TUN:10.77.2.1/24,up &
+printf 'Host vpn\nHostName 10.77.2.1\nHostKeyAlias 10.77.0.1\n' >>"$d/ssh_config"
+# Like a real VPN, it must not fragment its packets.
+wait_until 60 "${controller[@]}" ip link set tun0 mtu 1400
+wait_until 60 on m1 ip link set tun0 mtu 1400
+wait_until 60 "${controller[@]}" ping -qc1 -W1 10.77.2.1
+out=$(chaos inject partition --isolate ssh:vpn -- sh -c 'sleep 6 && ! ping -qc1 -W1 10.77.2.1 && ! ping -qc1 -W1 10.77.0.1')
+is "a connection through a VPN survives an isolation, and nothing else does" 0 $? || diag "$out"
+kill $pid
+on m1 pkill -x socat
+
+mkdir -m 755 "$d/fake"
+# shellcheck disable=SC2016
+printf '#!/bin/sh\necho "run by $(id -u)" >&2\nexit 255\n' >"$d/fake/ssh"
+chmod 755 "$d/fake/ssh"
+like "under sudo, ssh is that of the invoking user" "run by 65534" \
+	"$(env -u CHAOS_SSH_COMMAND PATH="$d/fake:$PATH" SUDO_UID=65534 SUDO_GID=65534 "$CHAOS" status --ssh m1 2>&1)"
+
 # A DHCP client renews its lease from port 68.
 on m1 timeout 100 python3 -c 'import socket as s; u = s.socket(type=s.SOCK_DGRAM); u.bind(("", 68)); u.sendto(*u.recvfrom(9))' &
 pid=$!

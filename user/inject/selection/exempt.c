@@ -9,15 +9,19 @@
 #include "lib/os/netns.h"
 #include "lib/os/rtnl.h"
 #include "inject/discover/discover.h"
+#include "inject/discover/listeners.h"
 #include "inject/selection/members_file.h"
 #include "inject/selection/prefix.h"
 
 #include <arpa/inet.h>
+#include <dirent.h>
 #include <fcntl.h>
 #include <netinet/in.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/types.h>
+
+enum { TUN_FD_MAX = 256 };
 
 /* Returns true if @addr is in a prefix of the plan. With @exact, only single addresses count. */
 static bool is_in_plan(const struct dp_plan *plan, const struct chaos_addr *addr, bool exact)
@@ -115,13 +119,86 @@ static void add_autoconfiguration(struct dp_plan *plan, const struct addr_info *
 		append(plan, &advertisements);
 }
 
+/* Returns whether process @pid has the TUN device @name open. */
+static bool serves_tun(pid_t pid, const char *name)
+{
+	_cleanup_free_ char *path = xasprintf("/proc/%d/fdinfo", pid);
+	_cleanup_free_ char *line = xasprintf("\niff:\t%s\n", name);
+	_cleanup_closedir_ DIR *dir = opendir(path);
+	const struct dirent *d;
+
+	/* A VPN opens its device early, and a server may have very many descriptors. */
+	for (int i = 0; dir && i < TUN_FD_MAX && (d = readdir(dir)); i++) {
+		_cleanup_free_ char *text = NULL;
+		size_t n;
+
+		if (!file__read_at(dirfd(dir), d->d_name, 4096, true, &text, &n) &&
+		    strstr(text, line))
+			return true;
+	}
+	return false;
+}
+
+static void add_tunnel_socket(struct dp_plan *plan, const struct netns_scan *own,
+			      const struct link_info *link, const struct discover_socket *k)
+{
+	struct dp_exempt x = {.port = k->local_port,
+			      .proto = k->proto == DISCOVER_TCP ? IPPROTO_TCP : IPPROTO_UDP};
+
+	snprintf(x.what, sizeof(x.what), "the tunnel %s, which carries ssh", link->name);
+	for (const struct addr_info *a = own->addrs; a < own->addrs + own->n_addrs; a++) {
+		x.addr = addr__from(a->family, a->addr);
+		if (a->ifindex == link->ifindex || addr__is_loopback(&x.addr) ||
+		    !discover_socket__accepts(k, &x.addr))
+			continue;
+		append(plan, &x);
+		add_neighbour(plan, x.addr, false);
+	}
+}
+
+/*
+ * Exempts the outer packets of @link if it is a tunnel. Faults still act on the inner ones, at that
+ * device. A VPN's sockets are those of the process that has its TUN device open, and the UDP socket
+ * of WireGuard, like that of any tunnel in the kernel, belongs to no process.
+ */
+static void add_tunnel(struct dp_plan *plan, const struct netns_scan *own,
+		       const struct link_info *link)
+{
+	const bool is_tun = !strcmp(link->kind, "tun");
+	_cleanup_(snapshot__reset) struct snapshot s = {0};
+	const struct discover_netns *n = NULL;
+	_cleanup_free_ bool *is_owned = NULL;
+	bool serves = false;
+
+	if (snapshot__take("", &s, NULL))
+		return;
+	snapshot__load(&s, SNAPSHOT_SOCKETS);
+	for (size_t i = 0; i < s.n_netns; i++)
+		n = s.netns[i].self ? &s.netns[i] : n;
+	if (!n)
+		return;
+	is_owned = xcalloc(n->n_sockets + 1, sizeof(*is_owned));
+	for (const struct discover_owner *o = s.owners; o < s.owners + s.n_owners; o++) {
+		if (is_tun && (o == s.owners || o->process != o[-1].process))
+			serves = serves_tun(s.processes[o->process].pid, link->name);
+		if (&s.netns[o->netns] != n)
+			continue;
+		is_owned[o->socket] = true;
+		if (serves)
+			add_tunnel_socket(plan, own, link, &n->sockets[o->socket]);
+	}
+	for (size_t i = 0; !is_tun && i < n->n_sockets; i++)
+		if (!is_owned[i] && n->sockets[i].proto == DISCOVER_UDP)
+			add_tunnel_socket(plan, own, link, &n->sockets[i]);
+}
+
 /*
  * Exempts what keeps the device usable that carries the connection with @peer. A router resolves an
  * address of that device. If the connection does not end there, it is not known which, nor of which
- * family (RFC 8950), so all are exempted.
+ * family (RFC 8950), so all are exempted. @is_done marks the tunnels that are exempt already.
  */
 static void add_uplink(struct dp_plan *plan, struct mnl_socket *nl, const struct netns_scan *own,
-		       struct dp_exempt peer)
+		       struct dp_exempt peer, bool *is_done)
 {
 	const bool v4 = addr__is_v4(&peer.addr);
 	const int family = v4 ? AF_INET : AF_INET6;
@@ -132,6 +209,10 @@ static void add_uplink(struct dp_plan *plan, struct mnl_socket *nl, const struct
 
 	if (!link || link->loopback)
 		return;
+	if ((!strcmp(link->kind, "tun") || !strcmp(link->kind, "wireguard")) &&
+	    !is_done[link - own->links])
+		add_tunnel(plan, own, link);
+	is_done[link - own->links] = true;
 	routed = !addr__equal(&next, &peer.addr) && !has_exempt_end(plan, own, link->ifindex, v4);
 	for (size_t i = 0; i < own->n_addrs; i++) {
 		const struct addr_info *a = &own->addrs[i];
@@ -150,12 +231,14 @@ static void add_uplinks(struct dp_plan *plan)
 	_cleanup_(cleanup_mnl) struct mnl_socket *nl = NULL;
 	_cleanup_(netns_scan__reset) struct netns_scan own = {0};
 	const size_t end = plan->n_exempts;
+	_cleanup_free_ bool *is_done = NULL;
 
 	if (!end || rtnl__open(self, &nl) || netns__scan(self, &own))
 		return;
+	is_done = xcalloc(own.n_links + 1, sizeof(*is_done));
 	for (size_t i = 0; i < end; i++)
 		if (plan->exempts[i].proto == IPPROTO_TCP)
-			add_uplink(plan, nl, &own, plan->exempts[i]);
+			add_uplink(plan, nl, &own, plan->exempts[i], is_done);
 }
 
 /* Reads the client of the SSH session in which process @pid was started from its environment. */
