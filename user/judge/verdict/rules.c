@@ -78,7 +78,7 @@ static const struct {
 	/* test: requests_against_their_baseline */
 	{.rule = "The error rate is at most 1 %, also before the first fault. Errors and timeouts during a fault and in the 5 to 10 s after it do not count."},
 	/* test: only_a_replica_may_refuse */
-	{.rule = "A write that a read-only replica refuses is not an error while another node accepts writes. A custom system has no typed errors: there, a node that refuses all writes counts as a replica unless it claims leadership, accepted writes alongside another node in the baseline, or has no role probe and either refuses reads too or gives an error that `fail` does not match."},
+	{.rule = "A write that a read-only replica refuses is not an error while another node accepts writes. A custom system has no typed errors: there, a node that refuses all writes counts as a replica unless it claims leadership, accepted writes alongside another node in the baseline, or has no role probe and either refuses reads too or gives an error that `fail` does not match. With a role probe, such an error is no refusal either if `fail` matches those of another node, or several nodes accept writes."},
 	/* test: a_server_that_exits */
 	{.rule = "No server exits unexpectedly, by a signal or with a non-zero status."},
 	{.heading = "What makes a result unknown"},

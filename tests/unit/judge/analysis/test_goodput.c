@@ -102,6 +102,32 @@ static void a_handover_needs_no_fault(void **state)
 	}
 }
 
+/* n2 is a follower that fails every write, without a definite result. */
+static void a_follower_may_be_broken(void **state)
+{
+	(void)state;
+	for (int known = 0; known < 2; known++) {
+		_cleanup_json_ json_t *s = NULL;
+		struct ev_record e;
+
+		ev__run(&e, (struct ev_run){.faults = "", .resources = THREE_ROLES});
+		for (int t = 0; t < 30000; t += 100) {
+			ev__add(&e, "n1", t, t, t + 1, "ok");
+			ev__line(
+				&e,
+				"{\"t_ns\":%d000000,\"type\":\"op\",\"workload\":\"set\",\"client\":1,\"node\":\"n2\","
+				"\"op\":\"add\",\"value\":%d,\"intended_ns\":%d000000,\"invoke_ns\":%d000000,"
+				"\"return_ns\":%d000000,\"outcome\":\"unknown\",\"error\":\"NullPointerException\"}",
+				t + 11, t + 1, t + 10, t + 10, t + 11);
+			/* Only n3 shows how a follower refuses a write. */
+			if (known)
+				ev__add(&e, "n3", t + 2, t + 20, t + 21, "fail");
+		}
+		s = ev__until(&e, 30000, "final");
+		assert_int_equal(json_number_value(at(s, "requests.error_rate")) > 0.3, known);
+	}
+}
+
 static void names_the_fault_that_ended_the_service(void **state)
 {
 	_cleanup_json_ json_t *s = NULL;
@@ -445,6 +471,7 @@ int main(void)
 		cmocka_unit_test(a_longer_partition_hides_no_heal),
 		cmocka_unit_test(the_start_of_a_closed_loop_is_no_baseline),
 		cmocka_unit_test(a_handover_needs_no_fault),
+		cmocka_unit_test(a_follower_may_be_broken),
 		cmocka_unit_test(a_pause_is_no_relapse),
 		cmocka_unit_test(a_guard_waits_for_the_last_fifth),
 		cmocka_unit_test(a_guard_takes_no_think_time_for_a_gap),

@@ -11,7 +11,8 @@
  *   the node claims to be the leader. In some systems only the leader serves reads, so a known
  *   follower may refuse reads too. A node is considered broken if it accepted writes alongside
  *   another node before the first fault. So is one without a known role that refuses reads, or
- *   whose error is not a definite failure: a replica knows that it has not written.
+ *   whose error is not a definite failure: a replica knows that it has not written. That applies
+ *   to a follower too if other nodes give such failures, or accept writes alongside each other.
  *
  * A conflict is a success because another client has won. It is a failure if none has for 9 s without
  * a fault, or for three leases of a lock: servers let a lease run for up to twice its time, and start
@@ -57,6 +58,7 @@
 struct site {
 	bool acked; /* it has had a write acknowledged */
 	bool acked_in_baseline;
+	bool has_refused;	/* a write, with a definite failure */
 	int64_t refusing_ns;	/* its first refused write since the last acknowledged one */
 	struct windows replica; /* when its server was a replica */
 	int64_t reads_pending;	/* served since its last refused write */
@@ -86,6 +88,7 @@ struct classifier {
 	struct writer *writers;		   /* by workload */
 	struct baseline_writers *baseline; /* by workload */
 	int64_t baseline_end_ns;	   /* HISTORY_NONE if there is no baseline */
+	bool *has_refusals;		   /* by workload: one of its sites has_refused */
 	bool *typed; /* by workload: its driver has a typed error for read-only replicas */
 	int64_t *last_write_ns; /* by workload: when a write may last have succeeded */
 	int64_t acks;
@@ -98,6 +101,7 @@ static void cleanup_classifier(struct classifier *c)
 	free(c->sites);
 	free(c->writers);
 	free(c->baseline);
+	free(c->has_refusals);
 	free(c->typed);
 	free(c->last_write_ns);
 }
@@ -125,6 +129,9 @@ static bool may_be_replica(const struct classifier *c, const struct history_op *
 	bool known_follower = false;
 
 	if (s->acked_in_baseline && c->baseline[o->workload].several)
+		return false;
+	if ((c->baseline[o->workload].several || c->has_refusals[o->workload]) &&
+	    (o->kind == OP_READ ? !s->has_refused : o->outcome != OP_FAIL))
 		return false;
 	for (size_t r = 0; r < c->h->n_resources && server >= 0; r++) {
 		struct history_role role;
@@ -207,6 +214,8 @@ static void find_replicas(struct classifier *c)
 		s->reads_pending += o.kind == OP_READ && o.outcome == OP_OK;
 		s->refused_reads += is_refused(c, &o, OP_READ);
 		if (is_refused(c, &o, OP_ADD)) {
+			s->has_refused |= o.outcome == OP_FAIL;
+			c->has_refusals[o.workload] |= s->has_refused;
 			if (s->refusing_ns == HISTORY_NONE)
 				s->refusing_ns = o.return_ns;
 			else
@@ -511,6 +520,7 @@ void outcomes__compute(const struct history *h, const struct timing *t, struct o
 	ret->at_primary = xcalloc(h->n_ops + 1, sizeof(*ret->at_primary));
 	ret->series = xcalloc(2 * h->n_workloads + 1, sizeof(*ret->series));
 	c.last_write_ns = xcalloc(h->n_workloads + 1, sizeof(*c.last_write_ns));
+	c.has_refusals = xcalloc(h->n_workloads + 1, sizeof(*c.has_refusals));
 	c.typed = xcalloc(h->n_workloads + 1, sizeof(*c.typed));
 	for (size_t w = 0; w < h->n_workloads; w++)
 		c.typed[w] = h->version > 1 && system__find(h->workloads[w].system);
