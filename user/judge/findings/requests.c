@@ -147,6 +147,15 @@ static const char *goodput_unit(const struct history *h)
 	return !reads ? "/s" : http ? "/s (without reads)" : " writes/s";
 }
 
+/* The goodput of a closed loop falls with the speed of the service, even without errors. */
+static bool all_are_closed(const struct history *h)
+{
+	for (size_t i = 0; i < h->n_workloads; i++)
+		if (!h->workloads[i].closed)
+			return false;
+	return true;
+}
+
 static void recovered(struct finding *f)
 {
 	const struct recovery *r = &f->a->recovery;
@@ -182,8 +191,8 @@ static void recovered(struct finding *f)
 		finding__add(f, "Goodput returned to its baseline of %s%s %s after the heal",
 			     as_rate(baseline).v, goodput_unit(f->h),
 			     finding__seconds(f, "recovery.time_s").v);
-	if (finding__number(f, "recovery.goodput_after_per_s") < 0.5 * baseline &&
-	    f->a->requests.excess.rate > 0)
+	if (finding__number(f, "recovery.goodput_after_per_s") < 0.6 * baseline &&
+	    (f->a->requests.excess.rate > 0 || all_are_closed(f->h)))
 		finding__add(f, ", but it was %s/s at the end",
 			     as_rate(finding__number(f, "recovery.goodput_after_per_s")).v);
 }

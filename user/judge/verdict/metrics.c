@@ -1607,7 +1607,7 @@ const struct metric metric_table[] = {
 	 .at_least = OF(recovery.time.is_bound),
 	 .at_most = OF(recovery.time.at_most),
 	 .is_finite = has_recovered,
-	 .help = "Longest time from a heal until a workload's goodput was back at 90 % of its baseline and stayed there. "
+	 .help = "Longest time from a heal until a workload's goodput was back at 90 % of its baseline, or 80 % in a closed loop, and stayed there for 10 s. "
 		 "Faults that overlap are healed together, unless one lies within another. "
 		 "It is a lower bound if the next fault began first, at least 1 s after the heal, and an upper bound if requests are too rare. "
 		 "It is `never` if goodput was still lower at the end of the run, at least 5 s after the heal.",
