@@ -42,6 +42,16 @@ observe: {workloads: [$session}], roles: [{resource: r, system: redis, endpoints
 END
 holds "writes and reads go to the ports of their endpoints" '.checks[0].verdict == "fail"' .checks
 holds "so do role probes" '.split_brain.resources[0].claims | map(.node) | unique == ["a", "b"]' .split_brain
+run_spec groups <<END
+duration: 1s
+endpoints: {a: 127.0.0.1, b: "127.0.0.1:7002"}
+observe:
+  workloads: [{name: first, system: redis, check: set, target: a, port: 7001}, {name: second, system: redis, check: set, target: b}]
+  roles: [{resource: one, system: redis, endpoints: a, port: 7001}, {resource: two, system: redis, endpoints: a, port: 7002},
+          {resource: three, system: redis, endpoints: b}]
+END
+is "a workload belongs to the resource on its server and port" '[["two","three"],["one","two"]]' \
+	"$(jq -c 'select(.type == "run").workloads | map(.unrelated)' "$run/events.jsonl")" || diag "$(cat "$run.out")"
 run_spec processes <<END
 duration: 2s
 endpoints: {a: "pid:${pids[0]}", b: "pid:${pids[1]}"}

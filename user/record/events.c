@@ -121,6 +121,7 @@ static const struct field_spec workload_plan[] = {
 	{"read_from", STRING, SINCE(2), .help = "The endpoint that all clients send their reads to, if that is another."},
 	{"routes", BOOL, .help = "Its clients may use other servers than their own or the target."},
 	{"via", NODE, SINCE(2), .help = "With `routes`: the endpoint that all of its requests name, such as a load balancer."},
+	{"unrelated", ARRAY(STRING), SINCE(2), .help = "The resources of its system whose servers it does not use."},
 	{"writes", BOOL, SINCE(2), .help = "Its HTTP requests may change the state of the server, as their method says."},
 	{"method", STRING, SINCE(2), .help = "That method."},
 	{"total", COUNT, SINCE(2), .help = "The sum of the balances of a bank."},

@@ -297,6 +297,62 @@ static const char *write_method(const struct http_workload *h)
 	return NULL;
 }
 
+/* Returns whether the clients of @w connect to a server that @role probes, on whichever port. */
+static bool uses_nodes_of(const struct workload *w, const struct probe_spec *role)
+{
+	for (size_t i = 0; i < (w->target ? 1 : w->n_endpoints); i++)
+		if (names__contain(role->endpoints, role->n_endpoints,
+				   w->target ?: w->endpoints[i]))
+			return true;
+	return false;
+}
+
+static bool uses_port_of(const struct workload *w, const struct probe_spec *role)
+{
+	const struct system *s = system__find(w->system);
+
+	return s && s->store && (w->port ?: s->store->port) == (role->config.port ?: s->role.port);
+}
+
+/* Returns how well the servers of @w and of @role agree: 0 if they do not, and 2 at most. */
+static int agreement(const struct workload *w, const struct probe_spec *role)
+{
+	if (strcmp(w->system, role->system) != 0 || !uses_nodes_of(w, role))
+		return 0;
+	return 1 + uses_port_of(w, role);
+}
+
+/*
+ * Returns whether the file shows that @w does not use the resource of @role, although it has the same
+ * system: another resource fits it better, or it uses servers of its own while another workload fits.
+ * Otherwise its server may be a proxy.
+ */
+static bool is_unrelated(const struct experiment *e, const struct workload *w,
+			 const struct probe_spec *role)
+{
+	const int own = agreement(w, role);
+
+	if (strcmp(w->system, role->system) != 0)
+		return false;
+	for (size_t i = 0; i < e->n_roles; i++)
+		if (agreement(w, &e->roles[i]) > own)
+			return true;
+	for (size_t i = 0; !own && !w->target && !routes_requests(e, w) && i < e->n_workloads; i++)
+		if (e->workloads[i].system && agreement(&e->workloads[i], role))
+			return true;
+	return false;
+}
+
+static json_t *unrelated_json(const struct experiment *e, const struct workload *w)
+{
+	json_auto_t *a = json_array();
+
+	for (size_t i = 0; i < e->n_roles; i++)
+		if (is_unrelated(e, w, &e->roles[i]))
+			json_array_append_new(a, json_string(e->roles[i].resource));
+	return json_array_size(a) ? json_incref(a) : NULL;
+}
+
 static json_t *workloads_json(const struct experiment *e)
 {
 	json_t *a = json_array();
@@ -320,6 +376,7 @@ static json_t *workloads_json(const struct experiment *e)
 		if (!strcmp(w->check, "bank"))
 			json_object_set_new(o, "total",
 					    json_integer((json_int_t)w->accounts * w->balance));
+		json_object_update_new(o, json_pack("{s:o*}", "unrelated", unrelated_json(e, w)));
 		if (w->read_from)
 			json_object_set_new(o, "read_from", json_string(w->read_from));
 		if (w->read_from || routes_requests(e, w))

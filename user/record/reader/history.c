@@ -25,8 +25,10 @@ void history__free(struct history *h)
 	}
 	for (size_t i = 0; i < h->n_resources; i++)
 		free(h->resources[i].nodes.v);
-	for (size_t i = 0; i < h->n_workloads; i++)
+	for (size_t i = 0; i < h->n_workloads; i++) {
 		free(h->workloads[i].nodes.v);
+		free(h->workloads[i].unrelated.v);
+	}
 	for (size_t i = 0; i < h->n_finals; i++) {
 		free(h->finals[i].ranges);
 		free(h->finals[i].duplicates);

@@ -142,6 +142,7 @@ struct history_resource {
 struct history_workload {
 	const char *name, *system, *check;
 	struct history_nodes nodes;
+	struct history_names unrelated; /* the resources of its system that it does not use */
 	bool is_set;	    /* the check is `set`, or `log`, whose producers add to a set */
 	bool routes;	    /* a client may send to another server than its own or its target */
 	int via;	    /* with @routes: the node that all requests name, or -1 */
@@ -286,6 +287,12 @@ struct history_op {
 	bool resent;	  /* the client library has retried it internally */
 	bool merged;	  /* an operation merged from several attempts, which are stored too */
 };
+
+/* A pop counts as a write, but one that has found the queue empty has changed nothing. */
+static inline bool history_op__is_empty_pop(const struct history_op *o)
+{
+	return o->verb == VERB_POP && o->outcome == OP_OK && o->value == HISTORY_NONE;
+}
 
 /* Packed storage for operations; see history_ops.c. */
 struct history_ops {

@@ -325,6 +325,7 @@ static void parse_workload(struct event_parser *ep, struct history *h, const jso
 	x->closed = mode && !strcmp(mode, "closed");
 	x->target = event__node(ep, o, "target");
 	x->via = event__node(ep, o, "via");
+	parse_strings(ep, o, "unrelated", &x->unrelated);
 	x->retry = event__string(ep, event__json(ep, o, "retry"), "policy");
 	x->active.start_ns = event__has(ep, o, "at_ns") ? event__int(ep, o, "at_ns") : 0;
 	x->active.end_ns = event__has(ep, o, "for_ns")

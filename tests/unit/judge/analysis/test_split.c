@@ -543,6 +543,38 @@ static void every_level(void **state)
 	}
 }
 
+/* Both n1 and n2 claim from 12 to 18 s, and respond to an operation of @workload with @value. */
+static int level_with_pops(const char *workload, const char *value)
+{
+	struct ev_record e;
+
+	ev__run(&e, (struct ev_run){.workloads = workload});
+	ev__armed(&e, "cut", 10000);
+	ev__cleared(&e, "cut", 20000, 5);
+	ev__roles(&e, "n1", 0, 18000, 1, 1);
+	ev__roles(&e, "n1", 18000, 30000, 0, 2);
+	ev__roles(&e, "n2", 0, 12000, 0, 1);
+	ev__roles(&e, "n2", 12000, 30000, 1, 2);
+	for (int node = 1; node <= 2; node++)
+		ev__line(
+			&e,
+			"{\"t_ns\":13010000000,\"type\":\"op\",\"workload\":\"q\",\"client\":%d,\"node\":\"n%d\","
+			"\"op\":\"pop\",\"value\":%s,\"intended_ns\":13000000000,\"invoke_ns\":13000000000,"
+			"\"return_ns\":13010000000,\"outcome\":\"ok\"}",
+			node, node, value);
+	return level(&e);
+}
+
+static void only_writes_to_the_resource_count(void **state)
+{
+#define QUEUE(more) \
+	"{\"name\":\"q\",\"system\":\"etcd\",\"check\":\"queue\",\"nodes\":[\"n1\",\"n2\"]" more "}"
+	(void)state;
+	assert_int_equal(level_with_pops(QUEUE(""), "7"), 3);
+	assert_int_equal(level_with_pops(QUEUE(""), "null"), 1);
+	assert_int_equal(level_with_pops(QUEUE(",\"unrelated\":[\"db\"]"), "7"), 1);
+}
+
 static void it_outlives_the_last_heal(void **state)
 {
 	struct ev_record e;
@@ -634,6 +666,7 @@ int main(void)
 		cmocka_unit_test(two_leaders_without_a_client),
 		cmocka_unit_test(a_sentinel_never_claims),
 		cmocka_unit_test(every_level),
+		cmocka_unit_test(only_writes_to_the_resource_count),
 		cmocka_unit_test(it_outlives_the_last_heal),
 		cmocka_unit_test(a_sampling_gap_may_hide_the_worst),
 		cmocka_unit_test(sweep_as_brute_force),

@@ -40,6 +40,9 @@ bool resource__serves(const struct history *h, size_t w, size_t r)
 {
 	const char *system = h->workloads[w].system;
 
+	for (size_t i = 0; i < h->workloads[w].unrelated.n; i++)
+		if (!strcmp(h->workloads[w].unrelated.v[i], h->resources[r].name))
+			return false;
 	if (!strcmp(system, h->resources[r].system))
 		return true;
 	/*
