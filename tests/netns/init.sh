@@ -58,6 +58,7 @@ bg+=("$limited")
 check "a service with a rate limit listens" wait_until 120 listens 8089
 init "a rate limit" "pid:$limited" --url http://localhost:8089/
 is "neither its response nor a redirection is expected" "expect_status: [200..299]" "$(grep -o 'expect_status.*' <<<"$out")"
+like "the workload is slow enough" "^        rate: 1/s$" "$out"
 kill "$limited"
 
 # No interface has this address, as if it were on another machine.

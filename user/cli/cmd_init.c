@@ -28,6 +28,9 @@ static int rate_per_s(const struct survey *v)
 {
 	const int64_t ns = v->response.status > 0 ? v->response.elapsed_ns : 0;
 
+	/* The service has a rate limit, of which only a burst was seen. */
+	if (v->repeat_status)
+		return 1;
 	return ns > 0 ? (int)CLAMP(3 * NS_PER_S / (4 * ns), 1, RATE_PER_S) : RATE_PER_S;
 }
 
@@ -313,10 +316,10 @@ static void add_status(struct text *t, const struct survey *v)
 	/* The default takes a redirection for a success, even one to an error page. */
 	if (!v->grpc && status / 100 == 2)
 		text__add(t, "        expect_status: [200..299]\n");
-	if (status == 429)
+	if (status == 429 || v->repeat_status)
 		text__add(
 			t,
-			"        # The service has limited the rate of requests, so `rate` may have to be lower.\n");
+			"        # The service has limited the rate of requests, so `rate` must stay below that limit.\n");
 	if (status == 401 || status == 403)
 		text__add(
 			t,
@@ -567,6 +570,10 @@ static int command(int argc, char **argv)
 		fprintf(stderr,
 			"chaos: warning: POST %s responds with status %d, and so may have no effect; check the body, or make it unique with ${uuid}\n",
 			v.url, status);
+	if (!a.body && v.repeat_status && !cli_quiet)
+		fprintf(stderr,
+			"chaos: warning: %s has rejected repeated requests with status %d, as a rate limit does, so the workload sends only 1/s\n",
+			v.url, v.repeat_status);
 	if (v.grpc && v.response.grpc_status != GRPC_OK && !cli_quiet)
 		fprintf(stderr,
 			"chaos: warning: the health check of %s responds with %s; set `method` or `token` in the workload, and remove any `expect_status`\n",
