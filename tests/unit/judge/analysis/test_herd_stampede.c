@@ -34,6 +34,34 @@ static void fetches(struct ev_record *e, bool keys, int n_keys)
 	ev__phase(e, 30000, "end");
 }
 
+static int wait_us;
+
+static int waits(int i)
+{
+	return upstream(i) * wait_us;
+}
+
+/* Twelve connections open and close within one bin of 100 ms. */
+static void a_series_of_fetches_is_no_stampede(void **state)
+{
+	(void)state;
+	for (wait_us = 5000; wait_us < 100000; wait_us += 55000) {
+		_cleanup_json_ json_t *s = NULL;
+		struct ev_record e;
+
+		ev__run(&e, (struct ev_run){.faults = "", .workloads = HTTP});
+		bins(&e, (struct herd_series){"n1", "n2", 80, 100, 300, downstream, downstream,
+					      downstream});
+		bins(&e, (struct herd_series){"n2", "n3", 8080, 100, 300, upstream, upstream,
+					      upstream, waits});
+		for (int i = 0; i < 16; i++)
+			request(&e, i, 0, 14950, 14950, 15250, "ok", "");
+		s = ev__until(&e, 30000, "end");
+		assert_int_equal(any_contains(at(s, "herd.evidence"), "words", "open at once"),
+				 wait_us > 5000);
+	}
+}
+
 static void a_cache_stampede(void **state)
 {
 	struct ev_record e;
@@ -378,6 +406,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(a_cache_stampede),
+		cmocka_unit_test(a_series_of_fetches_is_no_stampede),
 		cmocka_unit_test(the_backlog_of_the_clients_is_not_a_stampede),
 		cmocka_unit_test(a_load_balancer_is_not_a_cache),
 		cmocka_unit_test(cluster_members_are_not_caches),

@@ -56,6 +56,7 @@
 
 struct conn_series {
 	int64_t *opened, *closed, *bytes, *data;
+	int64_t *responded, *waited_us; /* BINS_FIRST_BYTE_N and BINS_FIRST_BYTE_US */
 	size_t n;
 	int64_t width_ns;
 };
@@ -66,6 +67,8 @@ static void conn_series__free(struct conn_series *f)
 	free(f->closed);
 	free(f->bytes);
 	free(f->data);
+	free(f->responded);
+	free(f->waited_us);
 }
 
 #define ALL_CLIENTS (HISTORY_OTHER - 1)
@@ -87,6 +90,8 @@ static void conn_series__collect(const struct history *h, const struct timing *t
 	f->closed = xcalloc(f->n, sizeof(*f->closed));
 	f->bytes = xcalloc(f->n, sizeof(*f->bytes));
 	f->data = xcalloc(f->n, sizeof(*f->data));
+	f->responded = xcalloc(f->n, sizeof(*f->responded));
+	f->waited_us = xcalloc(f->n, sizeof(*f->waited_us));
 	for (size_t i = 0; i < h->n_bins; i++) {
 		const struct history_bins *b = &h->bins[i];
 
@@ -96,6 +101,8 @@ static void conn_series__collect(const struct history *h, const struct timing *t
 		bins__add(b, BINS_CLOSED, f->width_ns, f->closed, f->n);
 		bins__add(b, BINS_BYTES, f->width_ns, f->bytes, f->n);
 		bins__add(b, BINS_DATA_PACKETS, f->width_ns, f->data, f->n);
+		bins__add(b, BINS_FIRST_BYTE_N, f->width_ns, f->responded, f->n);
+		bins__add(b, BINS_FIRST_BYTE_US, f->width_ns, f->waited_us, f->n);
 	}
 }
 
@@ -421,6 +428,21 @@ static bool fetched_more(const struct conn_series *up, const struct open_peak *c
 	       expected + 4 * sqrt(expected);
 }
 
+/*
+ * Connections that open and close within one bin may have followed each other. Returns whether
+ * that explains the peak: few were open at its edges, and the waits for their responses fit into it.
+ */
+static bool may_be_sequential(const struct conn_series *up, const struct open_peak *c)
+{
+	const int64_t at_start = c->open - up->opened[c->bin],
+		      at_end = c->open - up->closed[c->bin];
+	const int64_t waited_ns = up->waited_us[c->bin] * NS_PER_US;
+
+	return at_start - c->min < FETCHES_MIN && at_end - c->min < FETCHES_MIN && waited_ns &&
+	       2 * up->responded[c->bin] > up->opened[c->bin] &&
+	       waited_ns < (FETCHES_MIN - 1) * up->width_ns;
+}
+
 struct stampede {
 	int64_t fetches;
 	struct open_peak peak;
@@ -499,6 +521,11 @@ static void evaluate(const struct history *h, const struct timing *t, const stru
 	if (is_fallback(h, x, edge, service, peak.start_ns)) {
 		best->doubt =
 			"a service was used while another was failing, and the traffic does not show whether that was a failover or the loss of a cache";
+		return;
+	}
+	if (may_be_sequential(&up, &c)) {
+		best->doubt =
+			"a service got many connections in a short time, but they were so brief that they may have followed each other";
 		return;
 	}
 	if (keys <= 0 && h->n_attempts && 2 * most_reads_waiting(h, rise) < fetches) {
