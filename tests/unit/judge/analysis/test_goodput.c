@@ -54,8 +54,8 @@ static void a_guard_takes_no_think_time_for_a_gap(void **state)
 	}
 }
 
-/* One client of a closed loop, whose responses take @ms[0] for 4 s, @ms[1], and @ms[2] from the heal. */
-static bool closed_loop_recovers(const int ms[3])
+/* One client of a closed loop, whose responses take @ms[0] for 4 s, @ms[1], and @ms[2] from @from_ms. */
+static bool closed_loop_recovers(const int ms[3], int from_ms)
 {
 	_cleanup_json_ json_t *s = NULL;
 	struct ev_record e;
@@ -67,7 +67,7 @@ static bool closed_loop_recovers(const int ms[3])
 	ev__armed(&e, "cut", 10000);
 	ev__cleared(&e, "cut", 12000, 5);
 	for (int t = 0, took; t < 30000; t += took) {
-		took = ms[(t >= 4000) + (t >= 12000)];
+		took = ms[(t >= 4000) + (t >= from_ms)];
 		ev__add(&e, "n2", t, t, t + took, "ok");
 	}
 	s = ev__until(&e, 30000, "final");
@@ -78,9 +78,17 @@ static bool closed_loop_recovers(const int ms[3])
 static void the_start_of_a_closed_loop_is_no_baseline(void **state)
 {
 	(void)state;
-	assert_false(closed_loop_recovers((const int[]){100, 20, 30}));
-	assert_true(closed_loop_recovers((const int[]){100, 20, 20}));
-	assert_true(closed_loop_recovers((const int[]){5, 20, 20}));
+	assert_false(closed_loop_recovers((const int[]){100, 20, 30}, 12000));
+	assert_true(closed_loop_recovers((const int[]){100, 20, 20}, 12000));
+	assert_true(closed_loop_recovers((const int[]){5, 20, 20}, 12000));
+}
+
+/* The heal is at 12 s, and a recovery is final after 10 s. */
+static void a_relapse_counts_from_its_start(void **state)
+{
+	(void)state;
+	assert_false(closed_loop_recovers((const int[]){100, 20, 30}, 20000));
+	assert_true(closed_loop_recovers((const int[]){100, 20, 30}, 23000));
 }
 
 /* From 4 s on, n1 refuses writes. No fault is active. */
@@ -472,6 +480,7 @@ int main(void)
 		cmocka_unit_test(the_start_of_a_closed_loop_is_no_baseline),
 		cmocka_unit_test(a_handover_needs_no_fault),
 		cmocka_unit_test(a_follower_may_be_broken),
+		cmocka_unit_test(a_relapse_counts_from_its_start),
 		cmocka_unit_test(a_pause_is_no_relapse),
 		cmocka_unit_test(a_guard_waits_for_the_last_fifth),
 		cmocka_unit_test(a_guard_takes_no_think_time_for_a_gap),

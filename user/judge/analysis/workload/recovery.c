@@ -8,7 +8,7 @@
  * goodput is below 90 % of the baseline, and the result does not depend on the arrival process. The
  * deficit stays between 0 and a limit, at which it starts. The service is down whenever the deficit
  * would exceed the limit, and has recovered with the first success after the last such time. After
- * 10 s the recovery is final: what happens later is no longer an effect of the fault.
+ * 10 s the recovery is final: what begins later is no longer an effect of the fault.
  *
  * Any busy host pauses now and then. So a service that has recovered, and has served every request
  * since, may exceed the limit by the requests of 1 s, for at most 2 s.
@@ -439,7 +439,9 @@ static struct recovery_time after_heal(const struct goodput_bins *b, const struc
 
 		if (!s->bins[i].due && !s->bins[i].served)
 			continue;
-		if (c.up_ns != HISTORY_NONE && at - c.up_ns >= FINAL_NS && c.served &&
+		/* A deficit that began in time may yet turn out to be a relapse. */
+		if (c.up_ns != HISTORY_NONE &&
+		    (c.deficit ? c.outage_ns : at) - c.up_ns >= FINAL_NS && c.served &&
 		    has_recovered(&c, at))
 			return time_until_up(s, &c, w.start_ns);
 		/* After idle time, only a success shows a recovery. Reads may just be rare. */
@@ -512,6 +514,7 @@ static bool is_slower(const struct weight_sums *before, const struct weight_sums
 
 struct sparse_series {
 	struct weight_sums before, after; /* the baseline; those due after the heal */
+	struct weight_sums late;	  /* those of @after that were due in its second half */
 	int64_t failed_ns;		  /* when the last failure of those ended, or the heal */
 	int64_t in_flight_ns;		  /* the same for the requests in flight at the heal too */
 	/* How long after the heal that was, beyond what the backoff of TCP explains. */
@@ -551,6 +554,8 @@ static struct sparse_series sum_up(const struct history *h, const struct goodput
 			weight_sums__add(&s.after, outcomes__weight(b->outcomes, &o));
 		else if (o.return_ns > w.start_ns)
 			add_in_flight(&s, &o, served, w.start_ns);
+		if (served && o.scheduled_ns >= w.start_ns + window__length(w) / 2)
+			weight_sums__add(&s.late, outcomes__weight(b->outcomes, &o));
 		if (!served && o.scheduled_ns >= w.start_ns)
 			s.failed_ns = o.return_ns;
 	}
@@ -591,6 +596,9 @@ static struct recovery_time review_sparse(const struct history *h, const struct 
 	if (s.failed_ns - w.start_ns > window__length(w) / 2 ||
 	    (ns > window__length(w) / 2 &&
 	     s.overdue_ns / SLOWEST_FACTOR > b->v[i].max_in_flight_ns))
+		return x;
+	/* A good start must not hide a relapse. */
+	if (s.late.n && is_slower(&s.before, &s.late))
 		return x;
 	if (s.after.n && RECOVERED_CLOSED * s.after.sum <= s.after.n)
 		return until_next_demand(b->v[i].demand, w.start_ns, s.in_flight_ns);
