@@ -288,12 +288,6 @@ struct history_op {
 	bool merged;	  /* an operation merged from several attempts, which are stored too */
 };
 
-/* A pop counts as a write, but one that has found the queue empty has changed nothing. */
-static inline bool history_op__is_empty_pop(const struct history_op *o)
-{
-	return o->verb == VERB_POP && o->outcome == OP_OK && o->value == HISTORY_NONE;
-}
-
 /* Packed storage for operations; see history_ops.c. */
 struct history_ops {
 	struct packed_op *v;

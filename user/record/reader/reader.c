@@ -833,6 +833,9 @@ static void parse_op(struct event_parser *ep, struct history *h, const json_t *o
 	x.invoke_ns = event__int(ep, o, "invoke_ns");
 	x.return_ns = event__int(ep, o, "return_ns");
 	x.found = event__bool(ep, o, "found");
+	/* A pop that has found the queue empty has changed nothing. */
+	if (x.verb == VERB_POP && x.outcome == OP_OK && x.value == HISTORY_NONE)
+		x.kind = OP_READ;
 	x.error = event__string(ep, o, "error");
 	x.server = event__string(ep, o, "server");
 	if (x.outcome != OP_OK)
