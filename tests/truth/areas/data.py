@@ -411,7 +411,9 @@ def convergence(t, margin):
 
 @metric('availability.replicas_equal_s')
 def replicas_equal(t):
-    if not acked(t) or not heals(t):
+    # The clients of a target read no second server.
+    several = {w['name'] for w in t.workloads('kv') if not w['target'] or w.get('routes')}
+    if not any(workload in several for workload, _ in acked(t)) or not heals(t):
         return UNKNOWN
     if not classes(t) or unread(t) or any_final(t, 'unclear') or t.s['impairments']:
         return ANY
