@@ -411,9 +411,16 @@ def convergence(t, margin):
 
 @metric('availability.replicas_equal_s')
 def replicas_equal(t):
-    # The clients of a target read no second server.
+    """The clients of a target read no second server, so they can show only that it never gets a write."""
     several = {w['name'] for w in t.workloads('kv') if not w['target'] or w.get('routes')}
-    if not any(workload in several for workload, _ in acked(t)) or not heals(t):
+    expected = time_until_equal(t)
+    if any(workload in several for workload, _ in acked(t)) or expected in (UNKNOWN, NEVER, ANY):
+        return expected
+    return one_of(NEVER, UNKNOWN) if expected.accepts('never', None) else UNKNOWN
+
+
+def time_until_equal(t):
+    if not acked(t) or not heals(t):
         return UNKNOWN
     if not classes(t) or unread(t) or any_final(t, 'unclear') or t.s['impairments']:
         return ANY

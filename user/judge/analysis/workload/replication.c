@@ -395,12 +395,6 @@ struct estimates {
 	int stalest;
 };
 
-/* Clients that all use one server cannot see whether the others have caught up. */
-static bool is_single_server(const struct history_workload *w)
-{
-	return w->target >= 0 && !w->routes;
-}
-
 static void analyze_set(const struct history *h, const struct writes *w, int workload,
 			struct estimates *e)
 {
@@ -425,7 +419,7 @@ static void analyze_set(const struct history *h, const struct writes *w, int wor
 			e->stalest = (int)node;
 			e->staleness.growing = n && ends_stuck(all.v + i, n, e->staleness.lower);
 		}
-		if (all.n && x->is_replica[node] && !is_single_server(&h->workloads[workload]))
+		if (all.n && x->is_replica[node])
 			replica_convergence(all.v + i, n, &e->heals, x->last[node] && !x->unsettled,
 					    &e->convergence);
 	}
@@ -479,12 +473,19 @@ void replication__compute(const struct history *h, const struct timing *t, const
 
 	find_heals(t, &heals);
 	e.heals = heals;
-	for (size_t i = 0; i < h->n_workloads; i++)
+	for (size_t i = 0; i < h->n_workloads; i++) {
+		const struct estimate before = e.convergence;
+
 		if (h->workloads[i].is_set)
 			analyze_set(h, w, (int)i, &e);
-		else if (!w->n_sets && heals.n && !is_single_server(&h->workloads[i]))
+		else if (!w->n_sets && heals.n)
 			final_convergence(h, (int)i, &w->workloads[i].finals, heals.v[0],
 					  &e.convergence);
+		/* One server may lack a write for good, but it cannot show that the others have it. */
+		if (h->workloads[i].target >= 0 && !h->workloads[i].routes &&
+		    e.convergence.lower != HISTORY_NEVER)
+			e.convergence = before;
+	}
 	*ret = (struct replication){staleness_of(&e.staleness), convergence_of(&e.convergence),
 				    e.stalest};
 }
