@@ -86,4 +86,23 @@ result lock '^pass'
 result lock-renewals '^pass'
 result lock-forgetful '^fail: two clients held'
 result lock-forgetful-renewals '^fail: client . on node client lost lock-forgetful: its renewal or release was refused'
+
+# The delay adds about 30 clients, so one of those most likely has the lock at the heal.
+cat >"$tmp/added.yaml" <<'END'
+apiVersion: netchaos.dev/v1alpha1
+kind: Experiment
+spec:
+  duration: 12s
+  lab:
+    nodes:
+      db: {run: "redis-server --protected-mode no --save ''", ready: {tcp: 6379, within: 60s}}
+      client: {}
+  faults: [{at: 0s, for: 4s, from: db, to: client, delay: 500ms}]
+  observe:
+    workloads: [{name: lock, system: redis, check: lock, endpoints: client, target: db, lease: 60s, hold: 1s, rate: 60/s, timeout: 20s}]
+END
+"$CHAOS" run "$tmp/added.yaml" --out "$tmp/added" >"$tmp/out" 2>&1
+is "a client that was added during a fault releases its lock afterwards" true \
+	"$(jq -s 'any(.type == "op" and .op == "acquire" and .outcome == "ok" and .invoke_ns > 6e9)' "$tmp/added/events.jsonl")" ||
+	diag "$(cat "$tmp/out")"
 finish

@@ -176,8 +176,25 @@ static int64_t may_grow_at(const struct client_pool *p, int64_t due, int64_t now
 	return p->grown_ns + load__due_ns(p->load->n_instances, p->load->pacing.rate_per_s) / 2;
 }
 
+/*
+ * A client that was added has no schedule, and yet must renew and release its lock. It gets every
+ * second operation, so that the others still contend.
+ */
+static size_t find_lock_holder(const struct client_pool *p)
+{
+	for (size_t i = p->initial; p->load->object == OBJECT_LOCK && i < p->size; i++)
+		if (!p->busy[i] && p->last_slot < p->initial &&
+		    client_pool__client(p, i)->held_lock != NO_VALUE)
+			return i;
+	return NO_SLOT;
+}
+
 static size_t find_client(const struct client_pool *p, size_t schedule, int64_t due, int64_t now)
 {
+	const size_t holder = find_lock_holder(p);
+
+	if (holder != NO_SLOT)
+		return holder;
 	if (!p->busy[schedule])
 		return schedule;
 	for (size_t i = 0; p->n_busy < p->size; i++)
@@ -237,6 +254,7 @@ static void assign(struct client_pool *p, size_t schedule, size_t slot, int64_t 
 		p->size++;
 		p->grown_ns = now;
 	}
+	p->last_slot = slot;
 	p->busy[slot] = true;
 	p->n_busy++;
 	p->skipping_ns = 0;

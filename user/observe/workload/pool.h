@@ -24,6 +24,7 @@ struct client_pool {
 	struct load *load;
 	struct load_worker *owner;
 	size_t initial, size, limit, n_busy; /* numbers of clients */
+	size_t last_slot;		     /* the client that got the last operation */
 	bool *busy;			     /* by slot */
 	struct heap due;     /* by initial slot: when the next operation of its schedule is due */
 	int64_t wake_ns;     /* when the caller has to call client_pool__take() again */
