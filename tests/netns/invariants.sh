@@ -94,6 +94,8 @@ invariant fraction "command: echo lag 1.0s, ok: 0s"
 invariant sentence "command: echo it is paid., ok: paid"
 invariant hyphen "command: echo not-paid, ok: paid"
 invariant quoted "command: echo 10 0.5, ok: '0'"
+invariant quoted-decimal "command: echo 250.00, ok: '0.00'"
+invariant quoted-negative "command: echo -15, ok: '-1'"
 invariant whole-lines "command: 'echo a 0; echo b 5; echo c 0', sh: true, value: '^\\w+ (\\d+)\\s', expect: 0"
 invariant copy "$(sql 'copy (select 0) to stdout'), expect: 0"
 invariant each-row "$(sql 'values (true), (false)'), ok: '^t'"
@@ -165,6 +167,8 @@ fraction fail
 sentence pass
 crlf fail
 quoted fail
+quoted-decimal fail
+quoted-negative fail
 whole-lines fail
 footer unknown
 both unknown

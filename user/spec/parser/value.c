@@ -5,6 +5,7 @@
 #include "spec/parser/admission.h"
 #include "spec/parser/context.h"
 #include "lib/cleanup.h"
+#include "lib/compare.h"
 #include "lib/memory.h"
 #include "lib/str/pattern.h"
 #include "lib/str/template.h"
@@ -79,6 +80,14 @@ bool parse_refuse_environment(struct reader *r, struct pos pos, const char *text
 	     s += 1 + (s[1] == '$')) {
 		const int len = (int)strspn(s + 1, "ABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_");
 
+		/* A shell or Postman would have put a new value here. */
+		if (!strncmp(s, "$(", 2) || (s - text >= 2 && !strncmp(s - 2, "{{$", 3))) {
+			reader__error(
+				r, pos,
+				"`%.*s` would be sent as it stands; expected ${uuid} or ${id} for a unique value, or `vars` with `--set`; `$$` gives a `$`",
+				CLAMP((int)strcspn(s, ")}") + (s[1] == '('), 0, 64), s);
+			return true;
+		}
 		/* Within a word, as in a password hash, a $ is no variable. */
 		if (len < 2 || !isupper((unsigned char)s[1]) ||
 		    isalpha((unsigned char)s[1 + len]) ||
@@ -180,18 +189,20 @@ static bool is_word(const char *text)
 bool parse_match_as_value(const struct yaml_node *n, char **pattern)
 {
 	_cleanup_free_ char *ok = TAKE_PTR(*pattern);
-	const bool is_number = ok && n && n->plain && strpbrk(ok, "0123456789") &&
-			       !ok[strspn(ok, "-0123456789.")] && !strchr(ok + 1, '-') &&
-			       strchr(ok, '.') == strrchr(ok, '.');
+	const bool is_plain = n && n->plain;
+	/* In quotes, a dot at either end stands for any character. */
+	const bool is_number = ok && strpbrk(ok, "0123456789") && !ok[strspn(ok, "-0123456789.")] &&
+			       !strchr(ok + 1, '-') && strchr(ok, '.') == strrchr(ok, '.') &&
+			       (is_plain || (*ok != '.' && ok[strlen(ok) - 1] != '.'));
 
 	if (!ok || (!is_number && !is_word(ok)))
 		*pattern = TAKE_PTR(ok);
-	else if (is_number || !ok[strspn(ok, "0123456789")])
+	else if (is_number)
 		*pattern = number_pattern(ok);
 	else
 		*pattern = xasprintf(
 			"(^|[^[:alnum:]_.-]|(^|[^0-9])[.])%s($|[^[:alnum:]_.-]|[.]($|[^0-9]))", ok);
-	return is_number;
+	return is_number && is_plain;
 }
 
 /* --- URLs, commands, addresses and HTTP statuses ---------------------------------------------- */
