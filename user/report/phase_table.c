@@ -40,12 +40,13 @@ static json_t *duration(const json_t *row, const char *name)
 
 static json_t *cells(const char *phase, const json_t *row)
 {
-	const double rate = json__number(row, "requests_per_s", 0);
+	const double rate = json__number(row, "requests_per_s", NAN);
 	const char *workload = json__text(row, "workload", "");
 
 	return json_pack("[oooooo]", json_sprintf("%s%s%s", phase, *workload ? ": " : "", workload),
-			 json_sprintf("%.*f", rate < 100, rate), percentage(row, "error_rate"),
-			 duration(row, "p50_ms"), duration(row, "p95_ms"), duration(row, "p99_ms"));
+			 isnan(rate) ? json_string("-") : json_sprintf("%.*f", rate < 100, rate),
+			 percentage(row, "error_rate"), duration(row, "p50_ms"),
+			 duration(row, "p95_ms"), duration(row, "p99_ms"));
 }
 
 json_t *report__phase_table(const json_t *summary)

@@ -26,6 +26,13 @@ jq -c --argjson last "$end" 'if .type == "run" then .workloads[].for_ns = $last 
 is "a rate ends with its workload" true \
 	"$("$CHAOS" report --json early | jq '.phases | .[2].requests_per_s / .[0].requests_per_s | . > 0.8 and . < 1.2')"
 
+mkdir brief
+end=$(jq '(.phases[2].from_s + 0.2) * 1e9 | floor' summary.json)
+jq -c --argjson last "$end" 'if .type == "run" then .workloads[].for_ns = $last else select(.type != "op" or .intended_ns < $last) end' \
+	plain/events.jsonl >brief/events.jsonl
+is "a few requests at the edge of a phase give no rate" '["recovery",null]' \
+	"$("$CHAOS" report --json brief | jq -c '.phases[2] | [.window, .requests_per_s]')"
+
 # A delay surrounds the cut. Responses take 300 ms during it, and none comes in the cut, even to a request in flight.
 mkdir both
 jq -nc 'def fault($name; $from; $to): {t_ns: ($from * 1e9), type: "fault", fault: $name, occurrence: 0, event: "armed"},

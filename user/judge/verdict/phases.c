@@ -29,6 +29,8 @@
 
 /* A shorter time without a fault is only the handover from one fault to the next. */
 #define GAP_MIN_NS (100 * NS_PER_MS)
+/* Fewer requests than this in less than a second do not show a rate. */
+#define RATE_REQUESTS_MIN 10
 #define BETWEEN "between faults"
 
 /* A smaller change than these is left to the table, because a busy host can cause it. */
@@ -208,6 +210,18 @@ static int64_t loaded_time(const struct analysis *a, const struct windows *times
 	return windows__length(&loaded);
 }
 
+/* Returns the requests of @f per second, or -1 if a workload has only touched the edge of the phase. */
+static double rate_in(const struct analysis *a, const struct request_filter *f)
+{
+	const size_t n = count_scheduled(a->h, f->times, f->workload);
+	const int64_t all_ns = windows__length(f->times);
+	const int64_t ns = loaded_time(a, f->times, f->workload) ?: all_ns;
+
+	if (n < RATE_REQUESTS_MIN && ns < NS_PER_S && 2 * ns < all_ns)
+		return -1;
+	return (double)n * NS_PER_S / (double)ns;
+}
+
 /* Adds the numbers of the requests of @f to @row. Returns false if there are none. */
 static bool measure(const struct analysis *a, const struct request_filter *f, json_t *row)
 {
@@ -216,11 +230,7 @@ static bool measure(const struct analysis *a, const struct request_filter *f, js
 	json_object_set_new(row, "bounds", json_object());
 	for (size_t i = 0; i < ARRAY_SIZE(columns); i++)
 		set_column(row, i, summary);
-	json_object_set_new(
-		row, "requests_per_s",
-		json_rate((double)count_scheduled(a->h, f->times, f->workload) * NS_PER_S /
-			  (double)(loaded_time(a, f->times, f->workload)
-					   ?: windows__length(f->times))));
+	json_object_set_new(row, "requests_per_s", json_rate(rate_in(a, f)));
 	return json__number(row, "requests", 0) > 0;
 }
 

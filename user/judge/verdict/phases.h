@@ -18,7 +18,8 @@ struct analysis;
  *   faults                  the names of the faults that were active, the latest first
  *   from_s, duration_s      its start, and the sum of its parts
  *   requests                requests.due in this phase
- *   requests_per_s          those scheduled in it, divided by the time in which a workload ran
+ *   requests_per_s          those scheduled in it, divided by the time in which a workload ran;
+ *                           null if that is too short
  *   error_rate              requests.error_rate in this phase, or null
  *   p50_ms, p95_ms, p99_ms  latency.intended_ms in this phase, or null
  *   bounds                  {member: "at least" or "at most"} for values that are only bounds
