@@ -112,6 +112,11 @@ static void node_env(struct reader *r, const struct yaml_node *n, void *obj)
 		if (!*key->text || strchr(key->text, '='))
 			reader__invalid(r, key,
 					"is not a valid variable; expected e.g. {PORT: 8080}");
+		else if (yaml__get(value, "env"))
+			reader__error(
+				r, value->pos,
+				"a node inherits the environment of chaos; expected no entry here, and `%.64s` set when chaos is started",
+				key->text);
 		else if (!yaml__is_string(value))
 			reader__expected(r, value, "the variable's value, or \"\" for none");
 		else if (!parse_refuse_environment(r, value->pos, value->text) &&
