@@ -29,7 +29,7 @@ static _Noreturn void command_main(char *const *argv, int gate, const sigset_t *
 
 	sigprocmask(SIG_SETMASK, mask, NULL);
 	environ = environment__caller();
-	/* Only the fault needs root. A test suite would otherwise leave files that belong to root. */
+	/* Only the fault needs root. A test suite would otherwise leave files of root's. */
 	r = privilege__become_sudo_user();
 	if (r)
 		_exit(cli__error(EXIT_CANNOT_EXECUTE, "cannot become the user who ran sudo: %s",

@@ -210,7 +210,7 @@ static int64_t loaded_time(const struct analysis *a, const struct windows *times
 	return windows__length(&loaded);
 }
 
-/* Returns the requests of @f per second, or -1 if a workload has only touched the edge of the phase. */
+/* Returns the requests of @f per second, or -1 if a workload has only touched the phase. */
 static double rate_in(const struct analysis *a, const struct request_filter *f)
 {
 	const size_t n = count_scheduled(a->h, f->times, f->workload);

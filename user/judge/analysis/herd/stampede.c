@@ -430,7 +430,8 @@ static bool fetched_more(const struct conn_series *up, const struct open_peak *c
 
 /*
  * Connections that open and close within one bin may have followed each other. Returns whether
- * that explains the peak: few were open at its edges, and the waits for their responses fit into it.
+ * that explains the peak: few were open at its edges, and the waits for their responses fit
+ * into it.
  */
 static bool may_be_sequential(const struct conn_series *up, const struct open_peak *c)
 {

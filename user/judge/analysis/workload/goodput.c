@@ -3,8 +3,9 @@
  * goodput.c: computes goodput before and after the faults.
  *
  * Goodput counts successful requests, and acknowledged writes that were not lost later. Its
- * baseline is the mean before the first fault, from when a response can have arrived or a closed loop
- * has become steady. Each workload counts for the time in which it ran, without the wait for its last responses.
+ * baseline is the mean before the first fault, from when a response can have arrived or a closed
+ * loop has become steady. Each workload counts for the time in which it ran, without the wait for
+ * its last responses.
  */
 #include "judge/analysis/workload/goodput.h"
 #include "judge/analysis/arrivals.h"

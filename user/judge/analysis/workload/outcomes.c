@@ -430,9 +430,9 @@ static int64_t baseline_end(const struct history *h, const struct timing *t,
 }
 
 /*
- * Returns when the baseline of a closed loop begins. A cold cache or a full token bucket can give it
- * another rate at first. Its second half is the baseline if it is clearly different, and steady or
- * still rising.
+ * Returns when the baseline of a closed loop begins. A cold cache or a full token bucket can give
+ * it another rate at first. Its second half is the baseline if it is clearly different, and steady
+ * or still rising.
  */
 static int64_t baseline_start(const struct history *h, size_t workload, int64_t end_ns)
 {

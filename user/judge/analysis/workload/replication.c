@@ -481,7 +481,7 @@ void replication__compute(const struct history *h, const struct timing *t, const
 		else if (!w->n_sets && heals.n)
 			final_convergence(h, (int)i, &w->workloads[i].finals, heals.v[0],
 					  &e.convergence);
-		/* One server may lack a write for good, but it cannot show that the others have it. */
+		/* One server may lack a write for good, but cannot show that others have it. */
 		if (h->workloads[i].target >= 0 && !h->workloads[i].routes &&
 		    e.convergence.lower != HISTORY_NEVER)
 			e.convergence = before;
