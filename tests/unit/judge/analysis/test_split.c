@@ -422,15 +422,20 @@ static void a_sentinel_never_claims(void **state)
 }
 
 /* Both claim from 12 s to 18 s, n1 on one side, n2 and n3 on the other. Cut 10 .. 20 s. */
-static void both_claim(struct ev_record *e, int64_t until_ms)
+static void add_overlap(struct ev_record *e, int64_t until_ms)
 {
-	start(e);
 	ev__armed(e, "cut", 10000);
 	ev__cleared(e, "cut", 20000, 5);
 	ev__roles(e, "n1", 0, until_ms, 1, 1);
 	ev__roles(e, "n1", until_ms, 30000, 0, 2);
 	ev__roles(e, "n2", 0, 12000, 0, 1);
 	ev__roles(e, "n2", 12000, 30000, 1, 2);
+}
+
+static void both_claim(struct ev_record *e, int64_t until_ms)
+{
+	start(e);
+	add_overlap(e, until_ms);
 }
 
 static int level(struct ev_record *e)
@@ -549,12 +554,7 @@ static int level_with_pops(const char *workload, const char *value)
 	struct ev_record e;
 
 	ev__run(&e, (struct ev_run){.workloads = workload});
-	ev__armed(&e, "cut", 10000);
-	ev__cleared(&e, "cut", 20000, 5);
-	ev__roles(&e, "n1", 0, 18000, 1, 1);
-	ev__roles(&e, "n1", 18000, 30000, 0, 2);
-	ev__roles(&e, "n2", 0, 12000, 0, 1);
-	ev__roles(&e, "n2", 12000, 30000, 1, 2);
+	add_overlap(&e, 18000);
 	for (int node = 1; node <= 2; node++)
 		ev__line(
 			&e,
