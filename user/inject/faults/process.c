@@ -385,13 +385,15 @@ bool process_faults__is_done(const struct process_faults *pf, size_t fault)
 	       !pf->ctx->hooks.commands_are_running(pf->ctx->hooks.arg, f);
 }
 
-/* Returns true if another active fault pauses the processes that @f has paused on @node. */
-static bool stays_paused(const struct process_faults *pf, const struct fault *f, const char *node)
+/* Returns true if another active fault has the effect of @f, a pause or a disk fault, on @node. */
+static bool is_kept_by_another(const struct process_faults *pf, const struct fault *f,
+			       const char *node)
 {
 	for (const struct process_fault_state *o = pf->faults; o->f; o++) {
 		const char *name = o->f->process.name;
 
-		if (o->f != f && o->active && has_type(o->f, FAULT_PAUSE) &&
+		if (o->f != f && o->active && o->f->types == f->types &&
+		    fails_disk(o->f) == fails_disk(f) &&
 		    (!name || (f->process.name && !strcmp(name, f->process.name))) &&
 		    lab__is_target(pf->ctx->e, o->f, node))
 			return true;
@@ -434,10 +436,10 @@ static int revert_on_node(struct process_faults *pf, const struct process_fault_
 		revert_clock_or_disk(pf, f, node);
 		return 0;
 	}
+	if (is_persistent(f) && is_kept_by_another(pf, f, node))
+		return 0;
 	if (has_type(f, FAULT_PAUSE))
-		return stays_paused(pf, f, node)
-			       ? 0
-			       : lab__kill(pf->ctx->lab, node, f->process.name, SIGCONT);
+		return lab__kill(pf->ctx->lab, node, f->process.name, SIGCONT);
 	r = fails_disk(f) ? lab__fail_disk(pf->ctx->lab, node, NULL, &err)
 			  : lab__restart(pf->ctx->lab, node, f->process.name, &err);
 	if (r < 0) {
