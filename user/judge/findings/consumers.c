@@ -112,6 +112,7 @@ static void duplicates(struct finding *f)
 		f,
 		"received %s, which at-least-once delivery allows, so processing must be idempotent",
 		as_plural(finding__count(f, ".duplicates"), "duplicate", "duplicates").v);
+	describe_last_error(f);
 }
 
 static void rebalanced(struct finding *f)

@@ -40,6 +40,7 @@ enum { NO_MESSAGES = 404, EXPIRED = 408 };
 struct nats_consumer {
 	struct nats_store nats;
 	char name[SUBSCRIPTION_SIZE];
+	bool has_existed;
 	struct fetch_state {	     /* of the current connection */
 		int64_t sent_ns;     /* the last fetch */
 		int64_t received_ns; /* the last reply of any kind */
@@ -91,7 +92,15 @@ static bool ensure_consumer(struct nats_consumer *c, struct response *resp)
 	c->nats.has_consumer = code ? code == NO_CONSUMER && create(c, resp)
 				    : nats__has_leader(o, "the consumer", resp);
 	c->fetch = (struct fetch_state){.received_ns = clock__now()};
-	return c->nats.has_consumer;
+	if (!c->nats.has_consumer)
+		return false;
+	/* Its position may be lost, which explains the duplicates that follow. */
+	if (code && c->has_existed)
+		response__error(
+			resp, OUTCOME_FAIL,
+			"the server did not know the durable consumer; chaos created it again");
+	c->has_existed = true;
+	return resp->outcome == OUTCOME_OK;
 }
 
 /* If this does not arrive, the server delivers the message again. */
