@@ -73,6 +73,9 @@ static void keep_last_lines(struct text *output, char ret[OUTPUT_MAX + 1])
 		newline = memchr(start, '\n', OUTPUT_MAX);
 		n = OUTPUT_MAX - (newline ? (size_t)(newline + 1 - start) : 0);
 		start = newline ? newline + 1 : start;
+		/* A line that is too long may have been cut inside a character of UTF-8. */
+		for (; n && (*start & 0xc0) == 0x80; n--)
+			start++;
 	}
 	memcpy(ret, start, n);
 }

@@ -556,7 +556,7 @@ static void test_first_line_decides(void **state)
 
 static void test_balances_with_fractions(void **state)
 {
-	struct matcher m = make(NULL, NULL, NULL, NULL, P("([-0-9.]+)"));
+	struct matcher m = make(NULL, NULL, NULL, NULL, P("([-+E0-9.]+)"));
 	struct match_result r = {.sums = true};
 
 	(void)state;
@@ -567,6 +567,12 @@ static void test_balances_with_fractions(void **state)
 	assert_true(!r.bad_value && r.value == 200 && r.fraction < -0.009);
 	r = (struct match_result){.sums = true};
 	matcher__match_http(&m, 200, true, TEXT("1.2.3"), &r);
+	assert_true(r.bad_value);
+	r = (struct match_result){.sums = true};
+	matcher__match_http(&m, 200, true, TEXT("1.0E+09 -2.5E1"), &r);
+	assert_true(!r.bad_value && r.value == 999999975 && r.fraction == 0);
+	r = (struct match_result){.sums = true};
+	matcher__match_http(&m, 200, true, TEXT("1E99999"), &r);
 	assert_true(r.bad_value);
 	matcher__reset(&m);
 }

@@ -102,7 +102,7 @@ static int read_token(struct edn *r, json_t **ret)
 
 		errno = 0;
 		i = strtoll(number, &end, 10);
-		if (end > number && (!*end || !strcmp(end, "N")) && !errno)
+		if (end > number && (!*end || (strchr("NM", *end) && !end[1])) && !errno)
 			return put(json_integer(i), ret);
 		x = strtod(number, &end);
 		if (end > number && (!*end || !strcmp(end, "M")) && isfinite(x))

@@ -42,25 +42,20 @@ static bool parse_integer(const char *text, size_t len, int64_t *ret)
 /* One balance that cannot be read makes the sum meaningless, even if the others can. */
 static void add_value(const char *text, size_t len, struct match_result *match)
 {
-	const char *end = text + len, *point = memchr(text, '.', len) ?: end;
-	const int sign = *text == '-' ? -1 : 1;
-	double fraction = 0, whole;
-	int64_t v;
+	char number[64], *end;
+	long double balance, whole;
 
-	text += sign < 0;
-	for (const char *p = end - 1; p > point; p--) {
-		match->bad_value |= *p < '0' || *p > '9';
-		fraction = (fraction + (*p - '0')) / 10;
-	}
-	if (!value__parse(text, (size_t)(point - text), &v) ||
-	    llabs(match->value + sign * v) > VALUE_MAX) {
+	/* SQLite and Java print large numbers with an exponent, such as 1.0E+09. */
+	snprintf(number, sizeof(number), "%.*s", (int)(len < sizeof(number) ? len : 0), text);
+	balance = strtold(number, &end);
+	if ((size_t)(end - number) != len || strspn(number, "+-.0123456789eE") != len ||
+	    fabsl(balance + (long double)match->value) > VALUE_MAX) {
 		match->bad_value = true;
 		return;
 	}
-	match->fraction += sign * fraction;
-	whole = round(match->fraction);
-	match->fraction -= whole;
-	match->value += sign * v + (int64_t)whole;
+	match->fraction += (double)modfl(balance, &whole);
+	match->value += (int64_t)whole + llround(match->fraction);
+	match->fraction -= round(match->fraction);
 	match->has_value = true;
 }
 

@@ -521,9 +521,12 @@ static void report_topic(const struct settings *actual, const struct settings *g
 	for (size_t i = 0; i < actual->n; i++) {
 		const struct setting *s = &actual->v[i];
 		const char *value = settings__value(given, s->name);
+		/* The client has a `compression.type` too. */
+		_cleanup_free_ char *name =
+			xasprintf("%s%s", settings__value(ret, s->name) ? "topic." : "", s->name);
 
 		if (value || system__has(relevant, s->name))
-			settings__add(ret, s->name,
+			settings__add(ret, name,
 				      value && settings__same_value(value, s->value)
 					      ? SETTING_FILE
 					      : SETTING_SERVER,
