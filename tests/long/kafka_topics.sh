@@ -77,6 +77,9 @@ is "the properties of the file replace those of the driver" "400/file 10000/file
 	"$(settings linger.ms reconnect.backoff.max.ms reconnect.backoff.ms)"
 check "and the producer has them" jq -e -s \
 	'map(select(.type == "op" and .op == "add" and .outcome == "ok") | .t_ns - .invoke_ns) | length > 0 and min > 390e6' run/events.jsonl
+run "topic: compressed, topic_config: {compression.type: gzip}, client_config: {compression.type: lz4}"
+is "the compression of the topic and that of the client are both recorded" "gzip/file lz4/file" \
+	"$(settings topic.compression.type compression.type)"
 run "client_config: {client.id: a, linger.ms: soon}"
 like "a value that the library refuses has its position" '^2 .*:[0-9]+:[0-9]+: workload w: librdkafka refuses .*Invalid value' \
 	"$status $(paste -sd ' ' <<<"$out")"

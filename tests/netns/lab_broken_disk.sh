@@ -39,7 +39,7 @@ if [ "$static" ]; then
 	is "fsync fails during the fault" "yes no yes " "$(grep -E '^(yes|no)$' <<<"$log" | uniq | tr '\n' ' ')" || diag "$out"
 	like "the error is EIO" "Input/output error" "$log"
 	is "a process that exits as a result is restarted after the last fault, and is no crash" "2 0 1" \
-		"$(grep -c '^start$' <<<"$log") $(summary '"\(.servers.crashed) \(.servers.exits | map(select(.fault)) | length)"' run)"
+		"$(grep -c '^start$' <<<"$log") $(summary '"\(.servers.crashed) \(.servers.exits | map(select(.fault | IN("worn", "overlapping"))) | length)"' run)"
 	like "only the node's own processes are counted" "disk errors on idle: 1 process$" "$out"
 	is "other nodes are unaffected" 0 "$(grep -c '^no$' "$tmp/run/nodes/sound/busybox.log")"
 	like "the report says so" "Fault worn: worn had disk write errors at .[0-3]\.[0-9] s, until .[4-7]\.[0-9] s" "$(summary '.findings[]' run)"

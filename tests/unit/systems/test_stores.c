@@ -572,6 +572,11 @@ static void test_balances_with_fractions(void **state)
 	matcher__match_http(&m, 200, true, TEXT("1.0E+09 -2.5E1"), &r);
 	assert_true(!r.bad_value && r.value == 999999975 && r.fraction == 0);
 	r = (struct match_result){.sums = true};
+	matcher__match_http(
+		&m, 200, true,
+		TEXT("7.0000000000000000000000000000000000000000000000000000000000000000"), &r);
+	assert_true(!r.bad_value && r.value == 7);
+	r = (struct match_result){.sums = true};
 	matcher__match_http(&m, 200, true, TEXT("1E99999"), &r);
 	assert_true(r.bad_value);
 	matcher__reset(&m);

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "systems/custom/matcher.h"
+#include "lib/cleanup.h"
+#include "lib/memory.h"
 
 #include <math.h>
 #include <stdio.h>
@@ -42,11 +44,11 @@ static bool parse_integer(const char *text, size_t len, int64_t *ret)
 /* One balance that cannot be read makes the sum meaningless, even if the others can. */
 static void add_value(const char *text, size_t len, struct match_result *match)
 {
-	char number[64], *end;
+	_cleanup_free_ char *number = xstrndup(text, len);
 	long double balance, whole;
+	char *end;
 
-	/* SQLite and Java print large numbers with an exponent, such as 1.0E+09. */
-	snprintf(number, sizeof(number), "%.*s", (int)(len < sizeof(number) ? len : 0), text);
+	/* A balance in floating point may have an exponent, such as 1.0E+09. */
 	balance = strtold(number, &end);
 	if ((size_t)(end - number) != len || strspn(number, "+-.0123456789eE") != len ||
 	    fabsl(balance + (long double)match->value) > VALUE_MAX) {

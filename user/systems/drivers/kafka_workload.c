@@ -521,9 +521,10 @@ static void report_topic(const struct settings *actual, const struct settings *g
 	for (size_t i = 0; i < actual->n; i++) {
 		const struct setting *s = &actual->v[i];
 		const char *value = settings__value(given, s->name);
-		/* The client has a `compression.type` too. */
-		_cleanup_free_ char *name =
-			xasprintf("%s%s", settings__value(ret, s->name) ? "topic." : "", s->name);
+		/* The client has a property of this name too. */
+		const char *name = strcmp(s->name, "compression.type") != 0
+					   ? s->name
+					   : "topic.compression.type";
 
 		if (value || system__has(relevant, s->name))
 			settings__add(ret, name,
