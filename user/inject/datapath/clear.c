@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * clear.c: removes the clsact filters that a killed controller left behind, and restores lo
- * (delay_line/loopback.h).
+ * clear.c: removes the clsact filters and qdiscs that a killed controller left behind, and restores
+ * lo (delay_line/loopback.h).
  *
  * A filter is ours if it has one of our handles (attach/tc.h) and its program has one of our names.
  * It is stale if no process has the program open: a controller has its programs open for its whole
@@ -126,14 +126,12 @@ static bool is_stale(uint32_t prog_id, void *arg)
 
 static void clear_device(struct stale_scan *c, int ifindex)
 {
-	bool created;
-	int r = tc__remove(ifindex, is_stale, c, &c->removed, &created);
+	int r = tc__remove(ifindex, is_stale, c, &c->removed);
 
 	if (r && !c->first_error)
 		c->first_error =
 			err__set(c->err, r, "cannot remove a filter from device %d: %m", ifindex);
-	if (created)
-		tc__drop_empty_clsact(ifindex);
+	tc__drop_empty_clsact(ifindex);
 }
 
 static int clear_netns(struct stale_scan *c, int netns_fd)

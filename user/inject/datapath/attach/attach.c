@@ -56,22 +56,18 @@ static int open_tcx(struct attach *a, const char *ifname, const struct attach_pr
 static int open_clsact(struct attach *a, const char *ifname, const struct attach_progs *progs,
 		       struct error *err)
 {
-	int r = tc__ensure_clsact(a->ifindex, ifname, &a->created, err);
+	int r = tc__ensure_clsact(a->ifindex, ifname, err);
 
 	if (r)
 		return r;
 	for (int d = CHAOS_INGRESS; d <= CHAOS_EGRESS; d++) {
 		if (progs->fd[d] < 0)
 			continue;
-		r = tc__attach(a->ifindex, d, progs->fd[d], a->created, &a->filter[d]);
+		r = tc__attach(a->ifindex, d, progs->fd[d], &a->filter[d]);
 		if (r)
 			return err__set(err, r, "%s: cannot add a filter: %m%s%s", ifname,
 					*bpf_log__tail() ? ": " : "", bpf_log__tail());
 	}
-	/*
-	 * If another run's filter is present, its handle indicates whether chaos created the qdisc.
-	 */
-	a->created |= (a->filter[CHAOS_INGRESS].handle & TC_HANDLE_CREATED) != 0;
 	return 0;
 }
 
@@ -83,9 +79,8 @@ static void detach(struct attach *a)
 		if (!a->tcx && a->filter[d].handle)
 			tc__detach(a->ifindex, d, &a->filter[d]);
 	}
-	if (a->created)
+	if (!a->tcx)
 		tc__drop_empty_clsact(a->ifindex);
-	a->created = false;
 }
 
 int attach__open(int netns_fd, int ifindex, const char *ifname, const struct attach_progs *progs,

@@ -18,7 +18,6 @@ struct attach {
 	int ifindex;
 	int link_fd[2];		       /* tcx */
 	struct tc_filter_id filter[2]; /* clsact */
-	bool created;		       /* clsact: chaos created the qdisc */
 };
 
 /* Probes for tcx without touching a device. @prog_fd is any of our tc programs. */

@@ -353,7 +353,6 @@ void hooks__remove_old_filters(const struct hooks *hooks, int old_array)
 	struct bpf_map_info info = {0};
 	__u32 len = sizeof(info);
 	unsigned int removed = 0;
-	bool created;
 
 	if (old_array < 0 || bpf_obj_get_info_by_fd(old_array, &info, &len))
 		return;
@@ -362,6 +361,6 @@ void hooks__remove_old_filters(const struct hooks *hooks, int old_array)
 		_cleanup_(netns__leave) int old = -1;
 
 		if (!a->at.tcx && !netns__enter(hooks->cfg.netns->v[a->netns].fd, &old))
-			tc__remove(a->at.ifindex, uses_map, &info.id, &removed, &created);
+			tc__remove(a->at.ifindex, uses_map, &info.id, &removed);
 	}
 }

@@ -17,7 +17,7 @@
 
 static bool handle_is_ours(uint32_t handle)
 {
-	return handle >= TC_HANDLE_BASE && handle < TC_HANDLE_BASE + 2 * TC_HANDLE_SLOTS;
+	return handle >= TC_HANDLE_BASE && handle < TC_HANDLE_BASE + TC_HANDLE_SLOTS;
 }
 
 static enum bpf_tc_attach_point attach_point(int direction)
@@ -107,6 +107,17 @@ static int tc__filters(int ifindex, int direction, struct tc_filters *ret)
 	return ignore_missing(r);
 }
 
+static int on_stab(const struct nlattr *a, void *data)
+{
+	struct tc_sizespec spec;
+
+	if (mnl_attr_get_type(a) == TCA_STAB_BASE && mnl_attr_get_payload_len(a) >= sizeof(spec)) {
+		memcpy(&spec, mnl_attr_get_payload(a), sizeof(spec));
+		((struct tc_clsact *)data)->ours = spec.overhead == TC_STAB_OVERHEAD;
+	}
+	return MNL_CB_OK;
+}
+
 int tc_clsacts__on_message(const struct nlmsghdr *h, void *data)
 {
 	const struct tcmsg *tcm = mnl_nlmsg_get_payload(h);
@@ -124,6 +135,8 @@ int tc_clsacts__on_message(const struct nlmsghdr *h, void *data)
 		if (mnl_attr_get_type(a) == TCA_KIND)
 			new->clsact = !strncmp(mnl_attr_get_str(a), "clsact",
 					       mnl_attr_get_payload_len(a));
+		else if (mnl_attr_get_type(a) == TCA_STAB)
+			mnl_attr_parse_nested(a, on_stab, new);
 	}
 	return MNL_CB_OK;
 }
@@ -134,41 +147,61 @@ int tc__clsacts(struct tc_clsacts *ret)
 		    ret);
 }
 
-static int find_ingress_qdisc(int ifindex, bool *ret_clsact)
+static int find_ingress_qdisc(int ifindex, struct tc_clsact *ret)
 {
 	struct tc_clsacts all = {0};
 	int r = tc__clsacts(&all) ?: -ENOENT;
 
 	for (size_t i = 0; i < all.n; i++)
 		if (all.v[i].ifindex == ifindex) {
-			*ret_clsact = all.v[i].clsact;
+			*ret = all.v[i];
 			r = 0;
 		}
 	free(all.v);
 	return r;
 }
 
-int tc__ensure_clsact(int ifindex, const char *ifname, bool *ret_created, struct error *err)
+static int create_clsact(int ifindex)
 {
-	LIBBPF_OPTS(bpf_tc_hook, hook, .ifindex = ifindex,
-		    .attach_point = BPF_TC_INGRESS | BPF_TC_EGRESS);
-	bool clsact = false;
-	int r = bpf_tc_hook_create(&hook);
+	_cleanup_(cleanup_mnl) struct mnl_socket *nl = NULL;
+	const struct tc_sizespec spec = {.overhead = TC_STAB_OVERHEAD};
+	char buf[256] __attribute__((aligned(8))) = {0};
+	struct nlmsghdr *h = mnl_nlmsg_put_header(buf);
+	struct tcmsg *tcm = mnl_nlmsg_put_extra_header(h, sizeof(*tcm));
+	struct nlattr *stab;
+	int r;
 
-	if (r == 0) {
-		*ret_created = true;
+	h->nlmsg_type = RTM_NEWQDISC;
+	h->nlmsg_flags = NLM_F_CREATE | NLM_F_EXCL | NLM_F_ACK;
+	tcm->tcm_ifindex = ifindex;
+	tcm->tcm_parent = TC_H_CLSACT;
+	tcm->tcm_handle = TC_H_MAKE(TC_H_CLSACT, 0);
+	mnl_attr_put_strz(h, TCA_KIND, "clsact");
+	stab = mnl_attr_nest_start(h, TCA_STAB);
+	mnl_attr_put(h, TCA_STAB_BASE, sizeof(spec), &spec);
+	mnl_attr_nest_end(h, stab);
+	r = netlink__open(NETLINK_ROUTE, &nl);
+	if (r)
+		return r;
+	return netlink__request(nl, h, NULL, NULL);
+}
+
+int tc__ensure_clsact(int ifindex, const char *ifname, struct error *err)
+{
+	struct tc_clsact q = {0};
+	int r = create_clsact(ifindex);
+
+	if (r == 0)
 		return 0;
-	}
 	if (r == -EEXIST) {
-		r = find_ingress_qdisc(ifindex, &clsact);
+		r = find_ingress_qdisc(ifindex, &q);
 		if (r)
 			return err__set(err, r, "%s: cannot list its qdiscs: %m", ifname);
-		if (!clsact)
+		if (!q.clsact)
 			return err__set(
 				err, -EBUSY,
 				"%s already has an `ingress` qdisc, which has no egress side; tcx (Linux 6.6) does not need one",
 				ifname);
-		*ret_created = false;
 		return 0;
 	}
 	if (r == -ENOENT)
@@ -182,16 +215,6 @@ static bool handle_taken(const struct tc_filters *f, uint32_t handle)
 {
 	for (size_t i = 0; i < f->n; i++)
 		if (f->v[i].handle == handle)
-			return true;
-	return false;
-}
-
-/* Returns whether one of our filters indicates that chaos created the qdisc. */
-static bool marked_created(const struct tc_filters *f)
-{
-	for (size_t i = 0; i < f->n; i++)
-		if (f->v[i].prog_id && handle_is_ours(f->v[i].handle) &&
-		    (f->v[i].handle & TC_HANDLE_CREATED))
 			return true;
 	return false;
 }
@@ -232,7 +255,7 @@ static uint32_t choose_prio(const struct tc_filters *f)
 	return free_prio;
 }
 
-int tc__attach(int ifindex, int direction, int prog_fd, bool created, struct tc_filter_id *ret)
+int tc__attach(int ifindex, int direction, int prog_fd, struct tc_filter_id *ret)
 {
 	LIBBPF_OPTS(bpf_tc_hook, hook, .ifindex = ifindex, .attach_point = attach_point(direction));
 	LIBBPF_OPTS(bpf_tc_opts, opts, .prog_fd = prog_fd);
@@ -241,11 +264,10 @@ int tc__attach(int ifindex, int direction, int prog_fd, bool created, struct tc_
 
 	if (r)
 		return r;
-	created = created || marked_created(&f);
 	opts.priority = choose_prio(&f);
 	r = -ENOSPC;
 	for (uint32_t i = 0; i < TC_HANDLE_SLOTS; i++) {
-		opts.handle = TC_HANDLE_BASE + 2 * i + (created ? TC_HANDLE_CREATED : 0);
+		opts.handle = TC_HANDLE_BASE + i;
 		if (handle_taken(&f, opts.handle))
 			continue;
 		r = bpf_tc_attach(&hook, &opts);
@@ -288,12 +310,10 @@ int tc__detach(int ifindex, int direction, const struct tc_filter_id *filter)
 	return ignore_missing(r);
 }
 
-int tc__remove(int ifindex, tc_should_remove_fn *should_remove, void *arg, unsigned int *removed,
-	       bool *ret_created)
+int tc__remove(int ifindex, tc_should_remove_fn *should_remove, void *arg, unsigned int *removed)
 {
 	int first_error = 0;
 
-	*ret_created = false;
 	for (int d = CHAOS_INGRESS; d <= CHAOS_EGRESS; d++) {
 		struct tc_filters f = {0};
 		int r = tc__filters(ifindex, d, &f);
@@ -306,7 +326,6 @@ int tc__remove(int ifindex, tc_should_remove_fn *should_remove, void *arg, unsig
 				continue;
 			r = tc__detach(ifindex, d, &at);
 			*removed += r == 0;
-			*ret_created |= (at.handle & TC_HANDLE_CREATED) != 0;
 		}
 		tc_filters__reset(&f);
 		first_error = first_error ?: r;
@@ -319,12 +338,11 @@ int tc__drop_empty_clsact(int ifindex)
 	LIBBPF_OPTS(bpf_tc_hook, hook, .ifindex = ifindex,
 		    .attach_point = BPF_TC_INGRESS | BPF_TC_EGRESS);
 	struct tc_filters f = {0};
-	bool clsact = false;
+	struct tc_clsact q = {0};
 	size_t n = 0;
 	int r;
 
-	/* An `ingress` qdisc is never ours. */
-	if (find_ingress_qdisc(ifindex, &clsact) || !clsact)
+	if (find_ingress_qdisc(ifindex, &q) || !q.ours)
 		return 0;
 	for (int d = CHAOS_INGRESS; d <= CHAOS_EGRESS; d++) {
 		r = tc__filters(ifindex, d, &f);

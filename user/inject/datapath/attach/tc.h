@@ -2,9 +2,10 @@
 /*
  * tc.h: clsact filters in the current namespace.
  *
- * A filter survives its owner, so its handle encodes that it is ours and whether chaos created the
- * clsact qdisc. A run that adds a filter next to such a filter inherits that flag, so the last run
- * to leave removes the qdisc.
+ * Filters and qdiscs survive their owner, which may be killed between any two requests. So each is
+ * marked as ours by the request that creates it: a filter by its handle, and a qdisc, whose handle
+ * is fixed, by a size table (tc-stab(8)). That has no effect, because nothing is enqueued to clsact.
+ * Whoever finds such a qdisc empty removes it.
  */
 #ifndef CHAOS_DATAPATH_TC_H
 #define CHAOS_DATAPATH_TC_H
@@ -16,9 +17,9 @@
 #include <stdint.h>
 
 enum {
-	TC_HANDLE_BASE = 0x0c4a0500, /* our handles: base + 2 * n + created, n < 64 */
+	TC_HANDLE_BASE = 0x0c4a0500, /* our handles: base + n, n < TC_HANDLE_SLOTS */
 	TC_HANDLE_SLOTS = 64,
-	TC_HANDLE_CREATED = 1, /* chaos created the clsact qdisc */
+	TC_STAB_OVERHEAD = 0x0c4a05, /* in the size table of our qdiscs */
 };
 
 struct tc_filter {
@@ -47,6 +48,7 @@ void tc_filters__reset(struct tc_filters *f);
 struct tc_clsact {
 	int ifindex;
 	bool clsact; /* else "ingress", which has no egress side */
+	bool ours;
 };
 struct tc_clsacts {
 	struct tc_clsact *v;
@@ -60,11 +62,11 @@ struct nlmsghdr;
 int tc_filters__on_message(const struct nlmsghdr *h, void *data);
 int tc_clsacts__on_message(const struct nlmsghdr *h, void *data);
 
-/* Adds a clsact qdisc to the device if it has none, and sets @ret_created accordingly. */
-int tc__ensure_clsact(int ifindex, const char *ifname, bool *ret_created, struct error *err);
+/* Adds a clsact qdisc to the device if it has none. */
+int tc__ensure_clsact(int ifindex, const char *ifname, struct error *err);
 
 /* Add @prog_fd in front of all existing filters, without changing them. */
-int tc__attach(int ifindex, int direction, int prog_fd, bool created, struct tc_filter_id *ret);
+int tc__attach(int ifindex, int direction, int prog_fd, struct tc_filter_id *ret);
 /* Returns true if the filter is known not to be there. */
 bool tc__is_missing(int ifindex, int direction, const struct tc_filter_id *filter);
 /* Removes the filter if it is still ours. Tolerates a device that is gone. */
@@ -72,14 +74,12 @@ int tc__detach(int ifindex, int direction, const struct tc_filter_id *filter);
 
 /*
  * Removes those of our filters on the device for whose program @should_remove returns true, and
- * adds their number to *@removed. Sets @ret_created if one of them indicates that chaos created the
- * qdisc.
+ * adds their number to *@removed.
  */
 typedef bool tc_should_remove_fn(uint32_t prog_id, void *arg);
-int tc__remove(int ifindex, tc_should_remove_fn *should_remove, void *arg, unsigned int *removed,
-	       bool *ret_created);
+int tc__remove(int ifindex, tc_should_remove_fn *should_remove, void *arg, unsigned int *removed);
 
-/* Remove the clsact qdisc if no filter is left in it. */
+/* Removes the clsact qdisc if it is ours and no filter is left in it. */
 int tc__drop_empty_clsact(int ifindex);
 
 #endif
