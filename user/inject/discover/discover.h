@@ -265,7 +265,10 @@ uint64_t discover__start_time(pid_t pid);
 /* Returns a pidfd of the process with this pid and start time, or -ESRCH if it has exited. */
 int discover_process__open(pid_t pid, uint64_t start);
 
-/* True if @p is the server of OpenSSH, its client, or a helper of that, such as a ProxyCommand. */
+/*
+ * True if @p is the server of OpenSSH, its client, or a helper: a ProxyCommand, or the netcat that
+ * one runs on a jump host.
+ */
 bool snapshot__is_ssh(const struct snapshot *s, const struct discover_process *p);
 
 /* Join the arguments with spaces into @buf, truncating if necessary. Returns @buf. */

@@ -317,15 +317,40 @@ static bool is_piped_to_master(const struct snapshot *s, const struct discover_p
 	return false;
 }
 
+/*
+ * Other programs that an SSH session runs in the foreground, such as a server or its client, are
+ * part of the system under test, so the name counts too.
+ */
+static bool is_relay(const struct discover_process *p)
+{
+	static const char *const names[] = {"nc",     "nc.openbsd", "nc.traditional", "ncat",
+					    "netcat", "socat",	    "socat1"};
+
+	for (size_t i = 0; i < ARRAY_SIZE(names); i++)
+		if (!strcmp(p->comm, names[i]))
+			return true;
+	return false;
+}
+
+static bool is_sshd(const struct discover_process *p)
+{
+	return !strncmp(p->comm, "sshd", strlen("sshd"));
+}
+
 bool snapshot__is_ssh(const struct snapshot *s, const struct discover_process *p)
 {
-	if (!strncmp(p->comm, "sshd", strlen("sshd")) || is_piped_to_master(s, p))
+	const struct discover_process *q = p;
+
+	if (is_sshd(p) || is_piped_to_master(s, p))
 		return true;
 	/* The bound ends the loop if /proc reports a cycle of parents. */
-	for (size_t steps = 0; p && steps <= s->n_processes; steps++) {
-		if (!strcmp(p->comm, "ssh"))
+	for (size_t steps = 0; q && steps <= s->n_processes; steps++) {
+		if (!strcmp(q->comm, "ssh"))
 			return true;
-		p = snapshot__process(s, p->ppid);
+		if (is_sshd(q) && is_relay(p) && shares_pipe(s, p, STDIN_FILENO, q) &&
+		    shares_pipe(s, p, STDOUT_FILENO, q))
+			return true;
+		q = snapshot__process(s, q->ppid);
 	}
 	return false;
 }
