@@ -83,7 +83,7 @@ static void try_kafka(const uint8_t *data, size_t size)
 	TRY(kafka__quorum(data, size, 7, -1, &s));
 	TRY(kafka__quorum(data, size, 7, 2, &s));
 	TRY(kafka__metadata(data, size, 7, 1, &s));
-	TRY(kafka__offsets(data, size, 7, &s));
+	TRY(kafka__offsets(data, size, 7, size & 1, &s));
 }
 
 static void try_nats(const char *body, size_t size)

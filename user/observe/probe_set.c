@@ -611,9 +611,11 @@ int probe_set__has_role(const struct probe_set *ps, const struct only_if *condit
 {
 	struct probe_state st, found = {0};
 	const struct instance_probe *pr;
+	bool has_follower = false;
 	size_t n = 0;
 
 	for (size_t i = 0; (pr = next_probe_anywhere(ps, &i, condition->resource, &st));) {
+		has_follower |= !strcmp(st.role, probe_role_names[PROBE_FOLLOWER]);
 		if (!is_at_endpoint(ps, pr, condition))
 			continue;
 		found = st;
@@ -625,6 +627,8 @@ int probe_set__has_role(const struct probe_set *ps, const struct only_if *condit
 	/* If the endpoint has several servers, the condition is ambiguous. */
 	if (n != 1)
 		return 0;
+	if (condition->role == ONLY_ROLELESS)
+		return has_follower && !strcmp(found.role, probe_role_names[PROBE_NONE]);
 	return condition->role == ONLY_FOLLOWER
 		       ? !strcmp(found.role, probe_role_names[PROBE_FOLLOWER])
 		       : found.claim && (condition->follow ||

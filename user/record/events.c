@@ -259,7 +259,7 @@ static const struct field_spec op[] = {
 	{"outcome", ONE_OF([OP_OK] = "ok", [OP_FAIL] = "fail", [OP_UNKNOWN] = "unknown"), REQUIRED,
 	 .help = "With `fail` it certainly had no effect, or an HTTP request got an error; with `unknown` it may have had one."},
 	{"server", STRING, SINCE(2),
-	 .help = "The server that responded, if the client chooses it: an address, or an id such as Kafka's node.id."},
+	 .help = "The server that responded, if the client chooses it or the response names it: an address, or an id such as Kafka's node.id or etcd's member ID."},
 	{"found", BOOL, .help = "A read found the value."},
 	{"cause", CAUSE, SINCE(2), .help = "Why it did not succeed."},
 	{"error", STRING, .help = "The error message."},

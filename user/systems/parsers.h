@@ -87,8 +87,8 @@ int kafka__versions(const uint8_t *p, size_t len, int32_t id, bool *ret_has_quor
 void kafka__quorum(const uint8_t *p, size_t len, int32_t id, int64_t identity, struct sample *s);
 /* The requests about the topic and the partition of @c. ListOffsets is valid only in @epoch. */
 size_t kafka__metadata_request(uint8_t *buf, int32_t id, const struct probe_config *c);
-size_t kafka__offsets_request(uint8_t *buf, int32_t id, const struct probe_config *c,
-			      int32_t epoch);
+size_t kafka__offsets_request(uint8_t *buf, int32_t id, const struct probe_config *c, int32_t epoch,
+			      bool any_replica);
 /*
  * Parse a Metadata response into the leader, the epoch and the replicas of @partition. The role is
  * PROBE_FOLLOWER, PROBE_CANDIDATE if there is no leader, or PROBE_ERROR.
@@ -96,10 +96,11 @@ size_t kafka__offsets_request(uint8_t *buf, int32_t id, const struct probe_confi
 void kafka__metadata(const uint8_t *p, size_t len, int32_t id, unsigned int partition,
 		     struct sample *s);
 /*
- * Parse the ListOffsets response that follows, and make @s a claim if it is successful. Returns
- * false, with an error in @s, if the broker is in another epoch than that of the request.
+ * Parse the ListOffsets response that follows, and make @s a claim if it is successful. With
+ * @any_replica, take the role from @s if it is not. Returns false, with an error in @s, if the
+ * broker is in another epoch than that of the request.
  */
-bool kafka__offsets(const uint8_t *p, size_t len, int32_t id, struct sample *s);
+bool kafka__offsets(const uint8_t *p, size_t len, int32_t id, bool any_replica, struct sample *s);
 
 /* Callback for libmnl: compares one address of a netlink dump with a struct vrrp_address. */
 struct vrrp_address {

@@ -92,7 +92,7 @@ struct response {
 	bool non_retryable;   /* a precondition failed, so a retry is pointless */
 	bool retry_elsewhere; /* this server rejected it; another (the leader) may accept it */
 	char error[128];
-	/* With store_ops.routes: the address or id of the server that responded; "": not known. */
+	/* The address or id of the server that responded; "": not known. */
 	char server[SOCK_ADDRESS_SIZE];
 };
 

@@ -467,14 +467,18 @@ static void test_kafka_partition(void **state)
 	assert_int_equal(s.in_sync, 1);
 
 	known = s;
-	assert_true(kafka__offsets(offsets, sizeof(offsets), 8, &s));
+	assert_true(kafka__offsets(offsets, sizeof(offsets), 8, false, &s));
 	assert_sample(&s, PROBE_LEADER, 9, "2");
 	s = known;
-	offsets[sizeof(offsets) - 1] = 6; /* not the leader */
-	assert_true(kafka__offsets(offsets, sizeof(offsets), 8, &s));
+	assert_true(kafka__offsets(offsets, sizeof(offsets), 8, true, &s));
 	assert_sample(&s, PROBE_FOLLOWER, 9, "2");
+	offsets[sizeof(offsets) - 1] = 6; /* not the leader, or without a replica */
+	assert_true(kafka__offsets(offsets, sizeof(offsets), 8, false, &s));
+	assert_sample(&s, PROBE_FOLLOWER, 9, "2");
+	assert_true(kafka__offsets(offsets, sizeof(offsets), 8, true, &s));
+	assert_sample(&s, PROBE_NONE, 9, "2");
 	offsets[sizeof(offsets) - 1] = 74; /* the epoch is over */
-	assert_false(kafka__offsets(offsets, sizeof(offsets), 8, &s));
+	assert_false(kafka__offsets(offsets, sizeof(offsets), 8, false, &s));
 	assert_sample(&s, PROBE_ERROR, -1, "");
 }
 

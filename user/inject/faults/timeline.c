@@ -577,6 +577,30 @@ static void record_vacancy(const struct timeline *tl, const struct fault_state *
 				 (json_int_t)w->start_ns, "to_ns", (json_int_t)w->end_ns));
 }
 
+/* A random follower is drawn before the run, when it is not known which servers have a replica. */
+static void check_drawn_followers(const struct timeline *tl, const struct fault_state *fs)
+{
+	const struct experiment *e = tl->ctx->e;
+	struct only_if o = {.resource = fs->f->only_if.resource, .role = ONLY_ROLELESS};
+	struct edges edges = {0};
+
+	if (!fs->f->only_if.or_last || schedule__edges(e, fs->i, &edges))
+		return;
+	for (size_t i = 0; i < e->n_endpoints; i++) {
+		bool is_hit = false;
+
+		for (size_t k = 0; k < edges.n; k++)
+			is_hit |= edges.v[k].from == i || edges.v[k].to == i;
+		o.endpoint = e->endpoints[i].name;
+		if (is_hit && tl->ctx->hooks.has_role(tl->ctx->hooks.arg, &o) > 0)
+			journal__note(
+				tl->ctx->journal, NOTE_WARNING,
+				"%s: %s has no role in %s, but counts as a follower in the random draw; another seed may draw another server, and `{role: follower}` means all that have the role",
+				fs->f->name, o.endpoint, o.resource);
+	}
+	free(edges.v);
+}
+
 /* For a fault that stays on its endpoint. Returns false if window fs->undecided must wait. */
 static bool choose_holder(struct timeline *tl, struct fault_state *fs, int64_t now)
 {
@@ -600,6 +624,7 @@ static bool choose_holder(struct timeline *tl, struct fault_state *fs, int64_t n
 	assume_role(tl, fs, fs->has_role > 0);
 	record_assumption(tl, fs);
 	if (fs->has_role > 0) {
+		check_drawn_followers(tl, fs);
 		change_role(tl, fs, true);
 		return true;
 	}

@@ -259,7 +259,8 @@ struct fault {
 
 	struct only_if {
 		char *resource, *endpoint; /* NULL: always */
-		enum { ONLY_LEADER, ONLY_HOLDER, ONLY_FOLLOWER } role;
+		/* ONLY_ROLELESS, not in files: it responds, and has no role while others follow. */
+		enum { ONLY_LEADER, ONLY_HOLDER, ONLY_FOLLOWER, ONLY_ROLELESS } role;
 		bool follow;  /* the fault follows the role during an occurrence */
 		bool or_last; /* while there is no leader, the last one counts */
 	} only_if;	      /* the endpoint must have this role when an occurrence starts */

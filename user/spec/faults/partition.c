@@ -62,9 +62,10 @@ static void fill_bridge(struct reader *r, const struct yaml_node *n, struct part
 		}
 	}
 	if (rest.n < 2 && reader__errors(r) == errors)
-		reader__error(r, n->pos,
-			      "a bridge between %zu other endpoints; expected at least two",
-			      rest.n);
+		reader__error(
+			r, n->pos,
+			"a bridge between %zu other endpoints; expected at least two, and in `bridge` only what both halves reach: `{bridge: b, of: [a, c]}`",
+			rest.n);
 	for (size_t half = 0; half < 2; half++) {
 		struct endpoint_set *group = ARRAY_ADD(p->groups, p->n_groups);
 		size_t from = half ? rest.n / 2 : 0, to = half ? rest.n : rest.n / 2;

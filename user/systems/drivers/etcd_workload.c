@@ -77,6 +77,16 @@ void etcd__error(long status, const char *body, size_t len, struct response *res
 	response__error(resp, etcd__error_outcome(status, text), "%s", text);
 }
 
+/* Notes the member that has sent @o, which a proxy chooses. Returns a new reference to @o. */
+static json_t *accept_response(json_t *o, struct response *resp)
+{
+	uint64_t member = 0;
+
+	if (!http__u64(json_object_get(o, "header"), "member_id", &member) && member)
+		snprintf(resp->server, sizeof(resp->server), "%" PRIx64, member);
+	return json_incref(o);
+}
+
 /*
  * POST @json to @path. Returns the response as an object, or NULL with the error in @resp. The gateway
  * sends the response of a streaming call as its member `result`, or `error` with the status 200.
@@ -96,7 +106,7 @@ static json_t *post(struct etcd *s, const char *path, const char *json, struct r
 	}
 	o = json_loadb(s->http.body, s->http.len, JSON_DISABLE_EOF_CHECK, NULL);
 	if (json_is_object(json_object_get(json_object_get(o, "result"), "header")))
-		return json_incref(json_object_get(o, "result"));
+		return accept_response(json_object_get(o, "result"), resp);
 	if (json_is_object(json_object_get(o, "error"))) {
 		response__error(resp, OUTCOME_UNKNOWN, "%s",
 				json__text(json_object_get(o, "error"), "message", "error"));
@@ -106,7 +116,7 @@ static json_t *post(struct etcd *s, const char *path, const char *json, struct r
 	 * Every response of etcd has a `header` member. A 200 without it is from some other server.
 	 */
 	if (json_is_object(json_object_get(o, "header")))
-		return TAKE_PTR(o);
+		return accept_response(o, resp);
 	response__errno(resp, s->http.truncated ? -EMSGSIZE : -EPROTO, true);
 	return NULL;
 }

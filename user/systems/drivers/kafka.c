@@ -10,7 +10,8 @@
  *
  * With a `topic`, it queries a broker about one partition instead. Metadata (key 3, version 7) has
  * the leader, its epoch and the ISR as this broker knows them. ListOffsets (key 2, version 4) in
- * that epoch then succeeds only on a broker that acts as the leader.
+ * that epoch then succeeds only on a broker that acts as the leader, or with the replica id for
+ * debugging, on each that has a replica.
  *
  * See https://kafka.apache.org/protocol. Every length in a response is checked against the bytes
  * that remain.
@@ -31,6 +32,7 @@
 #define EPOCH_RETRY_NS (10 * NS_PER_MS)
 
 enum { LIST_OFFSETS = 2, METADATA = 3, DESCRIBE_QUORUM = 55 };
+enum { CONSUMER_REPLICA_ID = -1, DEBUGGING_REPLICA_ID = -2 };
 enum {
 	UNKNOWN_TOPIC_OR_PARTITION = 3,
 	NOT_LEADER_OR_FOLLOWER = 6,
@@ -107,12 +109,13 @@ size_t kafka__metadata_request(uint8_t *buf, int32_t id, const struct probe_conf
 	return end_request(buf, at);
 }
 
-size_t kafka__offsets_request(uint8_t *buf, int32_t id, const struct probe_config *c, int32_t epoch)
+size_t kafka__offsets_request(uint8_t *buf, int32_t id, const struct probe_config *c, int32_t epoch,
+			      bool any_replica)
 {
 	uint8_t *at = begin_request(buf, LIST_OFFSETS, 4, id);
 
-	at = put(at, -1, 4); /* replica_id: a client */
-	at = put(at, 0, 1);  /* isolation_level */
+	at = put(at, any_replica ? DEBUGGING_REPLICA_ID : CONSUMER_REPLICA_ID, 4);
+	at = put(at, 0, 1); /* isolation_level */
 	at = put_string(put(at, 1, 4), c->topic);
 	at = put(put(at, 1, 4), c->partition, 4);
 	at = put(at, epoch, 4);
@@ -347,7 +350,7 @@ void kafka__metadata(const uint8_t *p, size_t len, int32_t id, unsigned int part
 		sample__error(s, "the topic has no partition %u", partition);
 }
 
-bool kafka__offsets(const uint8_t *p, size_t len, int32_t id, struct sample *s)
+bool kafka__offsets(const uint8_t *p, size_t len, int32_t id, bool any_replica, struct sample *s)
 {
 	struct kafka_reader in = {.at = p, .left = len};
 	int32_t correlation_id = get32(&in), topics, partitions;
@@ -365,10 +368,12 @@ bool kafka__offsets(const uint8_t *p, size_t len, int32_t id, struct sample *s)
 		sample__error(s, "the leader epoch is changing");
 		return false;
 	} else if (!error) {
-		s->role = PROBE_LEADER;
-		s->claim = true;
+		s->claim = !any_replica;
+		s->role = s->claim ? PROBE_LEADER : PROBE_FOLLOWER;
 	} else if (error != NOT_LEADER_OR_FOLLOWER && error != UNKNOWN_TOPIC_OR_PARTITION) {
 		sample__error(s, "Kafka error code %d", error);
+	} else if (any_replica) {
+		s->role = PROBE_NONE;
 	}
 	return true;
 }
@@ -510,7 +515,7 @@ static int query_quorum(struct kafka_probe *p, int64_t deadline_ns, struct sampl
 	return r;
 }
 
-/* Returns -EAGAIN if the epoch has changed between the two requests. */
+/* Returns -EAGAIN if the epoch has changed between the requests. */
 static int query_partition(struct kafka_probe *p, int64_t deadline_ns, struct sample *s)
 {
 	const struct probe_config *c = p->role.config;
@@ -522,13 +527,15 @@ static int query_partition(struct kafka_probe *p, int64_t deadline_ns, struct sa
 	if (r)
 		return r;
 	kafka__metadata(p->response, len, p->id, c->partition, s);
-	if (s->role != PROBE_FOLLOWER)
-		return 0;
-	r = exchange(p, request, kafka__offsets_request(request, ++p->id, c, (int32_t)s->epoch),
-		     deadline_ns, &len);
-	if (r)
-		return r;
-	return kafka__offsets(p->response, len, p->id, s) ? 0 : -EAGAIN;
+	for (int any_replica = 0; any_replica <= 1 && s->role == PROBE_FOLLOWER; any_replica++) {
+		len = kafka__offsets_request(request, ++p->id, c, (int32_t)s->epoch, any_replica);
+		r = exchange(p, request, len, deadline_ns, &len);
+		if (r)
+			return r;
+		if (!kafka__offsets(p->response, len, p->id, any_replica, s))
+			return -EAGAIN;
+	}
+	return 0;
 }
 
 static int query_topic(struct kafka_probe *p, int64_t deadline_ns, struct sample *s)
@@ -576,7 +583,7 @@ static void kafka_query(void *state, int64_t deadline_ns, struct sample *s)
 const struct system system_kafka = {
 	.name = "kafka",
 	.role.help =
-		"The leader is the active KRaft controller; the epoch is the leader epoch. Probe the controller listener, or a broker with `identity` set to its node.id. With `topic`, probe the brokers (port 9092): the leader and the epoch are those of a partition, and the size of its ISR is recorded.",
+		"The leader is the active KRaft controller; the epoch is the leader epoch. Probe the controller listener, or a broker with `identity` set to its node.id. With `topic`, probe the brokers (port 9092): the leader and the epoch are those of a partition, and the size of its ISR is recorded. A broker without a replica of it has no role.",
 	.role.port = 9093,
 	.role.topic_port = 9092,
 	.role.size = sizeof(struct kafka_probe),

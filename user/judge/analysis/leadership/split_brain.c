@@ -398,8 +398,9 @@ static void find_served(struct split_builder *g, const struct clock_view *view,
 			continue;
 		claimant = served_by(p, k, o, &c) ?: forwarded_to(g, p, k, o);
 		named = claimant ? NULL : named_by(p, k, o, names);
-		/* A server that is no claimant has acknowledged it as the leader of other data. */
-		if (!claimant && !named && comparable && o->server && o->kind == OP_ADD)
+		/* The client has chosen a server that is no claimant, as the leader of other data. */
+		if (!claimant && !named && comparable && o->server && o->kind == OP_ADD &&
+		    h->workloads[o->workload].routes)
 			continue;
 		if (named) {
 			named->named_acks++;
