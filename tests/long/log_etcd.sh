@@ -44,7 +44,7 @@ holds "the check passes" '.checks[0].verdict == "pass"' .checks
 holds "each watch has received every message once, in order" '.writes.final as $n | $n > 0 and (.consumers |
 	all(.received == $n and .missed == 0 and .duplicates == 0 and .reordered == 0))' '[.writes, .consumers]'
 is "each put names the member that has answered it" '[true]' \
-	"$(jq -cs 'map(select(.type == "op" and .outcome == "ok").server // "" | test("^[0-9a-f]{8,16}$")) | unique' "$run/events.jsonl")"
+	"$(jq -cs 'map(select(.type == "op" and .outcome == "ok") | .server // "" | test("^[0-9a-f]{8,16}$")) | unique' "$run/events.jsonl")"
 holds "the watch that was cut off has stalled" '.consumers[1] | .stall_s > 2 and .lag > 1' .consumers
 holds "that is the longest gap" '.availability.gap_s >= .consumers[1].stall_s' .availability
 

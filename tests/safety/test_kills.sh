@@ -46,14 +46,14 @@ check "then traffic passes" passes
 as_before "then nothing is left" "$work/before" a b
 
 # A kill may come between any two netlink requests, as when the qdisc has no filter yet, or none any more.
-start "$CHAOS" inject partition --isolate netns:a --attach clsact --for 60s
+start "$CHAOS" inject partition --isolate netns:b --attach clsact --for 60s
 check "another fault with clsact is active" wait_until 10 silent a 192.0.2.2
 kill -KILL "$pid"
 ends "SIGKILL ends it" 10
-tc -n a filter del dev eth0 ingress && tc -n a filter del dev eth0 egress
-tc -n b qdisc add dev eth0 clsact
+tc -n b filter del dev eth0 ingress && tc -n b filter del dev eth0 egress
+tc -n a qdisc add dev lo clsact
 check "chaos clear" "$CHAOS" clear
-check "leaves an empty clsact qdisc of somebody else" tc -n b qdisc del dev eth0 clsact
+check "leaves an empty clsact qdisc of somebody else" tc -n a qdisc del dev lo clsact
 as_before "and removes its own" "$work/before" a b
 
 signals=(KILL TERM INT)
