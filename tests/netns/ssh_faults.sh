@@ -672,19 +672,15 @@ run forwarder <<-END
 END
 expect "and a pause of the processes of a jump host" forwarder .status '"complete"'
 
-# Behind a NAT port, the hop from the jump host has neither the address nor the port that the machine sees.
-on m1 nft 'table ip port { chain in { type nat hook prerouting priority -100; tcp dport 2222 redirect to :22; }; }'
-on m1 ip addr add 10.77.0.101/24 dev eth0
-printf 'Host relayed\nHostName 10.77.0.101\nPort 2222\nHostKeyAlias 10.77.0.1\nProxyCommand ssh -F %s m2 nc %%h %%p\n' \
-	"$d/ssh_config" >>"$d/ssh_config"
+# Only the netcat on m2 knows the hop to the second jump host.
+printf '%s\n' 'Host second' 'HostName 10.77.0.3' "ProxyCommand ssh -F $d/ssh_config m2 nc %h %p" \
+	'Host relayed' 'HostName 10.77.0.1' 'ProxyJump second' >>"$d/ssh_config"
 run relay <<-'END'
 	duration: 9s
 	endpoints: {jump: {ssh: m2}, a: {ssh: relayed}}
 	faults: [{name: cut, at: 0s, for: 8s, partition: {isolate: jump}}]
 END
 expect "and an isolation of one that relays with netcat" relay .status '"complete"'
-on m1 ip addr del 10.77.0.101/24 dev eth0
-on m1 nft delete table ip port
 
 # The control connection ends on the loopback device of m3, and only sshd knows the hop that carries it.
 printf 'Host itself\nHostName 127.0.0.1\nHostKeyAlias 10.77.0.3\nProxyJump m3\n' >>"$d/ssh_config"
