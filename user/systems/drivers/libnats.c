@@ -152,6 +152,15 @@ static void set_status_error(int status, enum outcome outcome, struct response *
 		response__fail(resp, outcome, CAUSE_OTHER, "%s", nats.natsStatus_GetText(status));
 }
 
+/* The text of the status is only "SSL Error". The details begin with "(FILE:LINE): ". */
+static void set_tls_error(struct response *resp)
+{
+	const char *details = nats.nats_GetLastError(NULL) ?: "SSL Error";
+	const char *text = strstr(details, "): ");
+
+	response__fail(resp, OUTCOME_FAIL, CAUSE_OTHER, "%s", text ? text + 3 : details);
+}
+
 bool nats__connect(struct nats_store *n, struct response *resp)
 {
 	int64_t ms = left_ms(n);
@@ -171,6 +180,8 @@ bool nats__connect(struct nats_store *n, struct response *resp)
 	/* libnats calls it a protocol error if the server's greeting comes too late. */
 	if (left_ms(n) < 1)
 		response__errno(resp, -ETIMEDOUT, false);
+	else if (s == NATS_SSL_ERROR)
+		set_tls_error(resp);
 	else
 		set_status_error(s, OUTCOME_FAIL, resp);
 	return false;

@@ -46,6 +46,7 @@
 	X(natsMsg_GetDataLength)                \
 	X(natsMsgHeader_Set)                    \
 	X(natsMsgHeader_Get)                    \
+	X(nats_GetLastError)                    \
 	X(natsStatus_GetText)
 
 LIBRARY_DECLARE(nats, NATS_FUNCTIONS)
