@@ -366,7 +366,8 @@ void exempt__control_connections(struct dp_plan *plan, const struct members_file
 		    !addr__parse(json__text(end, "address", ""), &addr))
 			append_ssh(plan, &addr, (uint16_t)port);
 	}
-	if (!json_array_size(json_object_get(m->root, "ssh")))
+	/* The list is empty if the logins have no SSH_CONNECTION. */
+	if (!json_is_array(json_object_get(m->root, "ssh")))
 		return;
 	add_ssh_hops(plan);
 	add_uplinks(plan);

@@ -47,7 +47,7 @@ static const char *const bootstrap[] = {
 	"read n || exit;",
 	"if [ \"$n\" -gt 0 ]; then",
 		"for b in /var/tmp /tmp \"$HOME\"; do",
-			"d=$(mktemp -d \"$b/chaos.XXXXXXXX\" 2>/dev/null) || continue;",
+			"d=$(umask 077; mktemp -d \"$b/chaos.XXXXXXXX\" 2>/dev/null) || continue;",
 			"c=$d/chaos; : >\"$c\"; chmod 700 \"$c\";",
 			"[ -x \"$c\" ] && break;", /* not on a file system with noexec */
 			"rm -rf \"$d\"; d=;",
