@@ -105,4 +105,33 @@ END
 is "a client that was added during a fault releases its lock afterwards" true \
 	"$(jq -s 'any(.type == "op" and .op == "acquire" and .outcome == "ok" and .invoke_ns > 6e9)' "$tmp/added/events.jsonl")" ||
 	diag "$(cat "$tmp/out")"
+
+# `slow` needs longer to start than the timeout. `once` exits after each response, and its start and response together do.
+cat >"$tmp/programs.yaml" <<'END'
+apiVersion: netchaos.dev/v1alpha1
+kind: Experiment
+spec:
+  duration: 12s
+  lab: {nodes: {client: {}}}
+  systems:
+    - name: slow
+      workload:
+        session: {command: "sleep 5; echo READY; exec cat", sh: true, ready: ^READY}
+        request: &request {send: 'OK\n', ok: ^OK}
+    - name: once
+      workload:
+        session: {command: "sleep 2.5; echo READY; read -r q; sleep 2.5; echo OK", sh: true, ready: ^READY}
+        request: *request
+  observe:
+    workloads:
+      - {name: slow, system: slow, check: none, endpoints: client, clients: 3, mode: closed, think: 500ms, timeout: 4s}
+      - {name: once, system: once, check: none, endpoints: client, clients: 1, mode: closed, think: 500ms, timeout: 4s}
+END
+"$CHAOS" run "$tmp/programs.yaml" --out "$tmp/programs" >"$tmp/out" 2>&1
+outcomes()
+{
+	jq -cs --arg w "$1" 'map(select(.type == "op" and .workload == $w).outcome) | [length > 1, unique]' "$tmp/programs/events.jsonl"
+}
+is "the programs of the clients start before the run" '[true,["ok"]]' "$(outcomes slow)" || diag "$(cat "$tmp/out")"
+is "a restart does not use up the timeout" '[true,["ok"]]' "$(outcomes once)"
 finish

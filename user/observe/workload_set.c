@@ -418,6 +418,11 @@ static void free_workload(struct active_workload *aw)
 	*aw = (struct active_workload){0};
 }
 
+static struct journal *record_of(const struct workload_set *ws)
+{
+	return journal__dir(ws->cfg->journal) ? ws->cfg->journal : NULL;
+}
+
 int workload_set__open(struct workload_set *ws, int64_t deadline_ns, struct error *err)
 {
 	for (size_t i = 0; i < ws->cfg->e->n_workloads; i++) {
@@ -435,14 +440,19 @@ int workload_set__open(struct workload_set *ws, int64_t deadline_ns, struct erro
 		if (r < 0)
 			return r;
 	}
+	for (size_t i = 0; i < ws->n; i++) {
+		int r = load__start_programs(ws->v[i].load, record_of(ws), err);
+
+		if (r)
+			return r;
+	}
 	return 0;
 }
 
 int workload_set__start(struct workload_set *ws, struct error *err)
 {
 	for (size_t i = 0; i < ws->n; i++) {
-		int r = load__start(ws->v[i].load,
-				    journal__dir(ws->cfg->journal) ? ws->cfg->journal : NULL, err);
+		int r = load__start(ws->v[i].load, record_of(ws), err);
 
 		if (r)
 			return r;

@@ -91,6 +91,8 @@ struct response {
 	unsigned int resent;  /* how often the client library has retried the request internally */
 	bool non_retryable;   /* a precondition failed, so a retry is pointless */
 	bool retry_elsewhere; /* this server rejected it; another (the leader) may accept it */
+	bool has_partition;
+	int32_t partition; /* of the topic that was written to */
 	char error[128];
 	/* The address or id of the server that responded; "": not known. */
 	char server[SOCK_ADDRESS_SIZE];
@@ -215,6 +217,11 @@ struct store_ops {
 	 * the first operation must be able to do the same. May be NULL.
 	 */
 	void (*prepare)(void *store, struct response *resp);
+	/*
+	 * Start the program of a client before the run, or wait for it until the deadline. Returns
+	 * false while it is starting. A failure is left to the first operation. May be NULL.
+	 */
+	bool (*start)(void *store);
 	/* Execute one operation. On entry @ret has the outcome OK and no value. */
 	void (*execute)(void *store, const struct request *rq, struct response *ret);
 	/*
@@ -248,6 +255,9 @@ void store__close(struct store *s); /* accepts NULL */
 struct response store__execute(struct store *s, const struct request *rq, int64_t deadline_ns);
 struct response store__poll(struct store *s, int64_t deadline_ns, struct poll_result *ret);
 struct response store__list(struct store *s, int64_t deadline_ns, struct values *ret);
+
+/* Timeout for the `session` program of a custom system to become ready. */
+#define SESSION_START_NS (30 * NS_PER_S)
 
 /* Run the `setup` of a custom system in the namespace @netns_fd. Takes up to 30 s. */
 int custom__setup(const struct store_spec *spec, int netns_fd, struct error *err);

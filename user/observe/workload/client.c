@@ -4,6 +4,7 @@
  * worker's first thread assigns to it (pool.h).
  */
 #include "observe/workload/pool.h"
+#include "lib/cleanup.h"
 #include "lib/memory.h"
 #include "observe/workload/client.h"
 #include "observe/workload/objects.h"
@@ -18,6 +19,8 @@
 #include <string.h>
 #include <sys/eventfd.h>
 #include <unistd.h>
+
+#define STOP_POLL_NS (100 * NS_PER_MS)
 
 struct dispatcher {
 	pthread_mutex_t lock; /* protects the pool */
@@ -91,21 +94,52 @@ static void *client_run(void *arg)
 	}
 }
 
-static void add_thread(struct dispatcher *d)
+static void open_stores(struct load_client *c)
 {
-	struct client_thread *t = &d->threads[d->n_threads];
-	struct load_client *c = client_pool__client(&d->pool, d->n_threads++);
 	const struct load *l = c->load;
 	struct store_spec spec = load__spec(l, c->owner, c->index);
-	int r;
 
-	*t = (struct client_thread){.dispatcher = d, .c = c};
 	c->store = store__open(l->ops, &spec);
 	spec.ip = l->cfg.aux_ip;
 	spec.host = l->cfg.aux_host;
 	spec.port = l->cfg.aux_port ?: spec.port;
 	if (spec.ip)
 		c->aux_store = store__open(l->ops, &spec);
+}
+
+void clients__start_programs(struct load *l, struct load_worker *p)
+{
+	_cleanup_free_ struct store **starting = xcalloc(2 * l->cfg.w.clients, sizeof(*starting));
+	size_t n = 0;
+
+	for (size_t i = load__first_client(l, p); i < l->cfg.w.clients; i += l->n_instances) {
+		open_stores(&l->clients[i]);
+		starting[n++] = l->clients[i].store;
+		if (l->clients[i].aux_store)
+			starting[n++] = l->clients[i].aux_store;
+	}
+	/* The first round only launches them, so that they start in parallel. */
+	for (size_t i = 0, left = n; left && !halt__is_set(&p->worker.halt); i = (i + 1) % n) {
+		if (!starting[i])
+			continue;
+		starting[i]->deadline_ns = clock__now() + STOP_POLL_NS;
+		if (l->ops->start(starting[i])) {
+			starting[i] = NULL;
+			left--;
+		}
+	}
+	p->counts->programs_started = true;
+}
+
+static void add_thread(struct dispatcher *d)
+{
+	struct client_thread *t = &d->threads[d->n_threads];
+	struct load_client *c = client_pool__client(&d->pool, d->n_threads++);
+	int r;
+
+	*t = (struct client_thread){.dispatcher = d, .c = c};
+	if (!c->load->starts_early || d->n_threads > d->pool.initial)
+		open_stores(c);
 	sem_init(&t->assigned, 0, 0);
 	r = pthread_create(&t->thread, NULL, client_run, t);
 	if (r)

@@ -6,6 +6,8 @@
 struct load;
 struct load_worker;
 
+/* Open the stores of the initial clients of @p, and wait until their programs are ready. */
+void clients__start_programs(struct load *l, struct load_worker *p);
 /* Run the clients of @p until it is told to stop. */
 void clients__run(struct load *l, struct load_worker *p);
 

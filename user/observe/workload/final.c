@@ -756,6 +756,9 @@ int load__initial_read(struct load *l, int64_t until_ns, const _Atomic int *stop
 
 	if (l->ops && !load__has_state(l) && !l->sessions && !l->cfg.log)
 		return 0; /* There is nothing to read. */
+	/* Each attempt would start the program again. */
+	if (until_ns && l->cfg.custom && l->cfg.custom->session && l->cfg.custom->ready)
+		limit = SESSION_START_NS;
 	readers = alloc_readers(l->n_instances);
 	do {
 		l->base = awaits_setup ? 0 : l->base;

@@ -210,6 +210,7 @@ static bool await_start(struct load *l, const struct load_worker *p)
 	while (!(l->pacing.start_ns = l->common->start_ns))
 		if (halt__wait_until(&p->worker.halt, clock__now() + START_POLL_NS))
 			return false;
+	l->until_ns = l->common->until_ns;
 	return true;
 }
 
@@ -217,6 +218,8 @@ static void run_clients(void *arg)
 {
 	struct load_worker *p = arg;
 
+	if (p->load->starts_early)
+		clients__start_programs(p->load, p);
 	if (!await_start(p->load, p))
 		return;
 	if (p->skip_overdue)
@@ -254,13 +257,9 @@ static int start_at(struct load *l, struct load_worker *p, struct error *err)
 	return r;
 }
 
-int load__start(struct load *l, struct journal *journal, struct error *err)
+static int start_workers(struct load *l, struct journal *journal, struct error *err)
 {
-	const int64_t from_ns = (journal ? journal__t0(journal) : clock__now()) + l->cfg.w.at_ns;
-	int64_t ready_ns;
-
 	l->journal = journal;
-	l->until_ns = l->cfg.w.for_ns ? from_ns + l->cfg.w.for_ns : 0;
 	for (size_t i = 0; i < l->n_instances; i++) {
 		int e = l->instances[i].instance.netns_fd >= 0 ? start_at(l, &l->instances[i], err)
 							       : 0;
@@ -270,6 +269,45 @@ int load__start(struct load *l, struct journal *journal, struct error *err)
 			return e;
 		}
 	}
+	return 0;
+}
+
+static bool awaits_programs(const struct load *l)
+{
+	char why[64];
+
+	for (const struct load_worker *p = l->instances; p < l->instances + l->n_instances; p++)
+		if (p->instance.netns_fd >= 0 && !p->counts->programs_started &&
+		    !worker__has_failed(&p->worker, why, sizeof(why)))
+			return true;
+	return false;
+}
+
+int load__start_programs(struct load *l, struct journal *journal, struct error *err)
+{
+	const int64_t until_ns = clock__now() + SESSION_START_NS + NS_PER_S;
+	int r;
+
+	if (!l->cfg.ready_by_ns || !l->cfg.custom || !l->cfg.custom->session || l->unresponsive)
+		return 0;
+	l->starts_early = true;
+	r = start_workers(l, journal, err);
+	while (!r && awaits_programs(l) && clock__now() < until_ns &&
+	       !(l->cfg.stop && *l->cfg.stop))
+		clock__sleep_until(clock__now() + START_POLL_NS);
+	return r;
+}
+
+int load__start(struct load *l, struct journal *journal, struct error *err)
+{
+	const int64_t from_ns = (journal ? journal__t0(journal) : clock__now()) + l->cfg.w.at_ns;
+	const int r = l->starts_early ? 0 : start_workers(l, journal, err);
+	int64_t ready_ns;
+
+	if (r)
+		return r;
+	l->starts_early = false;
+	l->common->until_ns = l->until_ns = l->cfg.w.for_ns ? from_ns + l->cfg.w.for_ns : 0;
 	ready_ns = clock__now() + START_POLL_NS + (int64_t)l->cfg.w.clients * 100 * NS_PER_US;
 	l->common->start_ns = ready_ns > from_ns ? ready_ns : from_ns;
 	l->started = true;

@@ -138,6 +138,11 @@ struct load;
 int load__open(const struct load_config *cfg, struct load **ret, struct error *err);
 /* Return the first instance whose server did not respond, with the reason in @ret_why, or NULL. */
 const char *load__unresponsive(const struct load *l, const char **ret_why);
+/*
+ * During the warm-up, start the `session` programs of the clients and wait until they are ready, so
+ * that their start does not count against the server. Otherwise as load__start().
+ */
+int load__start_programs(struct load *l, struct journal *journal, struct error *err);
 /* Start the clients. @journal may be NULL. On failure only load__free() is allowed. */
 int load__start(struct load *l, struct journal *journal, struct error *err);
 /* Return the totals of the clients of @instance, for the live display. */

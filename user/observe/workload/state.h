@@ -23,6 +23,7 @@ struct instance_counts {
 	_Atomic uint64_t attempted, acked, refused, failed, unknown, reads;
 	_Atomic bool at_limit; /* an operation had to wait, because no client could be added */
 	_Atomic bool ended;    /* the clients have recorded all their operations */
+	_Atomic bool programs_started;	/* see load__start_programs() */
 	struct login_token login_token; /* the controller does not read it */
 };
 
@@ -80,6 +81,7 @@ struct load_shared {
 	struct load_stats stats;
 	struct retry_budget budget;
 	_Atomic int64_t start_ns;  /* when all clients start; 0 until all workers are running */
+	_Atomic int64_t until_ns;  /* see struct load; set before @start_ns */
 	_Atomic bool has_transfer; /* of a bank: one has succeeded */
 	_Atomic int64_t next_value;
 	_Atomic int64_t last_acked; /* value that was acknowledged last; -1 = none yet */
@@ -110,6 +112,7 @@ struct load {
 	struct ledger *ledger;		/* NULL: the workload stores nothing */
 	struct instance_counts *counts; /* for each instance */
 	struct load_subscription *subscriptions; /* of consumers; see consumer.c */
+	bool starts_early; /* its workers run since load__start_programs(), and until the start */
 	bool started, recorded, unsubscribed;
 	/* an instance whose clients exited with unrecorded operations, or NULL */
 	const char *unrecorded;

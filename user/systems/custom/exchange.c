@@ -6,7 +6,9 @@
 #include "systems/custom/exchange.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
+#include "lib/compare.h"
 #include "lib/memory.h"
+#include "lib/os/wait.h"
 #include "lib/str/argv.h"
 #include "lib/str/template.h"
 #include "systems/transport/agent_link.h"
@@ -14,6 +16,7 @@
 #include "systems/system.h"
 #include "systems/transport/sql.h"
 
+#include <poll.h>
 #include <string.h>
 #include <sys/socket.h>
 #include <sys/wait.h>
@@ -106,8 +109,8 @@ static void set_no_match_error(const struct match_result *match, struct response
 
 #define LINE_MAX_BYTES (4U << 20)
 #define CHUNK 16384
-/* Timeout for a program to become ready. */
-#define START_TIMEOUT_NS (30 * NS_PER_S)
+/* The most by which the start of a program extends the timeout of an operation. */
+#define START_EXTENSION_NS (5 * NS_PER_S)
 
 void custom__close_stream(struct custom_store *s)
 {
@@ -119,14 +122,21 @@ void custom__close_stream(struct custom_store *s)
 
 static ssize_t receive(struct custom_store *s)
 {
+	const int fd = s->fd >= 0 ? s->fd : s->session.out;
+	int64_t deadline_ns = s->store.deadline_ns;
 	ssize_t n;
 
+	/* What is read after the deadline is discarded, but a program says only once that it is ready. */
+	if (s->started_ns) {
+		if (clock__now() > deadline_ns || wait__for(fd, POLLIN, deadline_ns) < 0)
+			return -ETIMEDOUT;
+		deadline_ns += SESSION_START_NS;
+	}
 	if (s->cap - s->len < CHUNK + 1) {
 		s->cap += s->cap / 2 + CHUNK + 1;
 		s->buf = xreallocarray(s->buf, s->cap, 1);
 	}
-	n = sock__recv(s->fd >= 0 ? s->fd : s->session.out, s->buf + s->len, CHUNK,
-		       s->store.deadline_ns);
+	n = sock__recv(fd, s->buf + s->len, CHUNK, deadline_ns);
 	s->buf[n > 0 ? s->len + (size_t)n : s->len] = '\0';
 	return n;
 }
@@ -268,6 +278,7 @@ static int connect_and_wait(struct custom_store *s, struct response *resp)
 /* Connect if necessary. Nothing has been sent yet, so a failure here is a definite one. */
 static bool ensure_connected(struct custom_store *s, struct response *resp)
 {
+	const int64_t from_ns = clock__now();
 	int r;
 
 	if (!s->started_ns && is_alive(s))
@@ -275,6 +286,10 @@ static bool ensure_connected(struct custom_store *s, struct response *resp)
 	resp->outcome = OUTCOME_OK;
 	r = connect_and_wait(s, resp);
 	if (!r) {
+		/* Otherwise each timeout could cause a restart that causes the next timeout. */
+		if (s->started_ns)
+			s->store.deadline_ns +=
+				CLAMP(clock__now() - from_ns, 0, START_EXTENSION_NS);
 		s->started_ns = 0;
 		return true;
 	}
@@ -282,11 +297,26 @@ static bool ensure_connected(struct custom_store *s, struct response *resp)
 	 * If a program is still starting, keep it running, so that the next operation waits for it
 	 * too.
 	 */
-	if (r != -ETIMEDOUT || !s->started_ns || clock__now() - s->started_ns > START_TIMEOUT_NS)
+	if (r != -ETIMEDOUT || !s->started_ns || clock__now() - s->started_ns > SESSION_START_NS)
 		custom__close_stream(s);
-	if (resp->outcome == OUTCOME_OK)
+	if (resp->outcome == OUTCOME_OK && r == -ETIMEDOUT && s->started_ns)
+		response__fail(resp, OUTCOME_FAIL, CAUSE_TIMEOUT,
+			       "the `session` program was not ready within the timeout");
+	else if (resp->outcome == OUTCOME_OK)
 		response__errno(resp, r, false);
 	return false;
+}
+
+bool custom__start_session(void *store)
+{
+	struct custom_store *s = store;
+	struct response resp = {.outcome = OUTCOME_OK};
+
+	if (s->started_ns)
+		ensure_connected(s, &resp);
+	else if (reconnect(s, &resp))
+		custom__close_stream(s);
+	return !s->started_ns;
 }
 
 /* Perform an exchange over the client's session or connection. */

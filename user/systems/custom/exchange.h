@@ -29,6 +29,9 @@ struct custom_store {
 void custom__exchange(struct custom_store *s, const struct custom_exchange *x,
 		      struct match_result *match, struct response *resp);
 
+/* store_ops.start, for a system with a `session`. */
+bool custom__start_session(void *store);
+
 /* Close the client's persistent session or connection. */
 void custom__close_stream(struct custom_store *s);
 

@@ -254,6 +254,7 @@ const struct store_ops store_custom = {
 	.size = sizeof(struct custom_store),
 	.open = custom_open,
 	.close = custom_close,
+	.start = custom__start_session,
 	.execute = custom_execute,
 	.list = custom_list,
 };
