@@ -52,6 +52,17 @@ observe:
 END
 is "a workload belongs to the resource on its server and port" '[["two","three"],["one","two"]]' \
 	"$(jq -c 'select(.type == "run").workloads | map(.unrelated)' "$run/events.jsonl")" || diag "$(cat "$run.out")"
+run_spec topics <<END
+duration: 1s
+settle: 0s
+endpoints: {a: 127.0.0.1}
+observe:
+  workloads: [{name: named, system: kafka, check: set, target: a, topic: orders}, {name: plain, system: kafka, check: set, target: a}]
+  roles: [{resource: one, system: kafka, endpoints: a, topic: orders, partition: 2}, {resource: two, system: kafka, endpoints: a, topic: chaos-plain},
+          {resource: controller, system: kafka, endpoints: a}]
+END
+is "and to that of its topic" '[["two"],["one"],2,0,true]' "$(jq -c 'select(.type == "run") |
+	[(.workloads[].unrelated - ["controller"]), (.resources[] | .partition // .metadata)]' "$run/events.jsonl")" || diag "$(cat "$run.out")"
 run_spec processes <<END
 duration: 2s
 endpoints: {a: "pid:${pids[0]}", b: "pid:${pids[1]}"}

@@ -57,7 +57,8 @@ static void print_expectation(const json_t *x, const json_t *previous, bool use_
 		return;
 	printf("  %s%-7s%s %s%s%s\n", colour(verdict, use_colour), verdict,
 	       use_colour ? "\033[0m" : "", expr, found ? ", found " : "", found ?: "");
-	if (reason && *reason && strcmp(verdict, "unknown") == 0 &&
+	/* What is allowed may be unknown too, and then seems to be met. */
+	if (reason && *reason && (!strcmp(verdict, "unknown") || !strcmp(verdict, "allowed")) &&
 	    strcmp(reason, json__text(previous, "reason", "")) != 0)
 		print_wrapped("          ", reason);
 }

@@ -75,6 +75,8 @@ static const struct field_spec resource_plan[] = {
 	{"system", STRING, REQUIRED, .help = "The driver of its role probes."},
 	{"nodes", ARRAY(NODE), REQUIRED, MERGE(UNION), .help = "The nodes that are probed."},
 	{"every_ns", INT(1, HISTORY_T_MAX / 10), REQUIRED, .help = "The interval between samples."},
+	{"partition", INT(0, INT_MAX), SINCE(2), .help = "It is this partition of a topic."},
+	{"metadata", BOOL, SINCE(2), .help = "Its leader acknowledges no operations, as Kafka's controller."},
 	{0},
 };
 
@@ -121,7 +123,7 @@ static const struct field_spec workload_plan[] = {
 	{"read_from", STRING, SINCE(2), .help = "The endpoint that all clients send their reads to, if that is another."},
 	{"routes", BOOL, .help = "Its clients may use other servers than their own or the target."},
 	{"via", NODE, SINCE(2), .help = "With `routes`: the endpoint that all of its requests name, such as a load balancer."},
-	{"unrelated", ARRAY(STRING), SINCE(2), .help = "The resources of its system whose servers it does not use."},
+	{"unrelated", ARRAY(STRING), SINCE(2), .help = "The resources of its system whose servers or topic it does not use."},
 	{"writes", BOOL, SINCE(2), .help = "Its HTTP requests may change the state of the server, as their method says."},
 	{"method", STRING, SINCE(2), .help = "That method."},
 	{"total", COUNT, SINCE(2), .help = "The sum of the balances of a bank."},
@@ -260,6 +262,7 @@ static const struct field_spec op[] = {
 	 .help = "With `fail` it certainly had no effect, or an HTTP request got an error; with `unknown` it may have had one."},
 	{"server", STRING, SINCE(2),
 	 .help = "The server that responded, if the client chooses it or the response names it: an address, or an id such as Kafka's node.id or etcd's member ID."},
+	{"partition", INT(0, INT_MAX), SINCE(2), .help = "The partition of the topic that it wrote to."},
 	{"found", BOOL, .help = "A read found the value."},
 	{"cause", CAUSE, SINCE(2), .help = "Why it did not succeed."},
 	{"error", STRING, .help = "The error message."},

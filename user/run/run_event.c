@@ -128,12 +128,21 @@ static json_t *resources_json(const struct experiment *e)
 {
 	json_t *a = json_array();
 
-	for (size_t i = 0; i < e->n_roles; i++)
-		json_array_append_new(
-			a, json_pack("{s:s,s:s,s:o,s:I}", "resource", e->roles[i].resource,
-				     "system", e->roles[i].system, "nodes",
-				     names_json(e->roles[i].endpoints, e->roles[i].n_endpoints),
-				     "every_ns", (json_int_t)e->roles[i].config.every_ns));
+	for (const struct probe_spec *role = e->roles; role < e->roles + e->n_roles; role++) {
+		const struct system *s = system__find(role->system);
+		const char *options = s ? s->role.options ?: "" : "";
+		json_t *o = json_pack("{s:s,s:s,s:o,s:I}", "resource", role->resource, "system",
+				      role->system, "nodes",
+				      names_json(role->endpoints, role->n_endpoints), "every_ns",
+				      (json_int_t)role->config.every_ns);
+
+		/* Where topics have leaders, the leader of the cluster only manages them. */
+		if (!role->config.topic && system__has(options, "topic"))
+			json_object_set_new(o, "metadata", json_true());
+		else if (system__has(options, "partition"))
+			json_object_set_new(o, "partition", json_integer(role->config.partition));
+		json_array_append_new(a, o);
+	}
 	return a;
 }
 
@@ -314,18 +323,41 @@ static bool uses_port_of(const struct workload *w, const struct probe_spec *role
 	return s && s->store && (w->port ?: s->store->port) == (role->config.port ?: s->role.port);
 }
 
+/* NATS gets an underscore for each dot, and Kafka refuses two topics that differ only so. */
+static bool is_same_topic(const char *a, const char *b)
+{
+	while (*a && *b && (*a == *b || (strchr("._", *a) && strchr("._", *b))))
+		a++, b++;
+	return !*a && !*b;
+}
+
+/* A topic that the file does not name is chaos-WORKLOAD or chaos-CHECK-WORKLOAD. */
+static bool uses_other_topic(const struct workload *w, const struct probe_spec *role)
+{
+	_cleanup_free_ char *plain = xasprintf("chaos-%s", w->name);
+	_cleanup_free_ char *of_check = xasprintf("chaos-%s-%s", w->check, w->name);
+	const char *topic = role->config.topic;
+
+	if (!topic)
+		return false;
+	if (w->topic.name)
+		return !is_same_topic(w->topic.name, topic);
+	return !is_same_topic(plain, topic) && !is_same_topic(of_check, topic);
+}
+
 /* Returns how well the servers of @w and of @role agree: 0 if they do not, and 2 at most. */
 static int agreement(const struct workload *w, const struct probe_spec *role)
 {
-	if (strcmp(w->system, role->system) != 0 || !uses_nodes_of(w, role))
+	if (strcmp(w->system, role->system) != 0 || !uses_nodes_of(w, role) ||
+	    uses_other_topic(w, role))
 		return 0;
 	return 1 + uses_port_of(w, role);
 }
 
 /*
  * Returns whether the file shows that @w does not use the resource of @role, although it has the same
- * system: another resource fits it better, or it uses servers of its own while another workload fits.
- * Otherwise its server may be a proxy.
+ * system: it has another topic, another resource fits it better, or it uses servers of its own while
+ * another workload fits. Otherwise its server may be a proxy.
  */
 static bool is_unrelated(const struct experiment *e, const struct workload *w,
 			 const struct probe_spec *role)
@@ -334,6 +366,8 @@ static bool is_unrelated(const struct experiment *e, const struct workload *w,
 
 	if (strcmp(w->system, role->system) != 0)
 		return false;
+	if (uses_other_topic(w, role))
+		return true;
 	for (size_t i = 0; i < e->n_roles; i++)
 		if (agreement(w, &e->roles[i]) > own)
 			return true;

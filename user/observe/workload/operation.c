@@ -43,6 +43,8 @@ static void record(const struct load_client *c, const struct operation *op)
 		fields__int(o, "status", op->response.status);
 	if (*op->response.server)
 		fields__string(o, "server", op->response.server);
+	if (op->response.has_partition)
+		fields__int(o, "partition", op->response.partition);
 	if (op->is_read && op->response.outcome == OUTCOME_OK)
 		fields__bool(o, "found", op->response.found);
 	if (op->response.outcome != OUTCOME_OK) {

@@ -136,7 +136,9 @@ struct history_fault {
 struct history_resource {
 	const char *name, *system;
 	struct history_nodes nodes;
-	int64_t every_ns; /* > 0 */
+	int64_t every_ns;  /* > 0 */
+	int64_t partition; /* of a topic, or HISTORY_NONE */
+	bool metadata;	   /* its leader acknowledges no operations, as Kafka's controller */
 };
 
 struct history_workload {
@@ -273,19 +275,21 @@ struct history_op {
 	const char
 		*server; /* that responded, by the name in history_role.leader; NULL: not known */
 	int workload, client, node;
-	int host;     /* or HISTORY_NO_HOST */
-	int key;      /* from 0, or HISTORY_KEY_NONE */
-	int attempts; /* number of attempts that were sent */
-	int attempt;  /* of an attempt: its number within the operation, from 0 */
-	int status;   /* HTTP status, or 0 */
+	int host;      /* or HISTORY_NO_HOST */
+	int key;       /* from 0, or HISTORY_KEY_NONE */
+	int attempts;  /* number of attempts that were sent */
+	int attempt;   /* of an attempt: its number within the operation, from 0 */
+	int status;    /* HTTP status, or 0 */
+	int partition; /* of a topic, if @has_partition */
 	enum op_kind kind;
 	enum op_verb verb;
 	enum op_outcome outcome;
 	enum cause cause; /* CAUSE_NONE if and only if OP_OK */
 	bool found;	  /* of a successful read: the value was present */
-	bool new_conn;	  /* of an attempt: it opened a new connection */
-	bool resent;	  /* the client library has retried it internally */
-	bool merged;	  /* an operation merged from several attempts, which are stored too */
+	bool has_partition;
+	bool new_conn; /* of an attempt: it opened a new connection */
+	bool resent;   /* the client library has retried it internally */
+	bool merged;   /* an operation merged from several attempts, which are stored too */
 };
 
 /* Packed storage for operations; see history_ops.c. */

@@ -298,6 +298,8 @@ static void parse_resource(struct event_parser *ep, struct history *h, const jso
 	x->system = event__string(ep, o, "system");
 	parse_node_list(ep, event__json(ep, o, "nodes"), &x->nodes);
 	x->every_ns = event__int(ep, o, "every_ns");
+	x->partition = event__int(ep, o, "partition");
+	x->metadata = event__bool(ep, o, "metadata");
 }
 
 static void parse_workload(struct event_parser *ep, struct history *h, const json_t *o)
@@ -838,6 +840,8 @@ static void parse_op(struct event_parser *ep, struct history *h, const json_t *o
 		x.kind = OP_READ;
 	x.error = event__string(ep, o, "error");
 	x.server = event__string(ep, o, "server");
+	x.has_partition = event__has(ep, o, "partition");
+	x.partition = event__int_or_zero(ep, o, "partition");
 	if (x.outcome != OP_OK)
 		x.cause = parse_cause(ep, o, x.error);
 	if (x.invoke_ns == HISTORY_NONE && x.cause != CAUSE_STALLED)

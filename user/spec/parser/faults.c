@@ -198,7 +198,12 @@ static void check_processes(struct reader *r, const struct yaml_node *n, const s
 		for (size_t k = 0; ep && k < ep->n_selectors; k++) {
 			const struct selector *s = &ep->selectors[k];
 
-			if (s->whole_machine)
+			if (type > FAULT_RESTART && s->kind != SELECTOR_NODE)
+				reader__error(
+					r, yaml__get(n, "to")->pos,
+					"`%s` of `%s`, which is not a lab node: only lab nodes have their own clock and disk",
+					what, s->whole_machine ? s->ssh : s->value);
+			else if (s->whole_machine)
 				reader__error(
 					r, yaml__get(n, "to")->pos,
 					"`%s` of the whole machine `%s`, whose processes include sshd; expected a selector beside `ssh`, such as `unit` or `process`",
@@ -213,11 +218,6 @@ static void check_processes(struct reader *r, const struct yaml_node *n, const s
 					r, yaml__get(n, "to")->pos,
 					"`restart` of `%s`: only lab nodes can be restarted; expected `kill` if a supervisor restarts it",
 					s->value);
-			else if (type > FAULT_RESTART && s->kind != SELECTOR_NODE)
-				reader__error(
-					r, yaml__get(n, "to")->pos,
-					"`%s` of `%s`, which is not a lab node: only lab nodes have their own clock and disk",
-					what, s->value);
 			else if (type == FAULT_DISK && f->disk.state == DISK_FULL &&
 				 !parse_find_node(r->e, s->value)->disk_bytes)
 				reader__error(

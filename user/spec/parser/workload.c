@@ -1171,7 +1171,7 @@ static void check_object_options(struct reader *r, const struct yaml_node *n,
 	else if (custom)
 		reader__reject_key(
 			r, n, "read_from",
-			"does not apply to a system of `systems`; name the server in the `http` or `command` of its `read`, as in ${replica.ip}");
+			"does not apply to a system of `systems`; name the server in the `http`, `command` or `send` of its `read`, as in ${replica.ip}");
 	else if (s && s->routes)
 		reader__reject_key(
 			r, n, "read_from",

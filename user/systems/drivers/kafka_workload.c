@@ -597,9 +597,10 @@ static void kafka_add(void *store, const struct request *rq, struct response *re
 	atomic_store(&k->sent, 0);
 	/* NOLINTNEXTLINE(performance-no-int-to-ptr): a number that the report returns to us */
 	number = (void *)k->number;
-	if (rd.rd_kafka_produce(k->topic, partition_of(k, rq->value), RD_KAFKA_MSG_F_COPY, body,
-				(size_t)len, key, kafka__key(&k->store.spec, rq->value, key),
-				number)) {
+	resp->has_partition = true;
+	resp->partition = partition_of(k, rq->value);
+	if (rd.rd_kafka_produce(k->topic, resp->partition, RD_KAFKA_MSG_F_COPY, body, (size_t)len,
+				key, kafka__key(&k->store.spec, rq->value, key), number)) {
 		k->partitions = 0;
 		not_sent(k, rd.rd_kafka_last_error(), resp);
 		return;

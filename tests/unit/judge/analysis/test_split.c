@@ -575,6 +575,33 @@ static void only_writes_to_the_resource_count(void **state)
 	assert_int_equal(level_with_pops(QUEUE(",\"unrelated\":[\"db\"]"), "7"), 1);
 }
 
+/* Both n1 and n2 claim a resource with @keys, and acknowledge a write to a partition. */
+static int level_with_partitions(const char *keys, int of_n1)
+{
+	char resource[256];
+	struct ev_record e;
+
+	snprintf(resource, sizeof(resource), "%.*s%s}", (int)strlen(ROLES) - 1, ROLES, keys);
+	ev__run(&e, (struct ev_run){.resources = resource});
+	add_overlap(&e, 18000);
+	for (int node = 1; node <= 2; node++)
+		ev__line(
+			&e,
+			"{\"t_ns\":13010000000,\"type\":\"op\",\"workload\":\"set\",\"client\":%d,\"node\":\"n%d\","
+			"\"op\":\"add\",\"value\":%d,\"intended_ns\":13000000000,\"invoke_ns\":13000000000,"
+			"\"return_ns\":13010000000,\"outcome\":\"ok\",\"partition\":%d}",
+			node, node, node, node == 1 ? of_n1 : 0);
+	return level(&e);
+}
+
+static void only_writes_to_the_partition_count(void **state)
+{
+	(void)state;
+	assert_int_equal(level_with_partitions(",\"partition\":0", 0), 3);
+	assert_int_equal(level_with_partitions(",\"partition\":0", 1), 1);
+	assert_int_equal(level_with_partitions(",\"metadata\":true", 0), 1);
+}
+
 static void it_outlives_the_last_heal(void **state)
 {
 	struct ev_record e;
@@ -667,6 +694,7 @@ int main(void)
 		cmocka_unit_test(a_sentinel_never_claims),
 		cmocka_unit_test(every_level),
 		cmocka_unit_test(only_writes_to_the_resource_count),
+		cmocka_unit_test(only_writes_to_the_partition_count),
 		cmocka_unit_test(it_outlives_the_last_heal),
 		cmocka_unit_test(a_sampling_gap_may_hide_the_worst),
 		cmocka_unit_test(sweep_as_brute_force),

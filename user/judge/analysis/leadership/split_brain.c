@@ -366,6 +366,15 @@ static bool follows_latest(const struct history *h, const struct claimants *p,
 	return true;
 }
 
+/* Returns whether the leader of @resource is the one that serves @o. */
+static bool is_for_resource(const struct history *h, const struct history_op *o, size_t resource)
+{
+	const struct history_resource *r = &h->resources[resource];
+
+	return !r->metadata && resource__serves(h, (size_t)o->workload, resource) &&
+	       (!o->has_partition || r->partition == HISTORY_NONE || o->partition == r->partition);
+}
+
 /* Adds what was served during the overlaps @must of @view. */
 static void find_served(struct split_builder *g, const struct clock_view *view,
 			const struct windows *must, const struct windows *healed,
@@ -393,10 +402,14 @@ static void find_served(struct split_builder *g, const struct clock_view *view,
 			continue;
 		k = windows__after(must, o->invoke_ns - error);
 		if (k == must->n || o->invoke_ns - error < must->v[k].start_ns ||
-		    o->return_ns + error > must->v[k].end_ns ||
-		    !resource__serves(h, (size_t)o->workload, g->resource))
+		    o->return_ns + error > must->v[k].end_ns || !is_for_resource(h, o, g->resource))
 			continue;
-		claimant = served_by(p, k, o, &c) ?: forwarded_to(g, p, k, o);
+		/* The partition is that of the resource, so the server that is named is certain. */
+		claimant = o->has_partition && h->resources[g->resource].partition != HISTORY_NONE
+				   ? named_by(p, k, o, names)
+				   : NULL;
+		if (!claimant)
+			claimant = served_by(p, k, o, &c) ?: forwarded_to(g, p, k, o);
 		named = claimant ? NULL : named_by(p, k, o, names);
 		/* The client has chosen a server that is no claimant, as the leader of other data. */
 		if (!claimant && !named && comparable && o->server && o->kind == OP_ADD &&
