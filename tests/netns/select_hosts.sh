@@ -51,5 +51,22 @@ check "the name returns: blocked again" wait_until 60 silent a 192.0.2.2
 kill -INT "$pid"
 ends "it exits" 60
 check "healed" wait_until 60 can_ping a 192.0.2.2
+
+# A dns fault could answer the lookups of chaos itself.
+cat >"$work/dns.yaml" <<'END'
+apiVersion: netchaos.dev/v1alpha1
+kind: Experiment
+spec:
+  duration: 10m
+  endpoints: {app: {netns: a}, db: {host: db.test}}
+  faults: [{at: 0s, partition: {halves: [app, db]}}, {at: 0s, from: app, dns: {name: "*.test", answer: nxdomain}}]
+END
+start "$CHAOS" run --out "$work/run" "$work/dns.yaml"
+check "beside a dns fault, the address is blocked too" wait_until 60 silent a 192.0.2.2
+: >"$work/hosts"
+sleep 7
+check "but the name is resolved only once" silent a 192.0.2.2
+kill -INT "$pid"
+ends "it exits" 60
 [ "$tap_bad" -eq 0 ] || diag "$(cat "$work/out")"
 finish

@@ -40,7 +40,7 @@ struct resolved_name {
 struct hosts {
 	struct resolved_name *v;
 	size_t n;
-	bool changed;
+	bool once, changed;
 };
 
 static void release(struct host_lookup *l)
@@ -135,16 +135,17 @@ static void poll_lookups(struct hosts *h)
 			h->changed |= apply_result(host, l->code, l->list);
 			release(TAKE_PTR(host->lookup));
 		}
-		if (!host->lookup && clock__now() >= host->next_ns)
+		if (!h->once && !host->lookup && clock__now() >= host->next_ns)
 			start_lookup(host);
 	}
 }
 
-struct hosts *hosts__open(const char *const *names, size_t n)
+struct hosts *hosts__open(const char *const *names, size_t n, bool once)
 {
 	const int64_t end = clock__now() + HOSTS_TIMEOUT_S * NS_PER_S;
 	struct hosts *h = xcalloc(1, sizeof(*h));
 
+	h->once = once;
 	h->v = xcalloc(n, sizeof(*h->v));
 	for (; h->n < n; h->n++) {
 		h->v[h->n].name = xstrdup(names[h->n]);

@@ -18,9 +18,9 @@ struct hosts;
 
 /*
  * Resolves @names, which are copied. Waits until each lookup has succeeded or failed, but at most
- * HOSTS_TIMEOUT_S.
+ * HOSTS_TIMEOUT_S. With @once, they are never resolved again.
  */
-struct hosts *hosts__open(const char *const *names, size_t n);
+struct hosts *hosts__open(const char *const *names, size_t n, bool once);
 
 /*
  * Returns true if an address has changed since the last call. It also starts the lookups that are

@@ -1102,6 +1102,15 @@ int selection__snapshot(const struct selection *sel, const char *root, struct sn
 			      : snapshot__take(root, ret, err);
 }
 
+static bool has_dns_fault(const struct experiment *e)
+{
+	for (size_t i = 0; i < e->n_faults; i++)
+		if (e->faults[i].types >> CHAOS_FAULT_DNS & 1)
+			return true;
+	return false;
+}
+
+/* A DNS fault would answer our own queries too, which would move the endpoint and count as hits. */
 static void find_hosts(struct selection *sel)
 {
 	_cleanup_free_ const char **names = xcalloc(sel->n + 1, sizeof(*names));
@@ -1114,7 +1123,7 @@ static void find_hosts(struct selection *sel)
 		names[n++] = sel->v[i].selector->value;
 	}
 	if (n)
-		sel->hosts = hosts__open(names, n);
+		sel->hosts = hosts__open(names, n, has_dns_fault(sel->e));
 }
 
 /* ---- maxEndpoints ---- */
