@@ -691,6 +691,14 @@ run itself <<-'END'
 END
 expect "so does the connection to an isolated machine which is its own jump host" itself .status '"complete"'
 
+on m1 ip addr add fec0::1/64 dev eth0 nodad
+on m2 ip addr add fec0::2/64 dev eth0 nodad
+check "site-local addresses work" wait_until 60 on m1 ping -qc1 -W1 fec0::2
+out=$(chaos inject partition --from ssh:m1 --to ssh:m2 -- sh -c "! ssh -F $d/ssh_config m1 ping -qc1 -W2 fec0::2")
+like "and belong to their machine" ' [1-9][0-9]* dropped' "$out"
+on m1 ip addr del fec0::1/64 dev eth0
+on m2 ip addr del fec0::2/64 dev eth0
+
 # The router resolves the address of the device, which is not that of the connection, and asks from another than the gateway.
 on m1 sysctl -qw net.ipv4.conf.all.arp_announce=2
 "${controller[@]}" sysctl -qw net.ipv4.conf.all.arp_announce=2

@@ -45,7 +45,7 @@ static bool first_address(int netns_fd, char *buf, size_t size)
 		for (size_t i = 0; i < scan.n_addrs && !found; i++) {
 			const struct addr_info *a = &scan.addrs[i];
 			bool loopback = v6 ? !a->addr[0] : a->addr[0] == 127;
-			bool link_local = v6 && a->addr[0] == 0xfe;
+			bool link_local = v6 && addr_info__is_link_local(a);
 
 			if (a->family == (v6 ? AF_INET6 : AF_INET) && !loopback && !link_local)
 				found = a;

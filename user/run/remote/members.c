@@ -11,7 +11,7 @@
 #include <string.h>
 
 /* Bounds on an inventory: the addresses of a namespace, and the namespaces of a selector. */
-enum { ADDRESSES_MAX = 256, NAMESPACES_MAX = 1024 };
+enum { ADDRESSES_MAX = 1024, NAMESPACES_MAX = 1024 };
 
 /* ---- on a machine ---- */
 
@@ -30,10 +30,9 @@ static json_t *addresses_of(int netns_fd, json_t *lengths, json_t *bridges)
 	for (int v6 = 0; v6 < 2; v6++)
 		for (size_t i = 0; i < scan.n_addrs; i++) {
 			const struct addr_info *a = &scan.addrs[i];
-			const bool local =
-				v6 ? !a->addr[0] || a->addr[0] == 0xfe : a->addr[0] == 127;
+			const struct chaos_addr addr = addr__from(a->family, a->addr);
 
-			if (a->family == (v6 ? AF_INET6 : AF_INET) && !local &&
+			if (a->family == (v6 ? AF_INET6 : AF_INET) && !addr__is_loopback(&addr) &&
 			    !addr_info__is_link_local(a) &&
 			    inet_ntop(a->family, a->addr, text, sizeof(text))) {
 				json_array_append_new(list, json_string(text));
@@ -443,6 +442,42 @@ static void add_ssh_ends(const json_t *inventory, json_t *list)
 	}
 }
 
+static int check_size(const char *machine, const json_t *list, size_t max, const char *what,
+		      struct error *err)
+{
+	if (json_array_size(list) <= max)
+		return 0;
+	return err__set(err, -E2BIG, "%s has %zu %s; expected at most %zu", machine,
+			json_array_size(list), what, max);
+}
+
+/* A fault would miss what is beyond the bounds. */
+static int check_bounds(const char *machine, const json_t *inventory, struct error *err)
+{
+	int r = check_size(machine, json_object_get(inventory, "addresses"), ADDRESSES_MAX,
+			   "addresses", err);
+	const json_t *selectors, *namespaces, *ns;
+	const char *endpoint;
+	size_t i, k;
+
+	if (r)
+		return r;
+	json_object_foreach(json_object_get(inventory, "endpoints"), endpoint, selectors)
+		json_array_foreach(selectors, i, namespaces) {
+			r = check_size(machine, namespaces, NAMESPACES_MAX,
+				       "network namespaces in one selector", err);
+			if (r)
+				return r;
+			json_array_foreach(namespaces, k, ns) {
+				r = check_size(machine, json_object_get(ns, "addresses"),
+					       ADDRESSES_MAX, "addresses in one namespace", err);
+				if (r)
+					return r;
+			}
+		}
+	return 0;
+}
+
 int members__combine(const struct experiment *e, const json_t *inventories, json_t **ret,
 		     struct error *err)
 {
@@ -451,6 +486,12 @@ int members__combine(const struct experiment *e, const json_t *inventories, json
 	const char *machine;
 	json_t *inventory;
 
+	json_object_foreach((json_t *)inventories, machine, inventory) {
+		int r = check_bounds(machine, inventory, err);
+
+		if (r)
+			return r;
+	}
 	claim_all_addresses(&c);
 	for (size_t i = 0; i < e->n_endpoints; i++) {
 		int r = add_endpoint(&c, &e->endpoints[i], endpoints, err);

@@ -103,6 +103,13 @@ static void test_shared_addresses_identify_no_machine(void **state)
 	a = json_array_get(json_object_get(a, "pods"), 0);
 	assert_string_equal(json__text(a, "place", ""), "a");
 	assert_true(json_equal(json_object_get(a, "ips"), expected));
+
+	/* None is left out silently. */
+	for (int i = 0; i < 1023; i++)
+		json_array_append_new(json_object_get(json_object_get(distinct, "m2"), "addresses"),
+				      json_sprintf("10.2.%d.%d", i / 256, i % 256));
+	assert_int_equal(members__combine(e, distinct, &members, &err), -E2BIG);
+	assert_string_equal(err.msg, "m2 has 1025 addresses; expected at most 1024");
 }
 
 static void test_a_container_in_the_subnet_of_the_machines(void **state)
