@@ -177,7 +177,7 @@ spec:
                       host:
                         minLength: 1
                         type: string
-                        description: "Addresses of a DNS name, which is re-resolved during the run."
+                        description: "Addresses of a DNS name, which is re-resolved during the run unless that has a `dns` fault."
                       interface:
                         minLength: 1
                         type: string
@@ -384,7 +384,7 @@ spec:
                           host:
                             minLength: 1
                             type: string
-                            description: "Addresses of a DNS name, which is re-resolved during the run."
+                            description: "Addresses of a DNS name, which is re-resolved during the run unless that has a `dns` fault."
                           interface:
                             minLength: 1
                             type: string
@@ -3680,7 +3680,7 @@ spec:
                           identity:
                             minLength: 1
                             type: string
-                            description: "With lease and kafka: the node's identity in the system."
+                            description: "With lease: the node's identity in the system. With kafka: its node.id, a number."
                           lease:
                             minLength: 1
                             type: string

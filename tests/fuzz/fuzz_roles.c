@@ -77,9 +77,8 @@ static void try_text(const char *text)
 
 static void try_kafka(const uint8_t *data, size_t size)
 {
-	bool has_quorum;
 
-	kafka__versions(data, size, 7, &has_quorum);
+	kafka__versions(data, size, 7, &(struct kafka_apis){0});
 	TRY(kafka__quorum(data, size, 7, -1, &s));
 	TRY(kafka__quorum(data, size, 7, 2, &s));
 	TRY(kafka__metadata(data, size, 7, 1, &s));

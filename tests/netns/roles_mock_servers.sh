@@ -30,7 +30,7 @@ for n in 1 2 3; do
 		-p "kafka,b$n,127.0.0.2$n,9092,identity=$n")
 done
 for n in 1 2; do probes+=(-p "lease,l$n,127.0.0.31,0,lease=kube-system/controller"); done
-probes+=(-p "lease,none,127.0.0.31,0,lease=kube-system/other")
+probes+=(-p "kafka,anonymous,127.0.0.22,9092" -p "lease,none,127.0.0.31,0,lease=kube-system/other")
 rec_up "${probes[@]}"
 is "probes start" 0 $?
 
@@ -84,6 +84,7 @@ check "with permission its term is seen" wait_until 60 role_is c3 6 epoch
 # ---- Kafka ----
 
 only k1 k2 k3
+check "a broker cannot tell without \`identity\`" wait_until 60 has_error anonymous "broker's port"
 is "in its epoch" 7 "$(role k1 epoch)"
 check "the other controllers are followers" wait_until 60 role_is k2 follower
 check "with either kind of response" wait_until 60 role_is k3 follower

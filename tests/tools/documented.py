@@ -124,7 +124,8 @@ class Kafka(socketserver.BaseRequestHandler):
         key, version, number, name = struct.unpack(">hhih", request[:10])
         rest = request[10 + name:]
         if (key, version) == (18, 0) and not rest:
-            return struct.pack(">ihi", number, 0, 2) + struct.pack(">hhhhhh", 18, 0, 3, 55, 0, 1)
+            keys = [18, 55] + [0] * (self.server.server_address[1] == 9092)  # only a broker has Produce
+            return struct.pack(">ihi", number, 0, len(keys)) + b"".join(struct.pack(">hhh", k, 0, 1) for k in keys)
         # Tags of the header; one topic, its name; one partition, 0; tags of partition, topic, request.
         topic = b"\x13__cluster_metadata"
         if (key, version) != (55, 0) or rest != b"\0\2" + topic + b"\2\0\0\0\0\0\0\0":

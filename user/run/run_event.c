@@ -366,7 +366,8 @@ static bool is_unrelated(const struct experiment *e, const struct workload *w,
 
 	if (strcmp(w->system, role->system) != 0)
 		return false;
-	if (uses_other_topic(w, role))
+	/* A quorum queue has a leader of its own, like a topic. */
+	if (uses_other_topic(w, role) || !strcmp(w->login.queue_type ?: "", "quorum"))
 		return true;
 	for (size_t i = 0; i < e->n_roles; i++)
 		if (agreement(w, &e->roles[i]) > own)

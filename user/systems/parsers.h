@@ -75,11 +75,12 @@ void lease__evaluate(const struct lease_view *v, struct lease_watch *w, const ch
 #define KAFKA_REQUEST_MAX (128 + TOPIC_NAME_MAX)
 size_t kafka__versions_request(uint8_t *buf, int32_t id);
 size_t kafka__quorum_request(uint8_t *buf, int32_t id);
-/*
- * Parse the ApiVersions response @p, without its length prefix. @ret_has_quorum says whether the
- * server supports DescribeQuorum version 0. Returns 0 or -EPROTO.
- */
-int kafka__versions(const uint8_t *p, size_t len, int32_t id, bool *ret_has_quorum);
+struct kafka_apis {
+	bool describe_quorum; /* in version 0 */
+	bool produce;	      /* so it is the listener of a broker */
+};
+/* Parse the ApiVersions response @p, without its length prefix. Returns 0 or -EPROTO. */
+int kafka__versions(const uint8_t *p, size_t len, int32_t id, struct kafka_apis *ret);
 /*
  * Parse a DescribeQuorum response. @identity is the id of this node, or -1 if only the leader
  * responds successfully, as on a controller listener.

@@ -488,7 +488,7 @@ static void test_kafka(void **state)
 					   0, 0, 0, 0, 11, 0, 55, 0, 0, 0, 1};
 	uint8_t request[KAFKA_REQUEST_MAX], copy[sizeof(quorum)];
 	struct sample s = FRESH;
-	bool has = false;
+	struct kafka_apis has = {0};
 	size_t n = kafka__quorum_request(request, 7);
 
 	(void)state;
@@ -498,7 +498,7 @@ static void test_kafka(void **state)
 	n = kafka__versions_request(request, 1);
 	assert_int_equal(n, 4 + request[3]);
 	assert_int_equal(0, kafka__versions(versions, sizeof(versions), 3, &has));
-	assert_true(has);
+	assert_true(has.describe_quorum && has.produce);
 	assert_int_equal(-EPROTO, kafka__versions(versions, sizeof(versions), 4, &has));
 	for (size_t i = 0; i < sizeof(versions); i++)
 		assert_int_equal(-EPROTO, kafka__versions(versions, i, 3, &has));

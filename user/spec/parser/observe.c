@@ -163,7 +163,7 @@ static const struct option_def role_options[] = {
 	      .value_type = OPTION_STRING, .help = "Database to log in to."),
 	FIELD("identity", CUSTOM, probe_spec, config.identity, .parse = role_identity,
 	      .value_type = OPTION_STRING, .example = "\"${node}\"",
-	      .help = "With lease and kafka: the node's identity in the system."),
+	      .help = "With lease: the node's identity in the system. With kafka: its node.id, a number."),
 	FIELD("lease", CUSTOM, probe_spec, config.lease, .parse = role_lease,
 	      .value_type = OPTION_STRING, .example = "kube-system/kube-scheduler",
 	      .help = "With lease: the Lease object, as NAMESPACE/NAME."),

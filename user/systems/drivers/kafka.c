@@ -31,7 +31,7 @@
 /* A broker applies a new epoch to its metadata a moment before it does to its replicas. */
 #define EPOCH_RETRY_NS (10 * NS_PER_MS)
 
-enum { LIST_OFFSETS = 2, METADATA = 3, DESCRIBE_QUORUM = 55 };
+enum { PRODUCE = 0, LIST_OFFSETS = 2, METADATA = 3, DESCRIBE_QUORUM = 55 };
 enum { CONSUMER_REPLICA_ID = -1, DEBUGGING_REPLICA_ID = -2 };
 enum {
 	UNKNOWN_TOPIC_OR_PARTITION = 3,
@@ -196,12 +196,12 @@ static void skip_tags(struct kafka_reader *in)
 	}
 }
 
-int kafka__versions(const uint8_t *p, size_t len, int32_t id, bool *ret_has_quorum)
+int kafka__versions(const uint8_t *p, size_t len, int32_t id, struct kafka_apis *ret)
 {
 	struct kafka_reader in = {.at = p, .left = len};
 	int32_t correlation_id = get32(&in), n;
 	int16_t error = get16(&in);
-	bool has_describe_quorum = false;
+	struct kafka_apis apis = {0};
 
 	n = get32(&in);
 	if (in.bad || correlation_id != id || error || n < 0 || (size_t)n > in.left / 6)
@@ -210,9 +210,10 @@ int kafka__versions(const uint8_t *p, size_t len, int32_t id, bool *ret_has_quor
 		int16_t key = get16(&in), lo = get16(&in);
 
 		get16(&in);
-		has_describe_quorum |= key == DESCRIBE_QUORUM && lo == 0;
+		apis.describe_quorum |= key == DESCRIBE_QUORUM && lo == 0;
+		apis.produce |= key == PRODUCE;
 	}
-	*ret_has_quorum = has_describe_quorum;
+	*ret = apis;
 	return 0;
 }
 
@@ -384,6 +385,7 @@ struct kafka_probe {
 	struct role_probe role;
 	int64_t identity; /* -1 = none */
 	struct conn conn;
+	struct kafka_apis apis; /* of @conn */
 	int32_t id;
 	uint8_t response[RESPONSE_MAX];
 };
@@ -478,15 +480,13 @@ static int authenticate(struct kafka_probe *p, int64_t deadline_ns)
 	return exchange_sasl(p, SASL_AUTHENTICATE, 0, message, n, 4, deadline_ns);
 }
 
-/* Connect if necessary. @ret_has_quorum says whether the server supports DescribeQuorum. */
-static int ensure_connected(struct kafka_probe *p, int64_t deadline_ns, bool *ret_has_quorum)
+static int ensure_connected(struct kafka_probe *p, int64_t deadline_ns)
 {
 	const struct probe_config *c = p->role.config;
 	uint8_t request[KAFKA_REQUEST_MAX];
 	size_t len;
 	int r;
 
-	*ret_has_quorum = true;
 	if (conn__is_idle(&p->conn))
 		return 0;
 	r = conn__open(&p->conn, c->ip, c->port, &c->tls, deadline_ns);
@@ -499,7 +499,7 @@ static int ensure_connected(struct kafka_probe *p, int64_t deadline_ns, bool *re
 	r = exchange(p, request, kafka__versions_request(request, p->id), deadline_ns, &len);
 	if (r)
 		return r;
-	return kafka__versions(p->response, len, p->id, ret_has_quorum);
+	return kafka__versions(p->response, len, p->id, &p->apis);
 }
 
 static int query_quorum(struct kafka_probe *p, int64_t deadline_ns, struct sample *s)
@@ -558,15 +558,18 @@ static int query_topic(struct kafka_probe *p, int64_t deadline_ns, struct sample
 static void kafka_query(void *state, int64_t deadline_ns, struct sample *s)
 {
 	struct kafka_probe *p = state;
-	bool has_describe_quorum;
 	int r;
 
 	/* Each request has a different id. It wraps before it would be negative. */
 	p->id &= INT32_MAX >> 1;
-	r = ensure_connected(p, deadline_ns, &has_describe_quorum);
+	r = ensure_connected(p, deadline_ns);
 	if (!r && p->role.config->topic)
 		r = query_topic(p, deadline_ns, s);
-	else if (!r && has_describe_quorum)
+	else if (!r && p->apis.describe_quorum && p->apis.produce && p->identity < 0)
+		sample__error(
+			s,
+			"this is a broker's port; expected the controller listener, `identity` or `topic`");
+	else if (!r && p->apis.describe_quorum)
 		r = query_quorum(p, deadline_ns, s);
 	else if (!r)
 		sample__error(
