@@ -33,6 +33,16 @@ spec:
         register:
           write: {send: 'set ${workload}:${key} ${value}\r\n', ok: '^\+OK'}
           read: {send: 'get ${workload}:${key}\r\n', ok: '^([0-9]+)$', none: '^\$-1'}
+    - name: wordy                             # Its patterns are single words, or have groups, and capture nothing.
+      workload:
+        tcp: 6379
+        register:
+          write: {send: 'set ${workload}:${key} ${value}\r\n', ok: OK}
+          read: {send: 'get ${workload}:${key}\r\n', ok: '^([0-9]+)$', none: '^\$-1'}
+        set:
+          add: {send: 'sadd ${workload} ${value}\r\n', ok: '^(.)[01]'}
+          read: {send: 'eval "return redis.call(''sismember'', KEYS[1], ${value}) == 1 and {ok=''yes''}" 1 ${workload}\r\n', ok: 'yes', none: '^\$-1'}
+          list: {send: 'smembers ${workload}\r\necho end\r\n', value: '^([0-9]+)$', ok: ^end}
     - name: bank
       workload:
         setup: redis-cli -h ${master.ip} mset ${workload}:0 1 ${workload}:1 1
@@ -60,6 +70,8 @@ spec:
       - {name: session, system: redis, check: session, $clients}
       - {name: session-replica, system: redis, check: session, read_from: replica, $clients}
       - {name: session-described, system: described, check: session, $clients}
+      - {name: words, system: wordy, check: register, $clients}
+      - {name: words-set, system: wordy, check: set, reads: 30%, $clients}
       - {name: bank, system: bank, check: bank, accounts: 2, balance: 1, endpoints: slow, target: master, clients: 3, mode: closed, think: 1ms, timeout: 20s}
       - {name: bank-serial, system: bank, check: bank, accounts: 2, balance: 1, $one}
       - {name: lock-alone, system: redis, check: lock, $one}
@@ -78,6 +90,10 @@ result()
 result session '^pass: no client read a value older .* on 3 keys'
 result session-described '^pass: no client read a value older .* on 3 keys'
 result session-replica '^fail: read of session-replica/. by client . on node client .*\(read your writes\)'
+is "groups in the pattern of a write are no value" '["ok"]' \
+	"$(jq -cs 'map(select(.type == "op" and .workload == "words").outcome) | unique' "$tmp/run/events.jsonl")"
+is "nor is a word the element of a set" true \
+	"$(jq -s 'any(.type == "op" and .workload == "words-set" and .found)' "$tmp/run/events.jsonl")"
 result bank '^pass: the total was 2 in'
 result bank-leaky '^fail: the accounts of bank-leaky had a total of [0-9]+, not 2, in a read at .* by client . on node client$'
 result bank-serial '^unknown: no two transfers overlapped'

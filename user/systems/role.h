@@ -120,6 +120,8 @@ struct role_ops {
 	bool queries_server;
 	/* One leader may follow another in the same epoch. Otherwise epochs are terms, as in Raft. */
 	bool shares_epochs;
+	/* The system whose servers have these roles, if they are not those of its own store. */
+	const char *database;
 	bool only_monitors; /* it reports who leads another service, and never leads itself */
 	/* Its packets are captured as well, as for VRRP; see observe/traffic/vrrp_monitor.h. */
 	bool captures_packets;

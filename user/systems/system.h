@@ -54,6 +54,11 @@ extern const size_t n_systems;
 
 bool system__routes(const char *name);		     /* see store_ops.routes */
 const struct system *system__find(const char *name); /* NULL if it is not built in */
+/*
+ * Returns the built-in database whose data the roles or the workloads of @name are about, or NULL if
+ * that may be any, as with a virtual address, HTTP or a custom system.
+ */
+const char *system__database(const char *name);
 /* See role_ops.only_monitors. */
 static inline bool system__only_monitors(const char *name)
 {

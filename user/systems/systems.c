@@ -250,6 +250,15 @@ struct response store__list(struct store *s, int64_t deadline_ns, struct values 
 	return resp;
 }
 
+const char *system__database(const char *name)
+{
+	const struct system *s = system__find(name);
+
+	if (!s || s == &system_custom)
+		return NULL;
+	return s->role.database ?: s->store && !s->store->only_requests ? s->name : NULL;
+}
+
 bool system__routes(const char *name)
 {
 	const struct system *s = system__find(name);

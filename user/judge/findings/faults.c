@@ -53,7 +53,8 @@ static void describe_action(struct finding *f, const struct history_fault *x,
 {
 	const char *newline = a->output ? strrchr(a->output, '\n') : NULL;
 
-	finding__add(f, "Action %s: `%.200s` ran in %s from %s to %s and %s%s", x->name, a->command,
+	finding__add(f, "Action %s: `%.200s%s` ran in %s from %s to %s and %s%s", x->name,
+		     a->command, strlen(a->command) > 200 ? "..." : "",
 		     history__node(f->h, a->node), as_time(a->ran.start_ns).v,
 		     as_time(a->ran.end_ns).v, a->error ? "failed: " : "succeeded", a->error ?: "");
 	if (a->output && *a->output)

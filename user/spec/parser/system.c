@@ -178,7 +178,7 @@ struct operation_spec {
 
 static const struct operation_spec actions[] = {
 	{"set", "add", RESULT_NONE, NULL},
-	{"set", "read", RESULT_NONE, NULL},
+	{"set", "read", RESULT_OPTIONAL, NULL},
 	{"set", "list", RESULT_LIST, "a value"},
 	{"register", "read", RESULT_VALUE, "the value"},
 	{"register", "write", RESULT_NONE, NULL},
@@ -186,7 +186,7 @@ static const struct operation_spec actions[] = {
 	{"cas", "cas", RESULT_NONE, NULL},
 	{"cas", "create", RESULT_NONE, NULL},
 	{"counter", "read", RESULT_VALUE, "the count"},
-	{"counter", "inc", RESULT_NONE, NULL},
+	{"counter", "inc", RESULT_OPTIONAL, NULL},
 	{"queue", "push", RESULT_NONE, NULL},
 	{"queue", "pop", RESULT_VALUE, "the value"},
 	{"queue", "list", RESULT_LIST, "a value"},
@@ -204,8 +204,8 @@ static bool has_variable_group(const char *pattern)
 
 	for (const char *c = pattern; *c; c += *c == '\\' && c[1] ? 2 : 1) {
 		depth += (*c == '(') - (*c == ')');
-		if (depth > 0 &&
-		    (*c == '[' || *c == '.' || (*c == '\\' && isalpha((unsigned char)c[1]))))
+		if (depth > 0 && (*c == '[' || *c == '.' || !strncmp(c, "${", 2) ||
+				  (*c == '\\' && isalpha((unsigned char)c[1]))))
 			return true;
 	}
 	return false;
@@ -225,8 +225,10 @@ static void read_patterns(struct reader *r, const struct yaml_node *n,
 			parse_pattern(r, p, true, groups, a->captures ?: "the value",
 				      &x->patterns[i]);
 	}
-	x->no_value = a->result == RESULT_OPTIONAL && !value &&
-		      !has_variable_group(x->patterns[CUSTOM_OK] ?: "");
+	/* This is decided before parse_match_as_value() adds groups of its own. */
+	x->no_value =
+		a->result == RESULT_NONE || (a->result == RESULT_OPTIONAL && !value &&
+					     !has_variable_group(x->patterns[CUSTOM_OK] ?: ""));
 	if (a->result >= RESULT_VALUE && !value &&
 	    (a->result == RESULT_LIST || !x->patterns[CUSTOM_OK]))
 		reader__error(r, n->pos, "%s of %s needs `value`, a pattern with (...) around %s",

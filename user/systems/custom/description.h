@@ -72,7 +72,7 @@ struct custom_exchange {
 	struct sql_server sql;
 	char *comparison; /* health probes: for the numbers in the response, as "== 0"; or NULL */
 	char *missing_targets; /* PromQL: the URL of a query for those that the result lacks; or NULL */
-	bool no_value;	       /* the operation could return a value, but no pattern captures one */
+	bool no_value;	       /* the operation returns no value, or no pattern captures one */
 	bool ok_is_number;     /* the pattern `ok` stands for one number */
 	bool ok_is_boolean; /* for true or false */
 	bool has_statuses;  /* VIA_HTTP: @statuses are a success, not 200..299 */

@@ -77,25 +77,6 @@ static const struct custom_exchange *prepare(struct custom_store *s, const struc
 	return x;
 }
 
-/* Return whether the patterns of @x extract a value. */
-static bool extracts_value(const struct custom_exchange *x)
-{
-	return x->patterns[CUSTOM_VALUE] ||
-	       (x->patterns[CUSTOM_OK] && strchr(x->patterns[CUSTOM_OK], '('));
-}
-
-/*
- * In the read of a set, a group of `ok` that has only literal text, as (true|1) does, cannot stand for
- * any element. It lists the responses that mean yes.
- */
-static bool captures_element(const struct custom_exchange *x, const struct match_result *match)
-{
-	const char *group = strchr(x->patterns[CUSTOM_OK] ?: "", '(');
-
-	return x->patterns[CUSTOM_VALUE] || ((match->has_value || match->bad_value) && group &&
-					     strchr("[.\\$", group[strcspn(group, "[.\\$)")]));
-}
-
 /* A sum of balances in floating point is off by less than this. */
 #define ROUNDING_ERROR 1e-6
 
@@ -130,13 +111,15 @@ static void custom_execute(void *store, const struct request *rq, struct respons
 		if (rq->object == OBJECT_LOCK || rq->object == OBJECT_BANK ||
 		    rq->object == OBJECT_CAS || rq->object == OBJECT_COUNTER)
 			resp->cause = CAUSE_CONFLICT;
+	} else if (rq->object == OBJECT_SET) {
+		/* An optional group of `ok` that is empty names no other element. */
+		const bool captures = !x->no_value && (x->patterns[CUSTOM_VALUE] ||
+						       match.has_value || match.bad_value);
+
+		resp->found = !none && (!captures || (match.has_value && match.value == rq->value));
 	} else if (x->no_value) {
 		resp->token = NO_VALUE;
-	} else if (rq->object == OBJECT_SET) {
-		resp->found = !none && (!captures_element(x, &match) ||
-					(match.has_value && match.value == rq->value));
-	} else if (!none && extracts_value(x) && match.bad_value &&
-		   (match.sums || !match.has_value)) {
+	} else if (!none && match.bad_value && (match.sums || !match.has_value)) {
 		response__fail(resp, OUTCOME_UNKNOWN,
 			       rq->action == ACTION_READ ? CAUSE_INVALID_VALUE
 							 : CAUSE_WRONG_RESPONSE,

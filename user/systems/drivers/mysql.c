@@ -320,6 +320,7 @@ static void galera_query(void *state, int64_t deadline_ns, struct sample *s)
 
 const struct system system_galera = {
 	.name = "galera",
+	.role.database = "mysql",
 	.role.help =
 		"The leader is the first node of each Primary component, so two leaders mean two Primary components. The epoch is wsrep_cluster_conf_id.",
 	.role.port = 3306,

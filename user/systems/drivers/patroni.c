@@ -59,6 +59,7 @@ static void patroni_query(void *state, int64_t deadline_ns, struct sample *s)
 
 const struct system system_patroni = {
 	.name = "patroni",
+	.role.database = "postgres",
 	.role.help =
 		"The leader is the member that holds the leader lock. PostgreSQL itself may disagree, so probe both. The epoch is the timeline.",
 	.role.port = 8008,

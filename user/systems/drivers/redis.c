@@ -139,6 +139,7 @@ const struct system system_redis = {
 
 const struct system system_sentinel = {
 	.name = "sentinel",
+	.role.database = "redis",
 	.role.help =
 		"A Sentinel never claims leadership: it reports which server it considers the master of `master_name`. The epoch is the configuration epoch.",
 	.role.port = 26379,

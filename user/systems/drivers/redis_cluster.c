@@ -163,6 +163,7 @@ static void cluster_query(void *state, int64_t deadline_ns, struct sample *s)
 
 const struct system system_redis_cluster = {
 	.name = "redis-cluster",
+	.role.database = "redis",
 	.role.help =
 		"The leader is the master that serves `slot`. The epoch is the slot's configuration epoch.",
 	.role.port = 6379,

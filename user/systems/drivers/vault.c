@@ -53,6 +53,7 @@ static void vault_query(void *state, int64_t deadline_ns, struct sample *s)
 
 const struct system system_vault = {
 	.name = "vault",
+	.role.database = "vault",
 	.role.help = "The leader is the active node. There is no epoch.",
 	.role.port = 8200,
 	.role.size = sizeof(struct http_probe),

@@ -344,7 +344,7 @@ static json_t *two_leaders_and_named_writes(const char *second)
 	ev__run(&e, (struct ev_run){
 			    .faults = "",
 			    .resources = THREE_ROLES,
-			    .workloads = "{\"name\":\"set\",\"system\":\"kafka\",\"check\":\"set\","
+			    .workloads = "{\"name\":\"set\",\"system\":\"mine\",\"check\":\"set\","
 					 "\"nodes\":[\"n3\"],\"clients\":1,\"routes\":true,"
 					 "\"timeout_ns\":1000000000}"});
 	for (long long ns = 0; ns < 5000000000; ns += 20000000)

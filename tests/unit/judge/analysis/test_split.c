@@ -573,6 +573,11 @@ static void only_writes_to_the_resource_count(void **state)
 	assert_int_equal(level_with_pops(QUEUE(""), "7"), 3);
 	assert_int_equal(level_with_pops(QUEUE(""), "null"), 1);
 	assert_int_equal(level_with_pops(QUEUE(",\"unrelated\":[\"db\"]"), "7"), 1);
+#define OF(system) \
+	"{\"name\":\"q\",\"system\":\"" system "\",\"check\":\"queue\",\"nodes\":[\"n1\",\"n2\"]}"
+	/* The user's own service may keep its data in etcd, and Redis does not. */
+	assert_int_equal(level_with_pops(OF("mine"), "7"), 3);
+	assert_int_equal(level_with_pops(OF("redis"), "7"), 1);
 }
 
 /* Both n1 and n2 claim a resource with @keys, and acknowledge a write to a partition. */

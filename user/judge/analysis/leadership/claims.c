@@ -39,7 +39,11 @@
 bool resource__serves(const struct history *h, size_t w, size_t r)
 {
 	const char *system = h->workloads[w].system;
+	const char *of_data = system__database(system),
+		   *of_roles = system__database(h->resources[r].system);
 
+	if (of_data && of_roles && strcmp(of_data, of_roles) != 0)
+		return false;
 	for (size_t i = 0; i < h->workloads[w].unrelated.n; i++)
 		if (!strcmp(h->workloads[w].unrelated.v[i], h->resources[r].name))
 			return false;
@@ -47,7 +51,7 @@ bool resource__serves(const struct history *h, size_t w, size_t r)
 		return true;
 	/*
 	 * Roles and data may belong to different systems, as with Patroni and PostgreSQL. A
-	 * workload whose system has no resource of its own therefore counts for every resource.
+	 * workload whose system has no resource of its own therefore counts for the others.
 	 */
 	for (size_t i = 0; i < h->n_resources; i++)
 		if (!strcmp(system, h->resources[i].system))
