@@ -147,6 +147,7 @@ struct history_workload {
 	struct history_names unrelated; /* the resources of its system that it does not use */
 	bool is_set;	    /* the check is `set`, or `log`, whose producers add to a set */
 	bool routes;	    /* a client may send to another server than its own or its target */
+	bool names_servers; /* an operation has a `server` */
 	int via;	    /* with @routes: the node that all requests name, or -1 */
 	bool writes;	    /* its HTTP requests have a method that may change the state */
 	const char *method; /* of those requests, or NULL */

@@ -14,6 +14,7 @@
 #include "record/reader/attempts.h"
 #include "record/reader/event_parser.h"
 #include "record/reader/legacy.h"
+#include "record/reader/proxies.h"
 
 #include <limits.h>
 #include <netinet/in.h>
@@ -840,6 +841,8 @@ static void parse_op(struct event_parser *ep, struct history *h, const json_t *o
 		x.kind = OP_READ;
 	x.error = event__string(ep, o, "error");
 	x.server = event__string(ep, o, "server");
+	if (x.server && (size_t)x.workload < h->n_workloads)
+		h->workloads[x.workload].names_servers = true;
 	x.has_partition = event__has(ep, o, "partition");
 	x.partition = event__int_or_zero(ep, o, "partition");
 	if (x.outcome != OP_OK)
@@ -1385,6 +1388,7 @@ int history_reader__finish(struct history_reader *x, struct history **ret, struc
 	attribute_exits(h);
 	sort_all(h);
 	derive_fault_windows(h);
+	proxies__find(h);
 	h->ops.dir = NULL; /* the reader frees this string, and no more operations are added */
 	*ret = TAKE_PTR(x->h);
 	return 0;

@@ -385,6 +385,35 @@ static void writes_that_name_one_leader_leave_no_doubt(void **state)
 	}
 }
 
+/* n1 and n2 both claim. The clients connect to their own node, but on n1, n2 may respond. */
+static void a_proxy_on_a_leader_is_not_that_leader(void **state)
+{
+	(void)state;
+	for (int at_n1 = 1; at_n1 <= 2; at_n1++) {
+		_cleanup_json_ json_t *s = NULL;
+		struct ev_record e;
+
+		ev__run(&e, (struct ev_run){.faults = ""});
+		for (long long ns = 0; ns < 5000000000; ns += 20000000)
+			for (int n = 1; n <= 2; n++)
+				ev__line(
+					&e,
+					"{\"t_ns\":%lld,\"type\":\"role\",\"resource\":\"db\",\"node\":\"n%d\","
+					"\"send_ns\":%lld,\"recv_ns\":%lld,\"role\":\"leader\",\"claim\":true,"
+					"\"epoch\":%d,\"leader\":\"%d\"}",
+					ns + 1000, n, ns, ns + 1000, n, n);
+		for (int n = 1; n <= 2; n++)
+			ev__line(
+				&e,
+				"{\"t_ns\":1000001000,\"type\":\"op\",\"workload\":\"set\",\"client\":%d,\"node\":\"n%d\","
+				"\"op\":\"add\",\"value\":%d,\"intended_ns\":1000000000,\"invoke_ns\":1000000000,"
+				"\"return_ns\":1000001000,\"outcome\":\"ok\",\"server\":\"%d\"}",
+				n - 1, n, n, n == 1 ? at_n1 : 2);
+		s = ev__complete(&e, 5000);
+		assert_string_at(s, "split_brain.level", at_n1 == 1 ? "L3" : "L1");
+	}
+}
+
 /* n1 steps down late, and n3 is not sampled for 2 s or until the end. */
 static void a_gap_that_ends_hides_no_shared_epoch(void **state)
 {
@@ -459,6 +488,7 @@ int main(void)
 		cmocka_unit_test(a_follower_forwards_to_the_leader_of_its_epoch),
 		cmocka_unit_test(writes_of_an_unknown_leader_after_the_heal_give_a_bound),
 		cmocka_unit_test(writes_that_name_one_leader_leave_no_doubt),
+		cmocka_unit_test(a_proxy_on_a_leader_is_not_that_leader),
 		cmocka_unit_test(a_gap_that_ends_hides_no_shared_epoch),
 		cmocka_unit_test(an_untested_overlap_proves_no_upper_limit),
 		cmocka_unit_test(failing_probes_are_a_lost_source),
