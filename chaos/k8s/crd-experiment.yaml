@@ -666,7 +666,7 @@ spec:
                               ready:
                                 minLength: 1
                                 type: string
-                                description: "Regular expression for the line that signals readiness. Needed for a program that starts slowly: the run begins when the programs of the clients have printed it, and after a restart, the timeout of a request counts from then."
+                                description: "Regular expression for the line that signals readiness. Needed for a program that starts slowly: the run begins when the programs of all clients have printed it, also of those that an open workload may add. After a restart, the timeout of a request counts from then."
                             required: [command]
                             minLength: 1
                             x-kubernetes-preserve-unknown-fields: true
@@ -682,7 +682,7 @@ spec:
                               ready:
                                 minLength: 1
                                 type: string
-                                description: "Regular expression for the line that signals readiness. Needed for a program that starts slowly: the run begins when the programs of the clients have printed it, and after a restart, the timeout of a request counts from then."
+                                description: "Regular expression for the line that signals readiness. Needed for a program that starts slowly: the run begins when the programs of all clients have printed it, also of those that an open workload may add. After a restart, the timeout of a request counts from then."
                             required: [port]
                             minimum: 1
                             maximum: 65535

@@ -122,7 +122,7 @@ is "a client that was added during a fault releases its lock afterwards" true \
 	"$(jq -s 'any(.type == "op" and .op == "acquire" and .outcome == "ok" and .invoke_ns > 6e9)' "$tmp/added/events.jsonl")" ||
 	diag "$(cat "$tmp/out")"
 
-# `slow` needs longer to start than the timeout. `once` exits after each response, and its start and response together do.
+# `slow` needs longer to start than the timeout, and a second client. `once` exits after each response, and its start and response together do.
 cat >"$tmp/programs.yaml" <<'END'
 apiVersion: netchaos.dev/v1alpha1
 kind: Experiment
@@ -132,7 +132,7 @@ spec:
   systems:
     - name: slow
       workload:
-        session: {command: "sleep 5; echo READY; exec cat", sh: true, ready: ^READY}
+        session: {command: "sleep 5; echo READY; while read -r q; do sleep 0.3; echo OK; done", sh: true, ready: ^READY}
         request: &request {send: 'OK\n', ok: ^OK}
     - name: once
       workload:
@@ -140,7 +140,7 @@ spec:
         request: *request
   observe:
     workloads:
-      - {name: slow, system: slow, check: none, endpoints: client, clients: 3, mode: closed, think: 500ms, timeout: 4s}
+      - {name: slow, system: slow, check: none, endpoints: client, rate: 5/s, timeout: 4s}
       - {name: once, system: once, check: none, endpoints: client, clients: 1, mode: closed, think: 500ms, timeout: 4s}
 END
 "$CHAOS" run "$tmp/programs.yaml" --out "$tmp/programs" >"$tmp/out" 2>&1

@@ -109,10 +109,11 @@ static void open_stores(struct load_client *c)
 
 void clients__start_programs(struct load *l, struct load_worker *p)
 {
-	_cleanup_free_ struct store **starting = xcalloc(2 * l->cfg.w.clients, sizeof(*starting));
+	_cleanup_free_ struct store **starting =
+		xcalloc(2 * (size_t)l->early_clients, sizeof(*starting));
 	size_t n = 0;
 
-	for (size_t i = load__first_client(l, p); i < l->cfg.w.clients; i += l->n_instances) {
+	for (size_t i = load__first_client(l, p); i < l->early_clients; i += l->n_instances) {
 		open_stores(&l->clients[i]);
 		starting[n++] = l->clients[i].store;
 		if (l->clients[i].aux_store)
@@ -138,7 +139,7 @@ static void add_thread(struct dispatcher *d)
 	int r;
 
 	*t = (struct client_thread){.dispatcher = d, .c = c};
-	if (!c->load->starts_early || d->n_threads > d->pool.initial)
+	if ((unsigned int)c->index >= c->load->early_clients)
 		open_stores(c);
 	sem_init(&t->assigned, 0, 0);
 	r = pthread_create(&t->thread, NULL, client_run, t);

@@ -6,7 +6,7 @@
 struct load;
 struct load_worker;
 
-/* Open the stores of the initial clients of @p, and wait until their programs are ready. */
+/* Open the stores of the early clients of @p, and wait until their programs are ready. */
 void clients__start_programs(struct load *l, struct load_worker *p);
 /* Run the clients of @p until it is told to stop. */
 void clients__run(struct load *l, struct load_worker *p);

@@ -218,7 +218,7 @@ static void run_clients(void *arg)
 {
 	struct load_worker *p = arg;
 
-	if (p->load->starts_early)
+	if (p->load->early_clients)
 		clients__start_programs(p->load, p);
 	if (!await_start(p->load, p))
 		return;
@@ -283,6 +283,21 @@ static bool awaits_programs(const struct load *l)
 	return false;
 }
 
+/*
+ * A program with `ready` starts too slowly to be added when a request needs it. Each request has its
+ * client for at most the timeout, which bounds how many are needed.
+ */
+static unsigned int count_early_clients(const struct load *l)
+{
+	const struct workload *w = &l->cfg.w;
+	const double needed =
+		w->rate_per_s * (double)w->timeout_ns / NS_PER_S + (double)l->n_instances;
+
+	if (!l->cfg.custom->ready || needed < w->clients)
+		return w->clients;
+	return needed < w->max_clients ? (unsigned int)needed : w->max_clients;
+}
+
 int load__start_programs(struct load *l, struct journal *journal, struct error *err)
 {
 	const int64_t until_ns = clock__now() + SESSION_START_NS + NS_PER_S;
@@ -290,7 +305,7 @@ int load__start_programs(struct load *l, struct journal *journal, struct error *
 
 	if (!l->cfg.ready_by_ns || !l->cfg.custom || !l->cfg.custom->session || l->unresponsive)
 		return 0;
-	l->starts_early = true;
+	l->early_clients = count_early_clients(l);
 	r = start_workers(l, journal, err);
 	while (!r && awaits_programs(l) && clock__now() < until_ns &&
 	       !(l->cfg.stop && *l->cfg.stop))
@@ -301,12 +316,12 @@ int load__start_programs(struct load *l, struct journal *journal, struct error *
 int load__start(struct load *l, struct journal *journal, struct error *err)
 {
 	const int64_t from_ns = (journal ? journal__t0(journal) : clock__now()) + l->cfg.w.at_ns;
-	const int r = l->starts_early ? 0 : start_workers(l, journal, err);
+	const int r = l->early_clients ? 0 : start_workers(l, journal, err);
 	int64_t ready_ns;
 
 	if (r)
 		return r;
-	l->starts_early = false;
+	l->early_clients = 0;
 	l->common->until_ns = l->until_ns = l->cfg.w.for_ns ? from_ns + l->cfg.w.for_ns : 0;
 	ready_ns = clock__now() + START_POLL_NS + (int64_t)l->cfg.w.clients * 100 * NS_PER_US;
 	l->common->start_ns = ready_ns > from_ns ? ready_ns : from_ns;

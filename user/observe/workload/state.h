@@ -112,7 +112,8 @@ struct load {
 	struct ledger *ledger;		/* NULL: the workload stores nothing */
 	struct instance_counts *counts; /* for each instance */
 	struct load_subscription *subscriptions; /* of consumers; see consumer.c */
-	bool starts_early; /* its workers run since load__start_programs(), and until the start */
+	/* So many clients were started by load__start_programs(). The controller resets it at the start. */
+	unsigned int early_clients;
 	bool started, recorded, unsubscribed;
 	/* an instance whose clients exited with unrecorded operations, or NULL */
 	const char *unrecorded;
