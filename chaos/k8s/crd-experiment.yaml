@@ -756,7 +756,7 @@ spec:
                                   ok:
                                     minLength: 1
                                     type: string
-                                    description: "Regular expression for a response line that indicates success. Its first group captures the value, if the operation returns one. In the read of a set it must then be the element, unless the group has only literal text."
+                                    description: "Regular expression for a response line that indicates success. Its first group captures the value, if the operation returns one; a `list` and the read of a bank return several, and need `value`. In the read of a set it must then be the element, unless the group has only literal text."
                                   fail:
                                     minLength: 1
                                     type: string
@@ -841,7 +841,7 @@ spec:
                                   ok:
                                     minLength: 1
                                     type: string
-                                    description: "Regular expression for a response line that indicates success. Its first group captures the value, if the operation returns one. In the read of a set it must then be the element, unless the group has only literal text."
+                                    description: "Regular expression for a response line that indicates success. Its first group captures the value, if the operation returns one; a `list` and the read of a bank return several, and need `value`. In the read of a set it must then be the element, unless the group has only literal text."
                                   fail:
                                     minLength: 1
                                     type: string
@@ -926,7 +926,7 @@ spec:
                                   ok:
                                     minLength: 1
                                     type: string
-                                    description: "Regular expression for a response line that indicates success. Its first group captures the value, if the operation returns one. In the read of a set it must then be the element, unless the group has only literal text."
+                                    description: "Regular expression for a response line that indicates success. Its first group captures the value, if the operation returns one; a `list` and the read of a bank return several, and need `value`. In the read of a set it must then be the element, unless the group has only literal text."
                                   fail:
                                     minLength: 1
                                     type: string
@@ -1016,7 +1016,7 @@ spec:
                                   ok:
                                     minLength: 1
                                     type: string
-                                    description: "Regular expression for a response line that indicates success. Its first group captures the value, if the operation returns one. In the read of a set it must then be the element, unless the group has only literal text."
+                                    description: "Regular expression for a response line that indicates success. Its first group captures the value, if the operation returns one; a `list` and the read of a bank return several, and need `value`. In the read of a set it must then be the element, unless the group has only literal text."
                                   fail:
                                     minLength: 1
                                     type: string
@@ -1101,7 +1101,7 @@ spec:
                                   ok:
                                     minLength: 1
                                     type: string
-                                    description: "Regular expression for a response line that indicates success. Its first group captures the value, if the operation returns one. In the read of a set it must then be the element, unless the group has only literal text."
+                                    description: "Regular expression for a response line that indicates success. Its first group captures the value, if the operation returns one; a `list` and the read of a bank return several, and need `value`. In the read of a set it must then be the element, unless the group has only literal text."
                                   fail:
                                     minLength: 1
                                     type: string
@@ -1191,7 +1191,7 @@ spec:
                                   ok:
                                     minLength: 1
                                     type: string
-                                    description: "Regular expression for a response line that indicates success. Its first group captures the value, if the operation returns one. In the read of a set it must then be the element, unless the group has only literal text."
+                                    description: "Regular expression for a response line that indicates success. Its first group captures the value, if the operation returns one; a `list` and the read of a bank return several, and need `value`. In the read of a set it must then be the element, unless the group has only literal text."
                                   fail:
                                     minLength: 1
                                     type: string
@@ -1276,7 +1276,7 @@ spec:
                                   ok:
                                     minLength: 1
                                     type: string
-                                    description: "Regular expression for a response line that indicates success. Its first group captures the value, if the operation returns one. In the read of a set it must then be the element, unless the group has only literal text."
+                                    description: "Regular expression for a response line that indicates success. Its first group captures the value, if the operation returns one; a `list` and the read of a bank return several, and need `value`. In the read of a set it must then be the element, unless the group has only literal text."
                                   fail:
                                     minLength: 1
                                     type: string
@@ -1361,7 +1361,7 @@ spec:
                                   ok:
                                     minLength: 1
                                     type: string
-                                    description: "Regular expression for a response line that indicates success. Its first group captures the value, if the operation returns one. In the read of a set it must then be the element, unless the group has only literal text."
+                                    description: "Regular expression for a response line that indicates success. Its first group captures the value, if the operation returns one; a `list` and the read of a bank return several, and need `value`. In the read of a set it must then be the element, unless the group has only literal text."
                                   fail:
                                     minLength: 1
                                     type: string
@@ -1451,7 +1451,7 @@ spec:
                                   ok:
                                     minLength: 1
                                     type: string
-                                    description: "Regular expression for a response line that indicates success. Its first group captures the value, if the operation returns one. In the read of a set it must then be the element, unless the group has only literal text."
+                                    description: "Regular expression for a response line that indicates success. Its first group captures the value, if the operation returns one; a `list` and the read of a bank return several, and need `value`. In the read of a set it must then be the element, unless the group has only literal text."
                                   fail:
                                     minLength: 1
                                     type: string
@@ -1536,7 +1536,7 @@ spec:
                                   ok:
                                     minLength: 1
                                     type: string
-                                    description: "Regular expression for a response line that indicates success. Its first group captures the value, if the operation returns one. In the read of a set it must then be the element, unless the group has only literal text."
+                                    description: "Regular expression for a response line that indicates success. Its first group captures the value, if the operation returns one; a `list` and the read of a bank return several, and need `value`. In the read of a set it must then be the element, unless the group has only literal text."
                                   fail:
                                     minLength: 1
                                     type: string
@@ -1626,7 +1626,7 @@ spec:
                                   ok:
                                     minLength: 1
                                     type: string
-                                    description: "Regular expression for a response line that indicates success. Its first group captures the value, if the operation returns one. In the read of a set it must then be the element, unless the group has only literal text."
+                                    description: "Regular expression for a response line that indicates success. Its first group captures the value, if the operation returns one; a `list` and the read of a bank return several, and need `value`. In the read of a set it must then be the element, unless the group has only literal text."
                                   fail:
                                     minLength: 1
                                     type: string
@@ -1711,7 +1711,7 @@ spec:
                                   ok:
                                     minLength: 1
                                     type: string
-                                    description: "Regular expression for a response line that indicates success. Its first group captures the value, if the operation returns one. In the read of a set it must then be the element, unless the group has only literal text."
+                                    description: "Regular expression for a response line that indicates success. Its first group captures the value, if the operation returns one; a `list` and the read of a bank return several, and need `value`. In the read of a set it must then be the element, unless the group has only literal text."
                                   fail:
                                     minLength: 1
                                     type: string
@@ -1796,7 +1796,7 @@ spec:
                                   ok:
                                     minLength: 1
                                     type: string
-                                    description: "Regular expression for a response line that indicates success. Its first group captures the value, if the operation returns one. In the read of a set it must then be the element, unless the group has only literal text."
+                                    description: "Regular expression for a response line that indicates success. Its first group captures the value, if the operation returns one; a `list` and the read of a bank return several, and need `value`. In the read of a set it must then be the element, unless the group has only literal text."
                                   fail:
                                     minLength: 1
                                     type: string
@@ -1886,7 +1886,7 @@ spec:
                                   ok:
                                     minLength: 1
                                     type: string
-                                    description: "Regular expression for a response line that indicates success. Its first group captures the value, if the operation returns one. In the read of a set it must then be the element, unless the group has only literal text."
+                                    description: "Regular expression for a response line that indicates success. Its first group captures the value, if the operation returns one; a `list` and the read of a bank return several, and need `value`. In the read of a set it must then be the element, unless the group has only literal text."
                                   fail:
                                     minLength: 1
                                     type: string
@@ -1971,7 +1971,7 @@ spec:
                                   ok:
                                     minLength: 1
                                     type: string
-                                    description: "Regular expression for a response line that indicates success. Its first group captures the value, if the operation returns one. In the read of a set it must then be the element, unless the group has only literal text."
+                                    description: "Regular expression for a response line that indicates success. Its first group captures the value, if the operation returns one; a `list` and the read of a bank return several, and need `value`. In the read of a set it must then be the element, unless the group has only literal text."
                                   fail:
                                     minLength: 1
                                     type: string
@@ -2056,7 +2056,7 @@ spec:
                                   ok:
                                     minLength: 1
                                     type: string
-                                    description: "Regular expression for a response line that indicates success. Its first group captures the value, if the operation returns one. In the read of a set it must then be the element, unless the group has only literal text."
+                                    description: "Regular expression for a response line that indicates success. Its first group captures the value, if the operation returns one; a `list` and the read of a bank return several, and need `value`. In the read of a set it must then be the element, unless the group has only literal text."
                                   fail:
                                     minLength: 1
                                     type: string
@@ -2146,7 +2146,7 @@ spec:
                                   ok:
                                     minLength: 1
                                     type: string
-                                    description: "Regular expression for a response line that indicates success. Its first group captures the value, if the operation returns one. In the read of a set it must then be the element, unless the group has only literal text."
+                                    description: "Regular expression for a response line that indicates success. Its first group captures the value, if the operation returns one; a `list` and the read of a bank return several, and need `value`. In the read of a set it must then be the element, unless the group has only literal text."
                                   fail:
                                     minLength: 1
                                     type: string
@@ -2231,7 +2231,7 @@ spec:
                                   ok:
                                     minLength: 1
                                     type: string
-                                    description: "Regular expression for a response line that indicates success. Its first group captures the value, if the operation returns one. In the read of a set it must then be the element, unless the group has only literal text."
+                                    description: "Regular expression for a response line that indicates success. Its first group captures the value, if the operation returns one; a `list` and the read of a bank return several, and need `value`. In the read of a set it must then be the element, unless the group has only literal text."
                                   fail:
                                     minLength: 1
                                     type: string
@@ -2319,7 +2319,7 @@ spec:
                               ok:
                                 minLength: 1
                                 type: string
-                                description: "Regular expression for a response line that indicates success. Its first group captures the value, if the operation returns one. In the read of a set it must then be the element, unless the group has only literal text."
+                                description: "Regular expression for a response line that indicates success. Its first group captures the value, if the operation returns one; a `list` and the read of a bank return several, and need `value`. In the read of a set it must then be the element, unless the group has only literal text."
                               fail:
                                 minLength: 1
                                 type: string

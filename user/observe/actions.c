@@ -329,9 +329,14 @@ static char *command_line(const struct action *a)
 
 	if (a->f->command.sh)
 		return xstrdup(a->argv[2]);
-	for (char **arg = a->argv; *arg; arg++)
-		text__add(&t, !**arg || strpbrk(*arg, " \t") ? "%s'%s'" : "%s%s", t.n ? " " : "",
-			  *arg);
+	/* Nothing is escaped, because a secret is redacted only if it appears as it is. */
+	for (char **arg = a->argv; *arg; arg++) {
+		const char *quote = !**arg || strpbrk(*arg, " \t\n\"\\$`;&|<>()*?") ? "'" : "";
+
+		if (strchr(*arg, '\''))
+			quote = "\"";
+		text__add(&t, "%s%s%s%s", t.n ? " " : "", quote, *arg, quote);
+	}
 	return text__take(&t);
 }
 

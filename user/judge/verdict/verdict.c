@@ -148,10 +148,11 @@ static char *why_not_applied(const struct history *h, size_t fault)
 	if (f->processes_of.n && history__is_incomplete(h))
 		return xstrdup("reached no process in the records that have arrived");
 	if (f->processes_of.n)
-		return xasprintf("reached no process%s",
-				 f->types.n && !strncmp(f->types.v[0], "disk", strlen("disk"))
-					 ? " that calls fsync() or the like"
-					 : "");
+		return xasprintf(
+			"reached no process%s",
+			f->types.n && !strncmp(f->types.v[0], "disk", strlen("disk"))
+				? " that calls fsync() or the like (O_SYNC, O_DSYNC, O_DIRECT and io_uring are not covered)"
+				: "");
 	if (had_no_pod(h, fault))
 		return xstrdup("had no pod: the selected pods or their targets were gone");
 	return NULL;

@@ -147,7 +147,7 @@ static const struct option_def exchange_options[] = {
 	OPTION("send", CUSTOM, .parse = exchange_send, .value_type = OPTION_STRING,
 	       .help = "Request to send over the client's session or connection."),
 	PATTERN("ok",
-		"that indicates success. Its first group captures the value, if the operation returns one. In the read of a set it must then be the element, unless the group has only literal text."),
+		"that indicates success. Its first group captures the value, if the operation returns one; a `list` and the read of a bank return several, and need `value`. In the read of a set it must then be the element, unless the group has only literal text."),
 	PATTERN("fail", "that indicates a definite failure."),
 	PATTERN("unknown", "that indicates an indeterminate outcome."),
 	PATTERN("none",
