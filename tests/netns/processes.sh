@@ -86,6 +86,19 @@ check "it also resumes when the fault ends" wait_until 60 is_in S
 check "a kill" applied kill || diag "$(cat "$tmp/out")"
 wait_gone 60 $own && wait $own 2>/dev/null
 is "it is killed" 137 $?
+sleep 1000 &
+own=$!
+cat >"$tmp/twice.yaml" <<YAML
+apiVersion: netchaos.dev/v1alpha1
+kind: Experiment
+spec:
+  duration: 4s
+  endpoints: {p: "pid:$own"}
+  faults: [{name: k, at: 0s, every: 2s, times: 2, for: 1s, to: p, kill: true}]
+YAML
+like "a second kill that finds no process is reported" 'k: reached no process of p at \+2\.' \
+	"$("$CHAOS" run --out "$tmp/twice" "$tmp/twice.yaml" 2>&1 </dev/null)"
+wait_gone 60 $own && wait $own 2>/dev/null
 own=''
 # shellcheck disable=SC2016 # for the other shell
 like "the parent of chaos is not killed" 'kill: 0 processes.* alive$' \

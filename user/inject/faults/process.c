@@ -30,9 +30,10 @@ struct process_faults {
 struct process_list {
 	pid_t *v;
 	size_t n;
-	int n_pods;	 /* pods that the agent deletes */
-	int error;	 /* of a process that could not be killed */
-	bool spares_ssh; /* such a process may carry a control connection, as on a jump host */
+	int n_pods;	    /* pods that the agent deletes */
+	int error;	    /* of a process that could not be killed */
+	const char *missed; /* an endpoint that has no process, or NULL */
+	bool spares_ssh;    /* such a process may carry a control connection, as on a jump host */
 };
 
 static bool has_type(const struct fault *f, enum process_fault_type type)
@@ -161,6 +162,7 @@ static int find_outside_lab(struct process_faults *pf, const struct fault *f,
 
 	for (size_t i = 0; i < sel->n; i++) {
 		const struct selection_member *x = &sel->v[i];
+		const size_t before = ret->n;
 
 		if (!x->selector->query || !experiment__is_here(sel->e, x->selector) ||
 		    !names__contain(f->to.names, f->to.n, pf->ctx->e->endpoints[x->endpoint].name))
@@ -171,10 +173,13 @@ static int find_outside_lab(struct process_faults *pf, const struct fault *f,
 			if (r)
 				return r;
 		}
-		if (selection__lists_pods(sel) && x->selector->kind == SELECTOR_PODS)
+		if (selection__lists_pods(sel) && x->selector->kind == SELECTOR_PODS) {
 			add_members(pf, &s, x, f, ret);
-		else
-			add_matches(&s, x, f, ret);
+			continue;
+		}
+		add_matches(&s, x, f, ret);
+		if (ret->n == before)
+			ret->missed = sel->e->endpoints[x->endpoint].name;
 	}
 	return 0;
 }
@@ -332,6 +337,11 @@ unsigned int process_faults__begin(struct process_faults *pf, size_t fault, int6
 		journal__impair_now(pf->ctx->journal, IMPAIRMENT_FAULT_FAILED, f->name,
 				    "%s: not all processes were killed: %s", f->name,
 				    strerror(-outside.error));
+	/* The hits of other endpoints and occurrences would otherwise hide this. */
+	else if (outside.missed && (f->to.n > 1 || f->every_ns || f->n_occurrences || outside.n))
+		journal__impair_now(pf->ctx->journal, IMPAIRMENT_FAULT_FAILED, f->name,
+				    "%s: reached no process of %s at +%.1f s", f->name,
+				    outside.missed, (double)t_ns / NS_PER_S);
 	fs->failed |= r < 0 || outside.error;
 	n += outside.n_pods + (r > 0 ? r : 0);
 	if (!n && pf->ctx->e->has_ssh) /* the processes may be on another machine */
