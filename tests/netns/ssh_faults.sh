@@ -722,6 +722,8 @@ wait_until 60 on m1 ip link set tun0 mtu 1400
 wait_until 60 "${controller[@]}" ping -qc1 -W1 10.77.2.1
 out=$(chaos inject partition --isolate ssh:vpn -- sh -c 'sleep 6 && ! ping -qc1 -W1 10.77.2.1 && ! ping -qc1 -W1 10.77.0.1')
 is "a connection through a VPN survives an isolation, and nothing else does" 0 $? || diag "$out"
+like "a VPN that SSH does not use may double a fault" 'traffic through tun0 may get the fault twice' \
+	"$(chaos inject loss 30% --from ssh:m1 --to ssh:m2 --for 1s)"
 kill $pid
 on m1 pkill -x socat
 

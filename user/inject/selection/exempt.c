@@ -22,6 +22,7 @@
 #include <sys/types.h>
 
 enum { TUN_FD_MAX = 256 };
+#define TUNNEL_TEXT "the tunnel %s, which carries ssh"
 
 /* Returns true if @addr is in a prefix of the plan. With @exact, only single addresses count. */
 static bool is_in_plan(const struct dp_plan *plan, const struct chaos_addr *addr, bool exact)
@@ -119,6 +120,11 @@ static void add_autoconfiguration(struct dp_plan *plan, const struct addr_info *
 		append(plan, &advertisements);
 }
 
+static bool is_vpn(const struct link_info *link)
+{
+	return !strcmp(link->kind, "tun") || !strcmp(link->kind, "wireguard");
+}
+
 /* Returns whether process @pid has the TUN device @name open. */
 static bool serves_tun(pid_t pid, const char *name)
 {
@@ -145,7 +151,7 @@ static void add_tunnel_socket(struct dp_plan *plan, const struct netns_scan *own
 	struct dp_exempt x = {.port = k->local_port,
 			      .proto = k->proto == DISCOVER_TCP ? IPPROTO_TCP : IPPROTO_UDP};
 
-	snprintf(x.what, sizeof(x.what), "the tunnel %s, which carries ssh", link->name);
+	snprintf(x.what, sizeof(x.what), TUNNEL_TEXT, link->name);
 	for (const struct addr_info *a = own->addrs; a < own->addrs + own->n_addrs; a++) {
 		x.addr = addr__from(a->family, a->addr);
 		if (a->ifindex == link->ifindex || addr__is_loopback(&x.addr) ||
@@ -209,8 +215,7 @@ static void add_uplink(struct dp_plan *plan, struct mnl_socket *nl, const struct
 
 	if (!link || link->loopback)
 		return;
-	if ((!strcmp(link->kind, "tun") || !strcmp(link->kind, "wireguard")) &&
-	    !is_done[link - own->links])
+	if (is_vpn(link) && !is_done[link - own->links])
 		add_tunnel(plan, own, link);
 	is_done[link - own->links] = true;
 	routed = !addr__equal(&next, &peer.addr) && !has_exempt_end(plan, own, link->ifindex, v4);
@@ -223,6 +228,20 @@ static void add_uplink(struct dp_plan *plan, struct mnl_socket *nl, const struct
 		if (routed)
 			add_neighbour(plan, addr__from(a->family, a->addr), peer.control);
 	}
+}
+
+const char *exempt__other_vpn(const struct dp_plan *plan, const struct netns_scan *own)
+{
+	for (const struct link_info *l = own->links; l < own->links + own->n_links; l++) {
+		_cleanup_free_ char *what = xasprintf(TUNNEL_TEXT, l->name);
+		bool is_exempt = false;
+
+		for (size_t i = 0; i < plan->n_exempts; i++)
+			is_exempt |= !strcmp(plan->exempts[i].what, what);
+		if (is_vpn(l) && !is_exempt)
+			return l->name;
+	}
+	return NULL;
 }
 
 static void add_uplinks(struct dp_plan *plan)

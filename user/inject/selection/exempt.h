@@ -42,4 +42,8 @@ struct node_exempts {
 int exempt__node(struct node_exempts *current, struct dp_plan *plan, struct dataplane *dp,
 		 const struct members_file *m);
 
+struct netns_scan;
+/* Returns the name of a VPN device in @own whose outer packets are not exempt, or NULL. */
+const char *exempt__other_vpn(const struct dp_plan *plan, const struct netns_scan *own);
+
 #endif
