@@ -666,7 +666,7 @@ spec:
                               ready:
                                 minLength: 1
                                 type: string
-                                description: "Regular expression for the line that signals readiness. Needed for a program that starts slowly: the run begins when the programs of all clients have printed it, also of those that an open workload may add. After a restart, the timeout of a request counts from then."
+                                description: "Regular expression for the line that signals readiness. Needed for a program that starts slowly: the run begins when the programs of all clients have printed it, also of those that an open workload may add. A timeout restarts the program. The next request waits for it up to its timeout, which then begins again; if the usual start takes longer, it counts in requests.stalled."
                             required: [command]
                             minLength: 1
                             x-kubernetes-preserve-unknown-fields: true
@@ -682,7 +682,7 @@ spec:
                               ready:
                                 minLength: 1
                                 type: string
-                                description: "Regular expression for the line that signals readiness. Needed for a program that starts slowly: the run begins when the programs of all clients have printed it, also of those that an open workload may add. After a restart, the timeout of a request counts from then."
+                                description: "Regular expression for the line that signals readiness. Needed for a program that starts slowly: the run begins when the programs of all clients have printed it, also of those that an open workload may add. A timeout restarts the program. The next request waits for it up to its timeout, which then begins again; if the usual start takes longer, it counts in requests.stalled."
                             required: [port]
                             minimum: 1
                             maximum: 65535

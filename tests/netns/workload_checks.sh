@@ -134,6 +134,10 @@ spec:
       workload:
         session: {command: "sleep 5; echo READY; while read -r q; do sleep 0.3; echo OK; done", sh: true, ready: ^READY}
         request: &request {send: 'OK\n', ok: ^OK}
+    - name: mute
+      workload:
+        session: {command: "sleep 5; echo READY; exec sleep 100", sh: true, ready: ^READY}
+        request: *request
     - name: once
       workload:
         session: {command: "sleep 2.5; echo READY; read -r q; sleep 2.5; echo OK", sh: true, ready: ^READY}
@@ -141,6 +145,7 @@ spec:
   observe:
     workloads:
       - {name: slow, system: slow, check: none, endpoints: client, rate: 5/s, timeout: 4s}
+      - {name: mute, system: mute, check: none, endpoints: client, clients: 1, mode: closed, think: 10ms, timeout: 1s}
       - {name: once, system: once, check: none, endpoints: client, clients: 1, mode: closed, think: 500ms, timeout: 4s}
 END
 "$CHAOS" run "$tmp/programs.yaml" --out "$tmp/programs" >"$tmp/out" 2>&1
@@ -150,4 +155,6 @@ outcomes()
 }
 is "the programs of the clients start before the run" '[true,["ok"]]' "$(outcomes slow)" || diag "$(cat "$tmp/out")"
 is "a restart does not use up the timeout" '[true,["ok"]]' "$(outcomes once)"
+is "and one that is longer counts against the client" '"stalled"' \
+	"$(jq -s 'map(select(.type == "op" and .workload == "mute").cause)[1]' "$tmp/programs/events.jsonl")"
 finish

@@ -22,7 +22,8 @@ enum cause {
 	CAUSE_CONFLICT,
 	/*
 	 * It was not sent, or it timed out, because the client itself could not run: its host gave
-	 * it no CPU time, or its pod was gone. This says nothing about the server.
+	 * it no CPU time, its pod was gone, or its program was starting. This says nothing about the
+	 * server.
 	 */
 	CAUSE_STALLED,
 	CAUSE_READ_ONLY,     /* the server refused a write because it is a read-only replica */

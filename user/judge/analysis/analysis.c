@@ -38,6 +38,9 @@ void analysis__finish(struct analysis *a)
 	clients__compute(a->h, &a->timing, &a->outcomes, &a->demands, &a->recovery, &a->clients);
 	a->availability.first_ack_at_most |= a->clients.stalled;
 	a->availability.heal_tail_at_most |= a->clients.stalled;
+	if (a->recovery.time.ns > 0 && a->recovery.time.ns != HISTORY_NEVER &&
+	    !a->recovery.time.is_bound)
+		a->recovery.time.at_most |= a->clients.stalled;
 	a->consumers = consumers__compute(a->h, &a->timing, &a->writes, NULL);
 	herd__compute(a->h, &a->timing, &a->recovery, &a->herd);
 	invariants__compute(a->h, &a->timing, &a->invariants);

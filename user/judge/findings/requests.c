@@ -411,7 +411,7 @@ static void stalled(struct finding *f)
 	if (finding__count(f, "requests.stalled"))
 		finding__add(
 			f,
-			"%s on the client side: the clients got no CPU time, or their pod or container was gone",
+			"%s on the client side: the clients got no CPU time, their pod or container was gone, or their `session` program was restarting",
 			as_plural(finding__count(f, "requests.stalled"), "request failed",
 				  "requests failed")
 				.v);

@@ -1407,7 +1407,7 @@ const struct metric metric_table[] = {
 	{.path = "requests.stalled",
 	 .performance = true,
 	 .field = OF(requests.all.stalled),
-	 .help = "Requests that failed because their client got no CPU time, or its pod or container was gone.",
+	 .help = "Requests that failed because their client got no CPU time, its pod or container was gone, or its `session` program was restarting.",
 	 .needs = NEEDS_REQUESTS,
 	 .subject = SUBJECT_RUN,
 	 .scope = SCOPE_SCHEDULED},
@@ -1609,7 +1609,7 @@ const struct metric metric_table[] = {
 	 .is_finite = has_recovered,
 	 .help = "Longest time from a heal until a workload's goodput was back at 90 % of its baseline, or 80 % in a closed loop, and stayed there for 10 s. "
 		 "Faults that overlap are healed together, unless one lies within another. "
-		 "It is a lower bound if the next fault began first, at least 1 s after the heal, and an upper bound if requests are too rare. "
+		 "It is a lower bound if the next fault began first, at least 1 s after the heal, and an upper bound if requests are too rare or the clients could not run. "
 		 "It is `never` if goodput was still lower at the end of the run, at least 5 s after the heal.",
 	 .needs = {&need_faults, &need_workloads},
 	 .if_absent = "no workload sent requests both before and after a heal",

@@ -360,7 +360,7 @@ static void parse_check(struct reader *r, const struct yaml_node *n, const struc
 #define HANDSHAKE                                                                           \
 	OPTION("send", MANUAL, .value_type = OPTION_STRING, .help = "Data to send first."), \
 		OPTION("ready", MANUAL, .value_type = OPTION_STRING,                        \
-		       .help = "Regular expression for the line that signals readiness. Needed for a program that starts slowly: the run begins when the programs of all clients have printed it, also of those that an open workload may add. After a restart, the timeout of a request counts from then.")
+		       .help = "Regular expression for the line that signals readiness. Needed for a program that starts slowly: the run begins when the programs of all clients have printed it, also of those that an open workload may add. A timeout restarts the program. The next request waits for it up to its timeout, which then begins again; if the usual start takes longer, it counts in requests.stalled.")
 
 static const struct option_def setup_options[] = {COMMAND("Command to run."), SH};
 static const struct option_def session_options[] = {COMMAND("Program to run."), SH, HANDSHAKE};

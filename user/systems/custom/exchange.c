@@ -112,6 +112,12 @@ static void set_no_match_error(const struct match_result *match, struct response
 /* The most by which the start of a program extends the timeout of an operation. */
 #define START_EXTENSION_NS (5 * NS_PER_S)
 
+/*
+ * The longest that a program of this worker took to start before the run. A restart that is not yet
+ * much slower than that says nothing about the server.
+ */
+static int64_t usual_start_ns;
+
 void custom__close_stream(struct custom_store *s)
 {
 	program__kill(&s->session);
@@ -300,7 +306,11 @@ static bool ensure_connected(struct custom_store *s, struct response *resp)
 	if (r != -ETIMEDOUT || !s->started_ns || clock__now() - s->started_ns > SESSION_START_NS)
 		custom__close_stream(s);
 	if (resp->outcome == OUTCOME_OK && r == -ETIMEDOUT && s->started_ns)
-		response__fail(resp, OUTCOME_FAIL, CAUSE_TIMEOUT,
+		response__fail(resp, OUTCOME_FAIL,
+			       s->store.deadline_ns - s->started_ns <
+					       usual_start_ns + usual_start_ns / 4
+				       ? CAUSE_STALLED
+				       : CAUSE_TIMEOUT,
 			       "the `session` program was not ready within the timeout");
 	else if (resp->outcome == OUTCOME_OK)
 		response__errno(resp, r, false);
@@ -310,12 +320,13 @@ static bool ensure_connected(struct custom_store *s, struct response *resp)
 bool custom__start_session(void *store)
 {
 	struct custom_store *s = store;
+	const int64_t started_ns = s->started_ns;
 	struct response resp = {.outcome = OUTCOME_OK};
 
-	if (s->started_ns)
-		ensure_connected(s, &resp);
-	else if (reconnect(s, &resp))
+	if (!started_ns && reconnect(s, &resp))
 		custom__close_stream(s);
+	if (started_ns && ensure_connected(s, &resp) && clock__now() - started_ns > usual_start_ns)
+		usual_start_ns = clock__now() - started_ns;
 	return !s->started_ns;
 }
 
