@@ -197,15 +197,17 @@ static const struct operation_spec actions[] = {
 	{"bank", "read", RESULT_LIST, "a balance"},
 };
 
-/* A group that has only literal text, as (1|true) does, lists the responses that mean yes. */
-static bool has_variable_group(const char *pattern)
+/* A first group that has only literal text, as (1|true) does, lists the responses that mean yes. */
+static bool first_group_is_variable(const char *pattern)
 {
 	int depth = 0;
 
 	for (const char *c = pattern; *c; c += *c == '\\' && c[1] ? 2 : 1) {
 		depth += (*c == '(') - (*c == ')');
+		if (*c == ')' && !depth)
+			break;
 		if (depth > 0 && (*c == '[' || *c == '.' || !strncmp(c, "${", 2) ||
-				  (*c == '\\' && isalpha((unsigned char)c[1]))))
+				  (*c == '\\' && isalpha((unsigned char)c[1]) && c[1] != 's')))
 			return true;
 	}
 	return false;
@@ -226,9 +228,9 @@ static void read_patterns(struct reader *r, const struct yaml_node *n,
 				      &x->patterns[i]);
 	}
 	/* This is decided before parse_match_as_value() adds groups of its own. */
-	x->no_value =
-		a->result == RESULT_NONE || (a->result == RESULT_OPTIONAL && !value &&
-					     !has_variable_group(x->patterns[CUSTOM_OK] ?: ""));
+	x->no_value = a->result == RESULT_NONE ||
+		      (a->result == RESULT_OPTIONAL && !value &&
+		       !first_group_is_variable(x->patterns[CUSTOM_OK] ?: ""));
 	if (a->result >= RESULT_VALUE && !value &&
 	    (a->result == RESULT_LIST || !x->patterns[CUSTOM_OK]))
 		reader__error(r, n->pos, "%s of %s needs `value`, a pattern with (...) around %s",

@@ -111,10 +111,11 @@ static void custom_execute(void *store, const struct request *rq, struct respons
 		if (rq->object == OBJECT_LOCK || rq->object == OBJECT_BANK ||
 		    rq->object == OBJECT_CAS || rq->object == OBJECT_COUNTER)
 			resp->cause = CAUSE_CONFLICT;
-	} else if (rq->object == OBJECT_SET) {
+	} else if (rq->object == OBJECT_SET &&
+		   (none || x->no_value || match.has_value || !match.bad_value)) {
 		/* An optional group of `ok` that is empty names no other element. */
-		const bool captures = !x->no_value && (x->patterns[CUSTOM_VALUE] ||
-						       match.has_value || match.bad_value);
+		const bool captures =
+			!x->no_value && (x->patterns[CUSTOM_VALUE] || match.has_value);
 
 		resp->found = !none && (!captures || (match.has_value && match.value == rq->value));
 	} else if (x->no_value) {
