@@ -43,6 +43,13 @@ spec:
           add: {send: 'sadd ${workload} ${value}\r\n', ok: '^(.)[01]'}
           read: {send: 'eval "return redis.call(''sismember'', KEYS[1], ${value}) == 1 and {ok=''yes''}" 1 ${workload}\r\n', ok: 'yes', none: '^\$-1'}
           list: {send: 'smembers ${workload}\r\necho end\r\n', value: '^([0-9]+)$', ok: ^end}
+    - name: chatty                            # The first group is literal, so the second one does not count.
+      workload:
+        tcp: 6379
+        set:
+          add: {send: 'sadd ${workload} ${value}\r\n', ok: '^:'}
+          read: {send: 'sismember ${workload} ${value}\r\n', ok: '^(:)([1-9])', none: '^:0'}
+          list: {send: 'smembers ${workload}\r\necho end\r\n', value: '^([0-9]+)$', ok: ^end}
     - name: bank
       workload:
         setup: redis-cli -h ${master.ip} mset ${workload}:0 1 ${workload}:1 1
@@ -72,6 +79,7 @@ spec:
       - {name: session-described, system: described, check: session, $clients}
       - {name: words, system: wordy, check: register, $clients}
       - {name: words-set, system: wordy, check: set, reads: 30%, $clients}
+      - {name: groups, system: chatty, check: set, reads: 30%, $clients}
       - {name: bank, system: bank, check: bank, accounts: 2, balance: 1, endpoints: slow, target: master, clients: 3, mode: closed, think: 1ms, timeout: 20s}
       - {name: bank-serial, system: bank, check: bank, accounts: 2, balance: 1, $one}
       - {name: lock-alone, system: redis, check: lock, $one}
@@ -94,6 +102,7 @@ is "groups in the pattern of a write are no value" '["ok"]' \
 	"$(jq -cs 'map(select(.type == "op" and .workload == "words").outcome) | unique' "$tmp/run/events.jsonl")"
 is "nor is a word the element of a set" true \
 	"$(jq -s 'any(.type == "op" and .workload == "words-set" and .found)' "$tmp/run/events.jsonl")"
+is "nor a literal first group" true "$(jq -s 'any(.type == "op" and .workload == "groups" and .found)' "$tmp/run/events.jsonl")"
 result bank '^pass: the total was 2 in'
 result bank-leaky '^fail: the accounts of bank-leaky had a total of [0-9]+, not 2, in a read at .* by client . on node client$'
 result bank-serial '^unknown: no two transfers overlapped'
@@ -154,6 +163,8 @@ outcomes()
 	jq -cs --arg w "$1" 'map(select(.type == "op" and .workload == $w).outcome) | [length > 1, unique]' "$tmp/programs/events.jsonl"
 }
 is "the programs of the clients start before the run" '[true,["ok"]]' "$(outcomes slow)" || diag "$(cat "$tmp/out")"
+is "the record says that such requests may be writes" '[true]' \
+	"$(jq -c 'select(.type == "run").workloads | map(.opaque) | unique' "$tmp/programs/events.jsonl")"
 is "a restart does not use up the timeout" '[true,["ok"]]' "$(outcomes once)"
 is "and one that is longer counts against the client" '"stalled"' \
 	"$(jq -s 'map(select(.type == "op" and .workload == "mute").cause)[1]' "$tmp/programs/events.jsonl")"

@@ -125,6 +125,7 @@ static const struct field_spec workload_plan[] = {
 	{"via", NODE, SINCE(2), .help = "With `routes`: the endpoint that all of its requests name, such as a load balancer."},
 	{"unrelated", ARRAY(STRING), SINCE(2), .help = "The resources of its system whose servers or topic it does not use."},
 	{"writes", BOOL, SINCE(2), .help = "Its HTTP requests may change the state of the server, as their method says."},
+	{"opaque", BOOL, SINCE(2), .help = "Nothing shows whether its requests change the state, as with gRPC or a program."},
 	{"method", STRING, SINCE(2), .help = "That method."},
 	{"total", COUNT, SINCE(2), .help = "The sum of the balances of a bank."},
 	{"ordered", BOOL, .help = "The queue must be FIFO."},

@@ -295,15 +295,32 @@ static const char *named_server(const struct experiment *e, const struct workloa
 	return c ? named_proxy(e, c) : only_endpoint_in(e, origin);
 }
 
-/* Returns the method of the requests if it may change the state of the server, or else NULL. */
-static const char *write_method(const struct http_workload *h)
+/* Returns the method of a request if it may change the state of the server, or else NULL. */
+static const char *write_method(const char *method, const char *body)
 {
 	static const char *const methods[] = {"POST", "PUT", "PATCH", "DELETE"};
 
-	for (size_t i = 0; i < ARRAY_SIZE(methods) && h->url && !h->grpc; i++)
-		if (!strcmp(h->method ?: h->body ? "POST" : "GET", methods[i]))
+	for (size_t i = 0; i < ARRAY_SIZE(methods); i++)
+		if (!strcmp(method ?: body ? "POST" : "GET", methods[i]))
 			return methods[i];
 	return NULL;
+}
+
+/* Says in @o what is known about the effect of the requests of @w, if no check defines that. */
+static void add_effect(const struct experiment *e, const struct workload *w, json_t *o)
+{
+	const struct custom_workload *c = strcmp(w->check, "none") ? NULL : custom_of(e, w);
+	const struct custom_exchange *x = c ? custom__request(c) : NULL;
+	const char *method = NULL;
+
+	if (w->http.url && !w->http.grpc)
+		method = write_method(w->http.method, w->http.body);
+	else if (x && x->via == VIA_HTTP)
+		method = write_method(x->method, x->body);
+	if (method)
+		json_object_update_new(o, json_pack("{s:b,s:s}", "writes", true, "method", method));
+	else if (w->http.grpc || (x && (x->via != VIA_HTTP || strcmp(x->action, "request") != 0)))
+		json_object_set_new(o, "opaque", json_true());
 }
 
 /* Returns whether the clients of @w connect to a server that @role probes, on whichever port. */
@@ -405,9 +422,7 @@ static json_t *workloads_json(const struct experiment *e)
 			json_object_set_new(o, "at_ns", json_integer(w->at_ns));
 		if (w->for_ns)
 			json_object_set_new(o, "for_ns", json_integer(w->for_ns));
-		if (write_method(&w->http))
-			json_object_update_new(o, json_pack("{s:b,s:s}", "writes", true, "method",
-							    write_method(&w->http)));
+		add_effect(e, w, o);
 		if (!strcmp(w->check, "bank"))
 			json_object_set_new(o, "total",
 					    json_integer((json_int_t)w->accounts * w->balance));

@@ -89,7 +89,8 @@ static bool has_writers(const struct finding *f)
 {
 	for (size_t w = 0; w < f->h->n_workloads; w++)
 		if (resource__serves(f->h, w, f->index) &&
-		    (f->h->workloads[w].writes || strcmp(f->h->workloads[w].check, "none") != 0))
+		    (f->h->workloads[w].writes || f->h->workloads[w].opaque ||
+		     strcmp(f->h->workloads[w].check, "none") != 0))
 			return true;
 	return false;
 }
@@ -103,7 +104,7 @@ static void claims_only(struct finding *f)
 	else if (f->a->split.v[f->index].unchecked_writes)
 		describe_overlap(
 			f,
-			"Overlapping claims, during which both sides accepted HTTP requests that may be writes");
+			"Overlapping claims, during which both sides accepted requests that may be writes");
 	else if (finding__count(f, ".unattributed_writes") ||
 		 finding__number(f, ".may_overlap_s") > finding__number(f, ".must_overlap_s") + 1)
 		describe_overlap(

@@ -150,6 +150,7 @@ struct history_workload {
 	bool names_servers; /* an operation has a `server` */
 	int via;	    /* with @routes: the node that all requests name, or -1 */
 	bool writes;	    /* its HTTP requests have a method that may change the state */
+	bool opaque;	    /* nothing shows whether its requests change the state */
 	const char *method; /* of those requests, or NULL */
 	bool ordered;	    /* a queue that must be FIFO */
 	bool closed; /* closed loop: a client waits for the response, then for its think time */

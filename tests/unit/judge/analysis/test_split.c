@@ -599,6 +599,41 @@ static int level_with_partitions(const char *keys, int of_n1)
 	return level(&e);
 }
 
+/* Both n1 and n2 claim, and respond to a request of a custom system, which has no status. */
+static void unchecked_requests_may_be_writes(void **state)
+{
+	static const struct {
+		const char *keys, *level;
+		bool at_least;
+	} cases[] = {{"", "L1", false},
+		     {",\"opaque\":true", "L1", true},
+		     {",\"writes\":true,\"method\":\"PUT\"", "L3", false}};
+
+	(void)state;
+	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+		_cleanup_json_ json_t *s = NULL;
+		struct ev_record e;
+		char w[256];
+
+		snprintf(
+			w, sizeof(w),
+			"{\"name\":\"w\",\"system\":\"mine\",\"check\":\"none\",\"nodes\":[\"n1\",\"n2\"]%s}",
+			cases[i].keys);
+		ev__run(&e, (struct ev_run){.workloads = w});
+		add_overlap(&e, 18000);
+		for (int node = 1; node <= 2; node++)
+			ev__line(
+				&e,
+				"{\"t_ns\":13010000000,\"type\":\"op\",\"workload\":\"w\",\"client\":%d,\"node\":\"n%d\","
+				"\"op\":\"request\",\"intended_ns\":13000000000,\"invoke_ns\":13000000000,"
+				"\"return_ns\":13010000000,\"outcome\":\"ok\"}",
+				node, node);
+		s = ev__complete(&e, 30000);
+		assert_string_at(s, "split_brain.level", cases[i].level);
+		assert_int_equal(ev__has_finding(s, "(at least L1)"), cases[i].at_least);
+	}
+}
+
 static void only_writes_to_the_partition_count(void **state)
 {
 	(void)state;
@@ -699,6 +734,7 @@ int main(void)
 		cmocka_unit_test(a_sentinel_never_claims),
 		cmocka_unit_test(every_level),
 		cmocka_unit_test(only_writes_to_the_resource_count),
+		cmocka_unit_test(unchecked_requests_may_be_writes),
 		cmocka_unit_test(only_writes_to_the_partition_count),
 		cmocka_unit_test(it_outlives_the_last_heal),
 		cmocka_unit_test(a_sampling_gap_may_hide_the_worst),

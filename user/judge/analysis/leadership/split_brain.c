@@ -338,7 +338,10 @@ static bool is_sent_to_member(const struct split_builder *g, const struct histor
 /* A redirection, or an error that the user expects, acknowledges nothing. */
 static bool may_be_write(const struct history *h, const struct history_op *o)
 {
-	return h->workloads[o->workload].writes && o->status / 100 == 2;
+	const struct history_workload *w = &h->workloads[o->workload];
+
+	/* A custom system records the status only of a failure. */
+	return w->opaque || (w->writes && (!o->status || o->status / 100 == 2));
 }
 
 /*
