@@ -87,7 +87,7 @@ int injector__new(const struct injector_config *cfg, struct injector **ret, stru
 	return 0;
 }
 
-/* Returns a fault that would add up if it met both a packet and the one that carries it, or NULL. */
+/* Returns a fault that would add up on a packet and the one that carries it, or NULL. */
 static const struct fault *find_cumulative_fault(const struct experiment *e)
 {
 	for (const struct fault *f = e->faults; f < e->faults + e->n_faults; f++)
@@ -97,7 +97,7 @@ static const struct fault *find_cumulative_fault(const struct experiment *e)
 	return NULL;
 }
 
-/* A whole machine has the inner and the outer addresses, and a VPN encrypts what would link them. */
+/* A whole machine has both the inner and the outer addresses of its VPN. */
 static void warn_about_vpn(const struct inject_context *ctx)
 {
 	const struct fault *f = ctx->e->has_ssh ? find_cumulative_fault(ctx->e) : NULL;

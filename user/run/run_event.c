@@ -373,8 +373,8 @@ static int agreement(const struct workload *w, const struct probe_spec *role)
 
 /*
  * Returns whether the file shows that @w does not use the resource of @role, although it has the same
- * system: it has another topic, another resource fits it better, or it uses servers of its own while
- * another workload fits. Otherwise its server may be a proxy.
+ * system: it has another topic, another resource fits it better, or it uses servers of its own
+ * while another workload fits. Otherwise its server may be a proxy.
  */
 static bool is_unrelated(const struct experiment *e, const struct workload *w,
 			 const struct probe_spec *role)

@@ -55,8 +55,8 @@ extern const size_t n_systems;
 bool system__routes(const char *name);		     /* see store_ops.routes */
 const struct system *system__find(const char *name); /* NULL if it is not built in */
 /*
- * Returns the built-in database whose data the roles or the workloads of @name are about, or NULL if
- * that may be any, as with a virtual address, HTTP or a custom system.
+ * Returns the built-in database whose data the roles or the workloads of @name are about, or NULL
+ * if that may be any, as with a virtual address, HTTP or a custom system.
  */
 const char *system__database(const char *name);
 /* See role_ops.only_monitors. */

@@ -284,8 +284,8 @@ static bool awaits_programs(const struct load *l)
 }
 
 /*
- * A program with `ready` starts too slowly to be added when a request needs it. Each request has its
- * client for at most the timeout, which bounds how many are needed.
+ * A program with `ready` starts too slowly to be added when a request needs it. Each request has
+ * its client for at most the timeout, which bounds how many are needed.
  */
 static unsigned int count_early_clients(const struct load *l)
 {

@@ -112,7 +112,7 @@ struct load {
 	struct ledger *ledger;		/* NULL: the workload stores nothing */
 	struct instance_counts *counts; /* for each instance */
 	struct load_subscription *subscriptions; /* of consumers; see consumer.c */
-	/* So many clients were started by load__start_programs(). The controller resets it at the start. */
+	/* The clients of load__start_programs(). The controller resets it at the start. */
 	unsigned int early_clients;
 	bool started, recorded, unsubscribed;
 	/* an instance whose clients exited with unrecorded operations, or NULL */

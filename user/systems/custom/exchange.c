@@ -132,7 +132,7 @@ static ssize_t receive(struct custom_store *s)
 	int64_t deadline_ns = s->store.deadline_ns;
 	ssize_t n;
 
-	/* What is read after the deadline is discarded, but a program says only once that it is ready. */
+	/* Data read after the deadline is discarded, but a program says only once that it is ready. */
 	if (s->started_ns) {
 		if (clock__now() > deadline_ns || wait__for(fd, POLLIN, deadline_ns) < 0)
 			return -ETIMEDOUT;

@@ -4,8 +4,8 @@
  *
  * Filters and qdiscs survive their owner, which may be killed between any two requests. So each is
  * marked as ours by the request that creates it: a filter by its handle, and a qdisc, whose handle
- * is fixed, by a size table (tc-stab(8)). That has no effect, because nothing is enqueued to clsact.
- * Whoever finds such a qdisc empty removes it.
+ * is fixed, by a size table (tc-stab(8)). That has no effect, because nothing is enqueued to
+ * clsact. Whoever finds such a qdisc empty removes it.
  */
 #ifndef CHAOS_DATAPATH_TC_H
 #define CHAOS_DATAPATH_TC_H

@@ -414,7 +414,7 @@ static void find_served(struct split_builder *g, const struct clock_view *view,
 		if (!claimant)
 			claimant = served_by(p, k, o, &c) ?: forwarded_to(g, p, k, o);
 		named = claimant ? NULL : named_by(p, k, o, names);
-		/* The client has chosen a server that is no claimant, as the leader of other data. */
+		/* The client has chosen another server, as the leader of other data. */
 		if (!claimant && !named && comparable && o->server && o->kind == OP_ADD &&
 		    h->workloads[o->workload].routes)
 			continue;
