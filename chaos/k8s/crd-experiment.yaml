@@ -177,7 +177,7 @@ spec:
                       host:
                         minLength: 1
                         type: string
-                        description: "Addresses of a DNS name, which is re-resolved during the run unless that has a `dns` fault."
+                        description: "Addresses of a DNS name, which is re-resolved during the run unless the experiment has a `dns` fault."
                       interface:
                         minLength: 1
                         type: string
@@ -384,7 +384,7 @@ spec:
                           host:
                             minLength: 1
                             type: string
-                            description: "Addresses of a DNS name, which is re-resolved during the run unless that has a `dns` fault."
+                            description: "Addresses of a DNS name, which is re-resolved during the run unless the experiment has a `dns` fault."
                           interface:
                             minLength: 1
                             type: string

@@ -74,6 +74,21 @@ check "with a slow-starting probe program, the leader is known from the start" \
 check "the run has waited for the program" jq -se 'map(select(.type == "role")) | group_by(.node) |
 	any(.[0] | .role != "error" and (.recv_ns < 2e9 or .recv_ns - .send_ns < 1.5e9))' "$tmp/late/events.jsonl"
 
+cat >"$tmp/idle.yaml" <<'YAML'
+apiVersion: netchaos.dev/v1alpha1
+kind: Experiment
+spec:
+  duration: 3s
+  lab: {nodes: {lead: {}, follow: {}, idle: {}}}
+  systems: [{name: named, command: "echo ${node}", leader: ^lead, follower: ^follow}]
+  faults: [{name: cut, at: 2s, for: 1s, partition: {isolate: {role: follower, random: 2}}}]
+  observe: {roles: [{resource: r, system: named, endpoints: [lead, follow, idle], every: 200ms}]}
+YAML
+"$CHAOS" run --out "$tmp/idle" "$tmp/idle.yaml" >"$tmp/out" 2>&1 </dev/null
+is "a warning names a random follower that has no role, and no other" idle \
+	"$(jq -r 'select(.type == "note").text | capture("(?<n>[a-z]+) has no role").n' "$tmp/idle/events.jsonl")" ||
+	diag "$(cat "$tmp/out")"
+
 sed 's/observe:.*//' "$tmp/x.yaml" >"$tmp/y.yaml"
 like "without a role probe it is refused" "y.yaml:10:.*there is no role probe" "$("$CHAOS" check "$tmp/y.yaml" 2>&1)"
 finish

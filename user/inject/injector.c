@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "inject/injector.h"
-#include "inject/selection/exempt.h"
-#include "lib/os/netns.h"
 #include "inject/context.h"
 #include "inject/faults/rate_check.h"
 #include "inject/faults/timeline.h"
 #include "inject/selection/dnat.h"
+#include "inject/selection/exempt.h"
 #include "inject/selection/members_file.h"
 #include "inject/selection/exits.h"
 #include "inject/selection/reconcile.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 #include "lib/json.h"
+#include "lib/os/netns.h"
 #include "lib/text.h"
 
 #include <string.h>

@@ -340,7 +340,7 @@ static bool uses_port_of(const struct workload *w, const struct probe_spec *role
 	return s && s->store && (w->port ?: s->store->port) == (role->config.port ?: s->role.port);
 }
 
-/* NATS gets an underscore for each dot, and Kafka refuses two topics that differ only so. */
+/* A dot equals an underscore: the NATS driver replaces it, and in Kafka the two collide. */
 static bool is_same_topic(const char *a, const char *b)
 {
 	while (*a && *b && (*a == *b || (strchr("._", *a) && strchr("._", *b))))

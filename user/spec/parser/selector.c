@@ -571,7 +571,7 @@ static const struct option_def selector_options[] = {
 	       .example = "10.0.0.0/8", .help = "IP address range, local or remote."),
 	OPTION("host", MANUAL, .id = SELECTOR_HOST, .value_type = OPTION_STRING,
 	       .example = "db.example.org",
-	       .help = "Addresses of a DNS name, which is re-resolved during the run unless that has a `dns` fault."),
+	       .help = "Addresses of a DNS name, which is re-resolved during the run unless the experiment has a `dns` fault."),
 	OPTION("interface", MANUAL, .id = SELECTOR_INTERFACE, .value_type = OPTION_STRING,
 	       .example = "eth0",
 	       .help = "Traffic on this network device. Not available in a cluster.",
