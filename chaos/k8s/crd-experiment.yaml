@@ -3699,6 +3699,10 @@ spec:
                             maximum: 1000000
                             type: integer
                             description: "With kafka and `topic`: the partition. Default: 0."
+                          account:
+                            minLength: 1
+                            type: string
+                            description: "With nats and `topic`: the account of the stream. It is required if several accounts have JetStream."
                           every:
                             pattern: "^ *(0|[0-9]+(\\.[0-9]+)?(ns|us|ms|s|m|h)) *$"
                             minimum: 0

@@ -59,7 +59,7 @@ static void try_text(const char *text)
 	TRY(zookeeper__srvr(text, &s));
 	TRY(nats__meta(text, NULL, "a", &s));
 	TRY(nats__meta(text, text, "a", &s));
-	TRY(nats__stream_role(text, "s", "a", &s, &(struct nats_raft_group){0}));
+	TRY(nats__stream_role(text, NULL, "s", "a", &s, &(struct nats_raft_group){0}));
 	TRY(postgres__row("f", text, NULL, &s));
 	TRY(postgres__row(text, text, text, &s));
 	/* NAME VALUE, one per line */

@@ -202,9 +202,12 @@ void nats__report_config(const struct store_spec *spec, json_t *actual, struct s
 struct nats_raft_group {
 	char account[NATS_GROUP_SIZE], name[NATS_GROUP_SIZE]; /* "" = none, or not known */
 };
-/* Parse the streams of /jsz into the role of server @self for the stream @name. */
-void nats__stream_role(const char *jsz, const char *name, const char *self, struct sample *s,
-		       struct nats_raft_group *ret);
+/*
+ * Parse the streams of /jsz into the role of server @self for the stream @name of @account, which may
+ * be NULL if the server has only one.
+ */
+void nats__stream_role(const char *jsz, const char *account, const char *name, const char *self,
+		       struct sample *s, struct nats_raft_group *ret);
 /* Set the epoch of @s to the term of @group in /raftz, if it has one. @raftz may be NULL. */
 void nats__add_term(const char *raftz, const char *group, struct sample *s);
 json_t *nats__json(const char *body, size_t len); /* the object in a response, or NULL */

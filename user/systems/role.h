@@ -26,6 +26,7 @@ struct probe_config {
 	bool outside;		 /* the node is only an address, so its loopback is not ours */
 	uint16_t port;		 /* 0 = the system's default */
 	const char *master_name; /* sentinel */
+	const char *account;	 /* nats; NULL: the only one */
 	const char *vip;	 /* vrrp */
 	const struct custom_system *custom; /* with its templates expanded for this node */
 	int64_t every_ns;

@@ -266,7 +266,7 @@ static void test_nats_stream(void **state)
 	struct nats_raft_group raft;
 
 	(void)state;
-	nats__stream_role(jsz, "orders", "s1", &s, &raft);
+	nats__stream_role(jsz, NULL, "orders", "s1", &s, &raft);
 	assert_true(s.claim && s.epoch == -1);
 	assert_string_equal(raft.account, "$G");
 	nats__add_term("{\"$G\":{\"S-R3F-x\":{\"state\":\"LEADER\",\"term\":4}}}", raft.name, &s);
@@ -274,12 +274,30 @@ static void test_nats_stream(void **state)
 	nats__add_term("{\"$G\":{\"S-R3F-x\":{\"state\":\"FOLLOWER\",\"term\":5}}}", raft.name, &s);
 	assert_true(!s.claim && s.epoch == 5);
 	s = (struct sample){0};
-	nats__stream_role(jsz, "orders", "s2", &s, &raft);
+	nats__stream_role(jsz, NULL, "orders", "s2", &s, &raft);
 	assert_true(s.role == PROBE_FOLLOWER && !s.claim);
-	nats__stream_role(jsz, "absent", "s1", &s, &raft);
+	nats__stream_role(jsz, NULL, "absent", "s1", &s, &raft);
 	assert_true(s.role == PROBE_NONE && !*raft.name);
-	nats__stream_role("[", "orders", "s1", &s, &raft);
+	nats__stream_role("[", NULL, "orders", "s1", &s, &raft);
 	assert_int_equal(s.role, PROBE_ERROR);
+}
+
+static void test_nats_accounts(void **state)
+{
+	static const char jsz[] =
+		"{\"account_details\":[{\"name\":\"DEV\",\"stream_detail\":[{\"name\":\"orders\",\"cluster\":{\"leader\":\"s1\"}}]},{\"name\":\"SHOP\"}]}";
+	struct sample s = {0};
+	struct nats_raft_group raft;
+
+	(void)state;
+	nats__stream_role(jsz, "SHOP", "orders", "s1", &s, &raft);
+	assert_true(s.role == PROBE_NONE && !s.claim);
+	nats__stream_role(jsz, NULL, "orders", "s1", &s, &raft);
+	assert_true(s.role == PROBE_ERROR && !s.claim);
+	nats__stream_role(jsz, "SHIP", "orders", "s1", &s, &raft);
+	assert_int_equal(s.role, PROBE_ERROR);
+	nats__stream_role(jsz, "DEV", "orders", "s1", &s, &raft);
+	assert_true(s.claim);
 }
 
 static void test_nats(void **state)
@@ -587,6 +605,7 @@ int main(void)
 		cmocka_unit_test(test_rabbitmq),
 		cmocka_unit_test(test_nats),
 		cmocka_unit_test(test_nats_stream),
+		cmocka_unit_test(test_nats_accounts),
 		cmocka_unit_test(test_vault),
 		cmocka_unit_test(test_consul),
 		cmocka_unit_test(test_lease),

@@ -267,10 +267,10 @@ static void free_probe(struct probe_spec *w)
 {
 	const struct probe_config *c = &w->config;
 	const char *const texts[] = {
-		w->resource,	w->system,	w->password_ref, w->token_ref,
-		w->health.step, c->master_name, c->vip,		 c->url,
-		c->token_file,	c->token,	c->user,	 c->password,
-		c->database,	c->lease,	c->identity,	 c->topic,
+		w->resource,	w->system,  w->password_ref, w->token_ref, w->health.step,
+		c->master_name, c->account, c->vip,	     c->url,	   c->token_file,
+		c->token,	c->user,    c->password,     c->database,  c->lease,
+		c->identity,	c->topic,
 	};
 
 	for (size_t i = 0; i < ARRAY_SIZE(texts); i++)

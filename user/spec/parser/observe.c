@@ -174,6 +174,8 @@ static const struct option_def role_options[] = {
 	      .help = "With kafka: track the leader of a partition of this topic, instead of the controller. With nats: the leader of this stream."),
 	FIELD("partition", UINT, probe_spec, config.partition, .lo = 0, .hi = 1000000, .def = "0",
 	      .help = "With kafka and `topic`: the partition."),
+	FIELD("account", STRING, probe_spec, config.account, .example = "SHOP",
+	      .help = "With nats and `topic`: the account of the stream. It is required if several accounts have JetStream."),
 	FIELD("every", DURATION, probe_spec, config.every_ns, .lo = NS_PER_MS, .hi = 60 * NS_PER_S,
 	      .def = "20ms",
 	      .help = "Interval between requests. Their timeout is ten times that, from 100 ms to 1 s, so raise it for a distant server."),
@@ -240,6 +242,8 @@ static void check_role(struct reader *r, const struct yaml_node *n, const struct
 			      s->role.needs_meaning);
 	if (system__has(options, "partition") && !yaml__get(n, "topic"))
 		reader__reject_key(r, n, "partition", "needs `topic`, e.g. `topic: orders`");
+	if (system__has(options, "account") && !yaml__get(n, "topic"))
+		reader__reject_key(r, n, "account", "needs `topic`, e.g. `topic: orders`");
 	if (system__has(options, "identity") && yaml__get(n, "topic"))
 		reader__reject_key(r, n, "identity",
 				   "does not apply with `topic`: each broker reports its own role");

@@ -7,6 +7,7 @@
  */
 #include "lib/clock.h"
 #include "lib/json.h"
+#include "lib/text.h"
 #include "systems/parsers.h"
 #include "systems/transport/http_probe.h"
 #include "systems/system.h"
@@ -86,28 +87,56 @@ static void copy_name(const char *name, char buf[NATS_GROUP_SIZE])
 	snprintf(buf, NATS_GROUP_SIZE, "%s", plain ? name : "");
 }
 
-void nats__stream_role(const char *jsz, const char *name, const char *self, struct sample *s,
-		       struct nats_raft_group *ret)
+/*
+ * Each account has stream names of its own. A server lists all accounts with JetStream, but only the
+ * streams of which it has a replica, so it cannot tell whether a name is ambiguous.
+ */
+static const json_t *find_account(const json_t *accounts, const char *name, struct sample *s)
+{
+	char buf[96];
+	struct text names = text__in(buf, sizeof(buf));
+	const json_t *a;
+	size_t i;
+
+	if (!name && json_array_size(accounts) <= 1)
+		return json_array_get(accounts, 0);
+	json_array_foreach(accounts, i, a) {
+		if (name && (!strcmp(json__text(a, "name", ""), name) ||
+			     !strcmp(json__text(a, "id", ""), name)))
+			return a;
+		text__add(&names, "%s%s", i ? ", " : "", json__text(a, "name", ""));
+	}
+	if (!name)
+		sample__error(s,
+			      "several accounts have JetStream; give the role probe `account`: %s",
+			      buf);
+	else if (names.n)
+		sample__error(s, "no account %s has JetStream; expected one of %s", name, buf);
+	return NULL;
+}
+
+void nats__stream_role(const char *jsz, const char *account, const char *name, const char *self,
+		       struct sample *s, struct nats_raft_group *ret)
 {
 	/* An account without limits has 2^64 - 1 reserved bytes, which is no integer to Jansson. */
 	json_auto_t *o = json_loads(jsz, JSON_REJECT_DUPLICATES | JSON_DECODE_INT_AS_REAL, NULL);
-	const json_t *account, *stream;
-	size_t i, k;
+	const json_t *details, *stream;
+	size_t i;
 
 	*ret = (struct nats_raft_group){0};
 	if (!json_is_object(o))
 		return sample__error(s, "the response is not a JetStream status");
-	s->role = PROBE_NONE; /* A server lists only the streams of which it has a replica. */
-	json_array_foreach(json_object_get(o, "account_details"), i, account)
-		json_array_foreach(json_object_get(account, "stream_detail"), k, stream) {
-			if (strcmp(json__text(stream, "name", ""), name) != 0)
-				continue;
-			set_role(json_object_get(stream, "cluster"), self, s);
-			copy_name(json__text(account, "id", ""), ret->account);
-			if (s->role != PROBE_ERROR)
-				copy_name(json__text(stream, "stream_raft_group", ""), ret->name);
-			return;
-		}
+	s->role = PROBE_NONE;
+	details = find_account(json_object_get(o, "account_details"), account, s);
+	json_array_foreach(json_object_get(details, "stream_detail"), i, stream) {
+		if (strcmp(json__text(stream, "name", ""), name) != 0)
+			continue;
+		set_role(json_object_get(stream, "cluster"), self, s);
+		copy_name(json__text(details, "id", ""), ret->account);
+		if (s->role != PROBE_ERROR)
+			copy_name(json__text(stream, "stream_raft_group", ""), ret->name);
+		return;
+	}
 }
 
 /* Each start of a server has a new ID, which is also its name unless it has been given one. */
@@ -155,7 +184,7 @@ static void query_stream(struct nats *n, const char *jsz, int64_t deadline_ns, s
 
 	snprintf(stream, sizeof(stream), "%s", n->http.role.config->topic);
 	nats__make_token(stream);
-	nats__stream_role(jsz, stream, n->http.self, s, &raft);
+	nats__stream_role(jsz, n->http.role.config->account, stream, n->http.self, s, &raft);
 	if (*raft.name)
 		nats__add_term(fetch_raftz(n, raft.account, raft.name, deadline_ns), raft.name, s);
 }
@@ -188,6 +217,6 @@ const struct system system_nats = {
 	.role.query = nats_query,
 	.role.queries_server = true,
 	.role.close = http_probe__close,
-	.role.options = "port url topic " TLS_KEYS,
+	.role.options = "port url topic account " TLS_KEYS,
 	.store = &store_nats,
 };
