@@ -907,10 +907,17 @@ static void collect_results(const struct coordinator *c, struct run_result *ret)
 	struct error hint = {0};
 
 	ret->faults = overview__results(c->e, c->endings);
+	ret->warnings = json_array();
 	for_each_machine(c, m) {
-		const char *text =
-			json__text(json_object_get(c->endings, m->name), "impairment", NULL);
+		const json_t *ending = json_object_get(c->endings, m->name), *x;
+		const char *text = json__text(ending, "impairment", NULL);
+		size_t i;
 
+		json_array_foreach(json_object_get(ending, "warnings"), i, x)
+			if (json_is_string(x))
+				json_array_append_new(
+					ret->warnings,
+					json_sprintf("%s: %s", m->name, json_string_value(x)));
 		if (text && !ret->impairment)
 			ret->impairment = xasprintf("%s: %s", m->name, text);
 		if (!m->complete && c->dir)
@@ -923,10 +930,10 @@ static void collect_results(const struct coordinator *c, struct run_result *ret)
 }
 
 /* The counts of a status are up to two ticks old, and only those of the end are exact. */
-static void send_final_status(struct coordinator *c)
+static void send_final_status(struct coordinator *c, const struct run_result *res)
 {
 	json_auto_t *status = overview__status(c->e, c->endings, NULL);
-	json_auto_t *warnings = json_copy(journal__warnings(c->journal)) ?: json_array();
+	json_auto_t *warnings = json_copy(res->warnings);
 
 	if (c->loss)
 		json_array_append_new(warnings,
@@ -971,7 +978,7 @@ static void finish(struct coordinator *c, struct run_result *ret)
 	err__collect(c->err, &why);
 	disconnect(c);
 	collect_results(c, ret);
-	send_final_status(c);
+	send_final_status(c, ret);
 	if (c->dir)
 		write_report(c, ret);
 }

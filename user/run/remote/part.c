@@ -164,8 +164,9 @@ void part__run(const struct experiment *e, const struct run_options *opts, uint6
 							  .arg = &p};
 	status = run__execute(e, &part_opts, &res, &err);
 	channel__send(p.agent, "ended",
-		      json_pack("{s:i,s:o,s:O*,s:o*}", "exit", status, "error",
-				part__string(err.msg), "faults", res.faults, "impairment",
+		      json_pack("{s:i,s:o,s:O*,s:O*,s:o*}", "exit", status, "error",
+				part__string(err.msg), "faults", res.faults, "warnings",
+				res.warnings, "impairment",
 				res.impairment ? part__string(res.impairment) : NULL));
 	channel__drain(p.agent, LEASE_S * 1000);
 	channel__free(p.agent);
