@@ -158,6 +158,20 @@ static __always_inline bool hook__already_processed(struct __sk_buff *skb,
 }
 
 /*
+ * A veth device accepts only Ethernet frames. The kernel removes the header again when the packet
+ * is redirected back to a device that has none.
+ */
+static __always_inline int packet__push_ethernet(struct __sk_buff *skb)
+{
+	__be16 type = skb->protocol;
+
+	if (bpf_skb_change_head(skb, sizeof(struct ethhdr), 0))
+		return -1;
+	bpf_skb_store_bytes(skb, offsetof(struct ethhdr, h_proto), &type, sizeof(type), 0);
+	return 0;
+}
+
+/*
  * Redirects a clone of the packet to the delay line and drops the original. The clone has no
  * socket, so TCP considers the packet sent and our queue does not trigger TCP Small Queues
  * (tcp_small_queue_check()). If the delay veth has just been removed, the packet passes.
@@ -171,7 +185,7 @@ static __always_inline int hook__redirect(struct __sk_buff *skb, const struct ch
 	__u64 now_ns = constants.have_set_tstamp ? bpf_ktime_get_ns() : 0;
 	__u32 old_tag = skb->tc_index;
 
-	if (device) {
+	if (device && !(device->is_l3 && packet__push_ethernet(skb))) {
 		/*
 		 * A delay counts from now, not from when the delay line processes the packet. A
 		 * timestamp in the future is TCP's pacing and is preserved. At ingress, however, it
@@ -194,6 +208,11 @@ static __always_inline int hook__redirect(struct __sk_buff *skb, const struct ch
 		if (bpf_clone_redirect(skb, device->veth_ifindex, 0) >= 0)
 			return verdict__drop(direction);
 		in_transit__add(-meta->segs);
+		/* No helper removes the header that was added, so the packet cannot pass. */
+		if (device->is_l3) {
+			stats__count(offsetof(struct chaos_stats, lost));
+			return verdict__drop(direction);
+		}
 		skb->tc_index = old_tag;
 		if (constants.have_owners || result != RULE_DEFER)
 			bpf_set_hash_invalid(skb);

@@ -319,6 +319,7 @@ struct chaos_device {
 	__u32 port_sent;    /* likewise for locally generated packets (CHAOS_HOOK_SENDER) */
 	__u32 port_verdict; /* likewise for packets that have a cached verdict */
 	__u32 veth_ifindex; /* the delay veth, in the device's namespace */
+	__u32 is_l3;	    /* 1: its packets have no Ethernet header */
 };
 
 /*

@@ -722,10 +722,22 @@ wait_until 60 on m1 ip link set tun0 mtu 1400
 wait_until 60 "${controller[@]}" ping -qc1 -W1 10.77.2.1
 out=$(chaos inject partition --isolate ssh:vpn -- sh -c 'sleep 6 && ! ping -qc1 -W1 10.77.2.1 && ! ping -qc1 -W1 10.77.0.1')
 is "a connection through a VPN survives an isolation, and nothing else does" 0 $? || diag "$out"
-like "a VPN that SSH does not use may double a fault" 'traffic through tun0 may get the fault twice' \
-	"$(chaos inject loss 30% --from ssh:m1 --to ssh:m2 --for 1s)"
 kill $pid
 on m1 pkill -x socat
+
+for n in 1 2; do
+	on m$n sh -c "timeout 200 socat UDP-DATAGRAM:10.77.0.$((3 - n)):5001,bind=:5001 TUN:10.77.3.$n/24,up & echo \$! >/var/tmp/vpn"
+done
+wait_until 60 on m1 ping -qc1 -W1 10.77.3.2
+out=$(chaos inject duplicate 100% --from ssh:m1 --to ssh:m2 -- \
+	nsenter --net="/proc/${machine_pid[m1]}/ns/net" ping -c 2 -i 2 -W 30 10.77.3.2)
+is "a fault acts once on a VPN that SSH does not use" 2 "$(grep -c 'icmp_seq=1 ' <<<"$out")" || diag "$out"
+like "the warnings of a machine are printed after a command" "warning: m[12]: .*nothing has matched" \
+	"$(chaos inject loss 1% --from ssh:m1 --to ssh:m2 --http /x -- nsenter --net="/proc/${machine_pid[m1]}/ns/net" \
+		bash -c 'printf "\26\3\1\0\5\1\0\0\1x" >/dev/tcp/10.77.0.2/6379; sleep 3')"
+for m in m1 m2; do
+	on $m pkill -F /var/tmp/vpn
+done
 
 mkdir -m 755 "$d/fake"
 # shellcheck disable=SC2016

@@ -4,14 +4,12 @@
 #include "inject/faults/rate_check.h"
 #include "inject/faults/timeline.h"
 #include "inject/selection/dnat.h"
-#include "inject/selection/exempt.h"
 #include "inject/selection/members_file.h"
 #include "inject/selection/exits.h"
 #include "inject/selection/reconcile.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 #include "lib/json.h"
-#include "lib/os/netns.h"
 #include "lib/text.h"
 
 #include <string.h>
@@ -87,45 +85,11 @@ int injector__new(const struct injector_config *cfg, struct injector **ret, stru
 	return 0;
 }
 
-/* Returns a fault that would add up on a packet and the one that carries it, or NULL. */
-static const struct fault *find_cumulative_fault(const struct experiment *e)
-{
-	for (const struct fault *f = e->faults; f < e->faults + e->n_faults; f++)
-		if (!fault__is_process(f) && f->types & ~CHAOS_BIT_PARTITION && !f->match.ports.n &&
-		    !f->match.sports.n && !f->match.dports.n)
-			return f;
-	return NULL;
-}
-
-/* A whole machine has both the inner and the outer addresses of its VPN. */
-static void warn_about_vpn(const struct inject_context *ctx)
-{
-	const struct fault *f = ctx->e->has_ssh ? find_cumulative_fault(ctx->e) : NULL;
-	const struct dp_plan *dp = &ctx->plan->dp;
-
-	for (const struct dp_member *m = dp->members; f && m < dp->members + dp->n_members; m++) {
-		_cleanup_(netns_scan__reset) struct netns_scan scan = {0};
-		const char *vpn;
-
-		if (!m->whole_machine || !m->n_instances ||
-		    netns__scan(m->instances->netns_fd, &scan))
-			continue;
-		vpn = exempt__other_vpn(dp, &scan);
-		if (vpn)
-			journal__note(
-				ctx->journal, NOTE_WARNING,
-				"%s: traffic through %s may get the fault twice, as inner and as outer packets; to prevent that, match the ports of the servers or that of the VPN",
-				f->name, vpn);
-		return;
-	}
-}
-
 int injector__attach(struct injector *inj, const struct injector_hooks *hooks, struct error *err)
 {
 	int r;
 
 	inj->ctx.hooks = *hooks;
-	warn_about_vpn(&inj->ctx);
 	dnat__scan(&inj->ctx.plan->dp, &inj->next_dnat_scan_ns);
 	r = dataplane__open(&inj->ctx.plan->dp, &inj->ctx.dp, err);
 	if (r)

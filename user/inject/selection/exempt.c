@@ -22,7 +22,6 @@
 #include <sys/types.h>
 
 enum { TUN_FD_MAX = 256 };
-#define TUNNEL_TEXT "the tunnel %s, which carries ssh"
 
 /* Returns true if @addr is in a prefix of the plan. With @exact, only single addresses count. */
 static bool is_in_plan(const struct dp_plan *plan, const struct chaos_addr *addr, bool exact)
@@ -146,12 +145,13 @@ static bool serves_tun(pid_t pid, const char *name)
 }
 
 static void add_tunnel_socket(struct dp_plan *plan, const struct netns_scan *own,
-			      const struct link_info *link, const struct discover_socket *k)
+			      const struct link_info *link, const struct discover_socket *k,
+			      const char *why)
 {
 	struct dp_exempt x = {.port = k->local_port,
 			      .proto = k->proto == DISCOVER_TCP ? IPPROTO_TCP : IPPROTO_UDP};
 
-	snprintf(x.what, sizeof(x.what), TUNNEL_TEXT, link->name);
+	snprintf(x.what, sizeof(x.what), "the tunnel %s, %s", link->name, why);
 	for (const struct addr_info *a = own->addrs; a < own->addrs + own->n_addrs; a++) {
 		x.addr = addr__from(a->family, a->addr);
 		if (a->ifindex == link->ifindex || addr__is_loopback(&x.addr) ||
@@ -163,24 +163,25 @@ static void add_tunnel_socket(struct dp_plan *plan, const struct netns_scan *own
 }
 
 /*
- * Exempts the outer packets of @link if it is a tunnel. Faults still act on the inner ones, at that
+ * Exempts the outer packets of @link, a VPN in @netns_fd. Faults still act on the inner ones, at that
  * device. A VPN's sockets are those of the process that has its TUN device open, and the UDP socket
  * of WireGuard, like that of any tunnel in the kernel, belongs to no process.
  */
-static void add_tunnel(struct dp_plan *plan, const struct netns_scan *own,
-		       const struct link_info *link)
+static void add_tunnel(struct dp_plan *plan, int netns_fd, const struct netns_scan *own,
+		       const struct link_info *link, const char *why)
 {
 	const bool is_tun = !strcmp(link->kind, "tun");
 	_cleanup_(snapshot__reset) struct snapshot s = {0};
 	const struct discover_netns *n = NULL;
 	_cleanup_free_ bool *is_owned = NULL;
 	bool serves = false;
+	struct netns_id id;
 
-	if (snapshot__take("", &s, NULL))
+	if (netns__id(netns_fd, &id) || snapshot__take("", &s, NULL))
 		return;
 	snapshot__load(&s, SNAPSHOT_SOCKETS);
 	for (size_t i = 0; i < s.n_netns; i++)
-		n = s.netns[i].self ? &s.netns[i] : n;
+		n = netns_id__equal(&s.netns[i].id, &id) ? &s.netns[i] : n;
 	if (!n)
 		return;
 	is_owned = xcalloc(n->n_sockets + 1, sizeof(*is_owned));
@@ -191,11 +192,11 @@ static void add_tunnel(struct dp_plan *plan, const struct netns_scan *own,
 			continue;
 		is_owned[o->socket] = true;
 		if (serves)
-			add_tunnel_socket(plan, own, link, &n->sockets[o->socket]);
+			add_tunnel_socket(plan, own, link, &n->sockets[o->socket], why);
 	}
 	for (size_t i = 0; !is_tun && i < n->n_sockets; i++)
 		if (!is_owned[i] && n->sockets[i].proto == DISCOVER_UDP)
-			add_tunnel_socket(plan, own, link, &n->sockets[i]);
+			add_tunnel_socket(plan, own, link, &n->sockets[i], why);
 }
 
 /*
@@ -203,8 +204,8 @@ static void add_tunnel(struct dp_plan *plan, const struct netns_scan *own,
  * address of that device. If the connection does not end there, it is not known which, nor of which
  * family (RFC 8950), so all are exempted. @is_done marks the tunnels that are exempt already.
  */
-static void add_uplink(struct dp_plan *plan, struct mnl_socket *nl, const struct netns_scan *own,
-		       struct dp_exempt peer, bool *is_done)
+static void add_uplink(struct dp_plan *plan, int netns_fd, struct mnl_socket *nl,
+		       const struct netns_scan *own, struct dp_exempt peer, bool *is_done)
 {
 	const bool v4 = addr__is_v4(&peer.addr);
 	const int family = v4 ? AF_INET : AF_INET6;
@@ -216,7 +217,7 @@ static void add_uplink(struct dp_plan *plan, struct mnl_socket *nl, const struct
 	if (!link || link->loopback)
 		return;
 	if (is_vpn(link) && !is_done[link - own->links])
-		add_tunnel(plan, own, link);
+		add_tunnel(plan, netns_fd, own, link, "which carries ssh");
 	is_done[link - own->links] = true;
 	routed = !addr__equal(&next, &peer.addr) && !has_exempt_end(plan, own, link->ifindex, v4);
 	for (size_t i = 0; i < own->n_addrs; i++) {
@@ -228,20 +229,6 @@ static void add_uplink(struct dp_plan *plan, struct mnl_socket *nl, const struct
 		if (routed)
 			add_neighbour(plan, addr__from(a->family, a->addr), peer.control);
 	}
-}
-
-const char *exempt__other_vpn(const struct dp_plan *plan, const struct netns_scan *own)
-{
-	for (const struct link_info *l = own->links; l < own->links + own->n_links; l++) {
-		_cleanup_free_ char *what = xasprintf(TUNNEL_TEXT, l->name);
-		bool is_exempt = false;
-
-		for (size_t i = 0; i < plan->n_exempts; i++)
-			is_exempt |= !strcmp(plan->exempts[i].what, what);
-		if (is_vpn(l) && !is_exempt)
-			return l->name;
-	}
-	return NULL;
 }
 
 static void add_uplinks(struct dp_plan *plan)
@@ -257,7 +244,7 @@ static void add_uplinks(struct dp_plan *plan)
 	is_done = xcalloc(own.n_links + 1, sizeof(*is_done));
 	for (size_t i = 0; i < end; i++)
 		if (plan->exempts[i].proto == IPPROTO_TCP)
-			add_uplink(plan, nl, &own, plan->exempts[i], is_done);
+			add_uplink(plan, self, nl, &own, plan->exempts[i], is_done);
 }
 
 /* Reads the client of the SSH session in which process @pid was started from its environment. */
@@ -390,6 +377,99 @@ void exempt__control_connections(struct dp_plan *plan, const struct members_file
 		return;
 	add_ssh_hops(plan);
 	add_uplinks(plan);
+}
+
+/* ---- VPNs ---- */
+
+struct vpn {
+	const struct netns_scan *scan; /* of its namespace */
+	const struct link_info *link;
+	struct mnl_socket *nl;
+};
+
+static bool vpn__carries(const struct vpn *v, const struct dp_prefix *p)
+{
+	const bool v4 = addr__is_v4(&p->addr);
+	struct chaos_addr next = p->addr;
+
+	for (const struct addr_info *a = v->scan->addrs; a < v->scan->addrs + v->scan->n_addrs;
+	     a++) {
+		const struct dp_prefix own = {.addr = addr__from(a->family, a->addr), .len = 128};
+
+		if (a->ifindex == v->link->ifindex && prefix__contains(p, &own))
+			return true;
+	}
+	return rtnl__next_hop(v->nl, v4 ? AF_INET : AF_INET6, &next.w[v4 ? 3 : 0]) ==
+	       v->link->ifindex;
+}
+
+/* Returns whether packets inside the VPN may be from or to @side, on any port. */
+static bool vpn__has_side(const struct vpn *v, const struct dp_plan *plan,
+			  const struct dp_side *side)
+{
+	if (side->n_ports)
+		return false;
+	for (size_t i = 0; i < side->n_members; i++) {
+		const struct dp_member *m = &plan->members[side->members[i]];
+
+		if (m->n_instances && !m->ifname)
+			return true;
+		for (size_t j = 0; j < m->n_prefixes; j++)
+			if (vpn__carries(v, &m->prefixes[j]))
+				return true;
+	}
+	return side->any;
+}
+
+/* A partition does not add up, and a fault on certain ports matches only one of the two packets. */
+static bool is_cumulative(const struct dp_fault *f)
+{
+	return f->rule.types & ~(CHAOS_BIT_PARTITION | CHAOS_BIT_DNS) && !f->rule.match.n_sport &&
+	       !f->rule.match.n_dport && !f->rule.match.n_port;
+}
+
+static bool vpn__has_cumulative_fault(const struct vpn *v, const struct dp_plan *plan)
+{
+	for (const struct dp_fault *f = plan->faults; f < plan->faults + plan->n_faults; f++)
+		for (size_t i = 0; is_cumulative(f) && i < f->n_edges; i++)
+			if (vpn__has_side(v, plan, &f->edges[i].from) &&
+			    vpn__has_side(v, plan, &f->edges[i].to))
+				return true;
+	return false;
+}
+
+static void add_vpns(struct dp_plan *plan, const struct dp_instance *in)
+{
+	_cleanup_(cleanup_mnl) struct mnl_socket *nl = NULL;
+	_cleanup_(netns_scan__reset) struct netns_scan scan = {0};
+
+	if (netns__scan(in->netns_fd, &scan))
+		return;
+	for (const struct link_info *l = scan.links; l < scan.links + scan.n_links; l++) {
+		/*
+		 * A bridge port is the TAP device of a virtual machine. The outer packets of a TUN device
+		 * are those of another process, whereas those of WireGuard keep the inner socket.
+		 */
+		if (!is_vpn(l) || l->master || (in->by_socket && !strcmp(l->kind, "tun")))
+			continue;
+		if (!nl && rtnl__open(in->netns_fd, &nl))
+			return;
+		if (vpn__has_cumulative_fault(&(struct vpn){&scan, l, nl}, plan))
+			add_tunnel(plan, in->netns_fd, &scan, l,
+				   "whose inner packets get the faults");
+	}
+}
+
+void exempt__vpns(struct dp_plan *plan)
+{
+	bool any = false;
+
+	for (size_t i = 0; i < plan->n_faults; i++)
+		any |= is_cumulative(&plan->faults[i]);
+	for (const struct dp_member *m = plan->members; any && m < plan->members + plan->n_members;
+	     m++)
+		for (size_t i = 0; !m->ifname && i < m->n_instances; i++)
+			add_vpns(plan, &m->instances[i]);
 }
 
 /* ---- the node's own addresses ---- */

@@ -42,8 +42,10 @@ struct node_exempts {
 int exempt__node(struct node_exempts *current, struct dp_plan *plan, struct dataplane *dp,
 		 const struct members_file *m);
 
-struct netns_scan;
-/* Returns the name of a VPN device in @own whose outer packets are not exempt, or NULL. */
-const char *exempt__other_vpn(const struct dp_plan *plan, const struct netns_scan *own);
+/*
+ * Exempts the outer packets of each VPN of a member, if a fault of @plan would otherwise add up on a
+ * packet and on the one that carries it.
+ */
+void exempt__vpns(struct dp_plan *plan);
 
 #endif

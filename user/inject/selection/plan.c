@@ -823,6 +823,7 @@ int plan__build(const struct experiment *e, const struct lab *lab, const char *m
 		exempt__node(&p->node_exempts, &p->dp, NULL, p->selection->members);
 	if (p->selection->members)
 		exempt__control_connections(&p->dp, p->selection->members);
+	exempt__vpns(&p->dp);
 	*ret = TAKE_PTR(p);
 	return 0;
 }

@@ -56,6 +56,7 @@ struct link_info {
 	char kind[16]; /* "veth", "bridge", "vlan", ... or "" */
 	bool loopback;
 	bool up;
+	bool is_l3; /* its packets have no link-layer header, as with TUN and WireGuard */
 	int master; /* ifindex of the bridge or bond that it is a port of, 0 = none */
 	int lower;  /* ifindex of the device below it in the same namespace (VLAN), 0 = none */
 	int peer; /* of a veth device: the ifindex of its other end in another namespace, 0 = none */

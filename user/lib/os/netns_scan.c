@@ -10,6 +10,7 @@
 #include "lib/os/rtnl.h"
 
 #include <libmnl/libmnl.h>
+#include <linux/if_arp.h>
 #include <linux/if_link.h>
 #include <linux/netconf.h>
 #include <linux/rtnetlink.h>
@@ -91,6 +92,7 @@ int netns_scan__on_link(const struct nlmsghdr *h, void *data)
 	*l = (struct link_info){
 		.ifindex = m->ifi_index,
 		.loopback = m->ifi_flags & IFF_LOOPBACK,
+		.is_l3 = m->ifi_type == ARPHRD_NONE,
 		.up = m->ifi_flags & IFF_UP,
 		.master = (int)get_u32(t.v[IFLA_MASTER]),
 	};

@@ -2070,7 +2070,7 @@ static bool has_vlans(const struct netns_scan *s, const struct link_info *l)
 	return false;
 }
 
-/* Only Ethernet tunnels count. Others (WireGuard, IPIP) have no delay line of their own. */
+/* These keep tc_index when they encapsulate a packet. For VPNs, see exempt__vpns(). */
 static bool has_tunnels(const struct netns_scan *s)
 {
 	static const char *const tunnels[] = {"vxlan",	   "geneve", "gretap",
@@ -2150,6 +2150,7 @@ static void add_hook(struct compiler *c, const struct netns_info *p, const struc
 		.netns = p->netns,
 		.ifindex = l->ifindex,
 		.loopback = l->loopback,
+		.is_l3 = l->is_l3,
 		.hook = {.netns = (uint32_t)p->netns, .flags = CHAOS_HOOK_MULTICAST},
 	};
 

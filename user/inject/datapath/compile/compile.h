@@ -103,6 +103,7 @@ struct compiled_hook {
 	int ifindex;
 	char ifname[IFNAMSIZ];
 	bool loopback;
+	bool is_l3; /* see struct link_info */
 	struct chaos_hook hook;
 };
 

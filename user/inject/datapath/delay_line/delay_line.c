@@ -450,7 +450,8 @@ static int write_device(struct delay_line *l, const struct compiled_hook *h, str
 {
 	const struct chaos_device_key key = {.netns = (__u32)h->netns,
 					     .ifindex = (__u32)h->ifindex};
-	struct chaos_device device = {.veth_ifindex = (__u32)pair_of(l, h->netns)->veth};
+	struct chaos_device device = {.veth_ifindex = (__u32)pair_of(l, h->netns)->veth,
+				      .is_l3 = h->is_l3};
 	int r = write_ports(l, h, PORT_ALL, &device.port, err);
 
 	if (r)
