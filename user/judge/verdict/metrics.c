@@ -462,6 +462,18 @@ static struct metric_value delivery_delay(const struct metric_at *at)
 	return percentile_value(consumption__delay(&at->a->consumers[at->i], at->quantile));
 }
 
+/* Of a lower and an upper bound, this is the one that can decide the default expectation. */
+static struct metric_value consumer_outage(const struct metric_at *at)
+{
+	const struct consumption *x = &at->a->consumers[at->i];
+	const int64_t by_default_ns = 10 * NS_PER_S;
+	const bool is_masked = x->max_outage_ns > x->outage_ns;
+
+	if (x->outage_at_least || x->outage_is_cut || (is_masked && x->outage_ns > by_default_ns))
+		return seconds_at_least(x->outage_ns, true);
+	return bounded_seconds(is_masked ? x->max_outage_ns : x->outage_ns, false, is_masked);
+}
+
 /* ---- herds ---- */
 
 static size_t n_loads(const struct metric_at *outer)
@@ -1184,8 +1196,8 @@ const struct metric metric_table[] = {
 	 .at_least = OF_CONSUMERS(stall_at_least),
 	 .help = "Longest time in which nothing new was received from a partition while an acknowledged message waited in it.",
 	 .worse = WORSE_HIGHER, .scope = SCOPE_COMPLETED, .performance = true},
-	{CONSUMERS("outage_s"), .unit = UNIT_SECONDS, .field = OF_CONSUMERS(outage_ns),
-	 .at_least = OF_CONSUMERS(outage_at_least),
+	{CONSUMERS("outage_s"), .unit = UNIT_SECONDS, .get = consumer_outage,
+	 .if_at_least = "the consumers stopped, or another fault was active, before they had resumed",
 	 .help = "Longest part of a stall in which no fault was active.", .worse = WORSE_HIGHER,
 	 .scope = SCOPE_COMPLETED, .performance = true, .by_default = "<= 10s"},
 	{DELIVERY_DELAY("p50", 0.5, "Median")},

@@ -6,7 +6,8 @@
 #define MESSAGES 59
 
 /* Message N is sent at N s and acknowledged 10 ms later. The fault lasts from 10 to 20 s. */
-static void start(struct ev_record *e, const char *plan, const char *expect)
+static void start_with(struct ev_record *e, const char *plan, const char *expect,
+		       const char *faults)
 {
 	_cleanup_free_ char *more = xasprintf(
 		",\"allow\":[\"recovery\"],\"consumers\":[{\"name\":\"c\",\"workload\":\"set\",\"nodes\":[\"n2\"],%s}]",
@@ -14,6 +15,7 @@ static void start(struct ev_record *e, const char *plan, const char *expect)
 
 	ev__run(e,
 		(struct ev_run){
+			.faults = faults,
 			.resources = "",
 			.workloads =
 				"{\"name\":\"set\",\"system\":\"kafka\",\"check\":\"log\",\"nodes\":[\"n1\"]}",
@@ -23,6 +25,11 @@ static void start(struct ev_record *e, const char *plan, const char *expect)
 	ev__cleared(e, "cut", 20000, 5);
 	for (int64_t i = 1; i <= MESSAGES; i++)
 		ev__add(e, "n1", i, 1000 * i, 1000 * i + 10, "ok");
+}
+
+static void start(struct ev_record *e, const char *plan, const char *expect)
+{
+	start_with(e, plan, expect, NULL);
 }
 
 static void event(struct ev_record *e, int client, int64_t ms, const char *name, const char *more)
@@ -154,6 +161,46 @@ static void waiting_for_the_producer_is_no_stall(void **state)
 	assert_number(s, "consumers.0.stall_s", 0.01);
 	assert_string_at(s, "checks.0.verdict", "pass");
 	assert_string_at(s, "verdict", "pass");
+}
+
+/* The consumers stall with the partition, from 10 s on. */
+static void another_fault_does_not_hide_an_outage(void **state)
+{
+	static const struct {
+		const char *type;
+		int64_t from_ms, to_ms, resumed_ms;
+		double outage_s;
+		const char *bound, *verdict;
+	} cases[] = {
+		{"delay", 0, 58000, 59010, 39.01, "at most", "unknown"},
+		{"delay", 0, 58000, 26000, 6, "at most", "pass"},
+		{"delay", 0, 30000, 59010, 29.01, "at least", "fail"},
+		{"partition", 3000, 58000, 59010, 39.01, "at most", "unknown"},
+		{"partition", 9500, 58000, 59010, 1.01, "", "pass"},
+		{"command", 24000, 24020, 33000, 13, "at most", "unknown"},
+		{"partition", 27000, 40000, 41000, 7, "at least", "unknown"},
+		{"partition", 22000, 40000, 41000, 2, "", "pass"},
+	};
+
+	(void)state;
+	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+		_cleanup_free_ char *faults = xasprintf(
+			CUT
+			",{\"name\":\"other\",\"parts\":[\"%s\"],\"windows\":[[%d000000,%d000000]],\"edges\":[[\"n1\",\"n3\"]]}",
+			cases[i].type, (int)cases[i].from_ms + 1, (int)cases[i].to_ms);
+		_cleanup_json_ json_t *s = NULL;
+		struct ev_record e;
+
+		start_with(&e, GROUP, NULL, faults);
+		ev__armed(&e, "other", cases[i].from_ms);
+		ev__cleared(&e, "other", cases[i].to_ms, 5);
+		receive(&e, 0, 1, 9, 0);
+		receive(&e, 0, 10, MESSAGES, cases[i].resumed_ms);
+		s = finish(&e, "[1,59]", false);
+		assert_number(s, "consumers.0.outage_s", cases[i].outage_s);
+		assert_string_equal(bound(s, "consumers[c].outage_s"), cases[i].bound);
+		assert_string_at(s, "verdict", cases[i].verdict);
+	}
 }
 
 static void the_start_up_is_no_stall(void **state)
@@ -383,6 +430,7 @@ int main(void)
 		cmocka_unit_test(a_stall_names_the_consumer_that_had_the_partition),
 		cmocka_unit_test(messages_of_a_silent_partition_are_pending),
 		cmocka_unit_test(waiting_for_the_producer_is_no_stall),
+		cmocka_unit_test(another_fault_does_not_hide_an_outage),
 		cmocka_unit_test(the_start_up_is_no_stall),
 		cmocka_unit_test(a_member_that_left_has_not_drained_the_log),
 		cmocka_unit_test(a_single_replica_is_pointed_out),

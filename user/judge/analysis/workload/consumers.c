@@ -21,7 +21,8 @@
  *   stall       a time in which a message of a partition waited, and nothing new arrived from it,
  *               except during the start-up of the subscription. If delivery is not ordered, a
  *               message that a later one has overtaken only waits for its redelivery
- *   outage      the part of a stall in which no fault was active
+ *   outage      the part of a stall in which no fault was active. It is a bound if a fault that
+ *               did not cause the stall may hide the rest
  *   lag         the number of messages that wait
  *   delay       from the first attempt to send a message until it is first received
  *
@@ -31,6 +32,7 @@
 #include "judge/analysis/workload/consumers.h"
 #include "judge/analysis/format.h"
 #include "judge/analysis/intervals.h"
+#include "judge/analysis/workload/recovery.h"
 #include "lib/array.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
@@ -311,23 +313,97 @@ static int64_t delivery_time(const struct subscription *s, const struct first_de
 
 /* ---- stalls ---- */
 
-/* @open: the consumers stopped during the stall. */
-static void add_outages(const struct log_analysis *l, struct window stall, bool open)
+/* A fault may begin this long after the acknowledgement of the first message that it holds up. */
+#define ONSET_NS NS_PER_S
+/* Consumers that have worked this long under an outage of other nodes are not affected by it. */
+#define UNAFFECTED_NS (2 * NS_PER_S)
+
+/* Returns whether a stall from @start_ns has begun with another fault, within window @w of @f. */
+static bool is_background(const struct history *h, const struct history_fault *f, struct window w,
+			  int64_t start_ns)
 {
-	const struct windows *faults = &l->timing->faults;
-	struct consumption *x = l->result;
+	const bool is_outage = f->partition || f->processes_of.n;
+
+	for (const struct history_fault *g = h->faults; g < h->faults + h->n_faults; g++) {
+		const size_t k = windows__after(&g->actual, start_ns);
+
+		if (k < g->actual.n && !(is_outage && g->command) &&
+		    g->actual.v[k].start_ns <= start_ns + ONSET_NS &&
+		    g->actual.v[k].start_ns >= w.start_ns + (is_outage ? UNAFFECTED_NS : 0) &&
+		    g->actual.v[k].end_ns < w.end_ns)
+			return true;
+	}
+	return false;
+}
+
+/*
+ * Gets the faults that explain @stall. Returns false if that is all of them. A background fault or a
+ * later action may prolong the stall, but may as well hide that the consumers have not recovered.
+ */
+static bool find_causes(const struct history *h, struct window stall, struct windows *ret)
+{
+	bool has_others = false;
+
+	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++)
+		for (size_t k = windows__after(&f->actual, stall.start_ns);
+		     k < f->actual.n && f->actual.v[k].start_ns < stall.end_ns; k++) {
+			const struct window w = f->actual.v[k];
+
+			if ((f->command && w.start_ns > stall.start_ns + ONSET_NS) ||
+			    is_background(h, f, w, stall.start_ns))
+				has_others = true;
+			else
+				*ARRAY_ADD(ret->v, ret->n) = w;
+		}
+	windows__merge(ret);
+	return has_others;
+}
+
+struct outage {
+	int64_t ns;
+	bool is_last; /* it lasts until the end of the stall */
+	bool is_cut;  /* a fault has begun in a long outage, which need not be this one */
+};
+
+/* Returns the longest part of @stall outside of @faults. */
+static struct outage longest_outage(const struct windows *faults, struct window stall)
+{
+	struct outage o = {0};
 	int64_t from_ns = stall.start_ns;
 
 	for (size_t i = windows__after(faults, from_ns); from_ns < stall.end_ns; i++) {
 		const bool last = i == faults->n || faults->v[i].start_ns >= stall.end_ns;
 		const int64_t length = (last ? stall.end_ns : faults->v[i].start_ns) - from_ns;
 
-		if (length > x->outage_ns) {
-			x->outage_ns = length;
-			x->outage_at_least = open && last;
+		o.is_cut |= !last && length >= RECOVERY_NEVER_NS;
+		if (length > o.ns) {
+			o.ns = length;
+			o.is_last = last;
 		}
 		from_ns = last ? stall.end_ns : faults->v[i].end_ns;
 	}
+	return o;
+}
+
+/* Adds the outages in @part of @stall. @open: the consumers stopped at the end of that part. */
+static void add_outages(const struct log_analysis *l, struct window stall, struct window part,
+			bool open)
+{
+	const struct outage certain = longest_outage(&l->timing->faults, part);
+	_cleanup_(cleanup_windows) struct windows causes = {0};
+	struct consumption *x = l->result;
+	struct outage possible = certain;
+
+	if (certain.ns > x->outage_ns) {
+		x->outage_ns = certain.ns;
+		x->outage_at_least = open && certain.is_last;
+	}
+	if (window__length(part) > ONSET_NS && find_causes(l->h, stall, &causes)) {
+		possible = longest_outage(&causes, part);
+		x->max_outage_ns = higher(x->max_outage_ns, possible.ns);
+		x->outage_is_cut |= open && possible.is_last && possible.ns > certain.ns;
+	}
+	x->outage_is_cut |= possible.is_cut;
 }
 
 /* Adds the stall from @from_ns until the delivery @end. The one @before it may be NULL. */
@@ -343,7 +419,7 @@ static void add_stall(const struct subscription *s, int64_t from_ns,
 		const struct window w = window__intersect(stall, parts->v[i]);
 		const bool open = !end->event && w.end_ns == stall.end_ns;
 
-		add_outages(s->log, w, open);
+		add_outages(s->log, stall, w, open);
 		if (window__length(w) <= x->stall_ns)
 			continue;
 		x->stall_ns = window__length(w);
