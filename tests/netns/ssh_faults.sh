@@ -739,6 +739,18 @@ for m in m1 m2; do
 	on $m pkill -F /var/tmp/vpn
 done
 
+machine_start m9 host-pids || exit
+for m in m2 m9; do
+	on $m sh -c 'sleep 100 & echo $! >/var/tmp/sleep'
+done
+run lookalike <<-END
+	duration: 1s
+	endpoints: {a: ssh:m2/pid:$(cat "$d/m2/pid"), b: ssh:m2/pid:$(cat "$d/m2/sleep"), c: ssh:m9/pid:$(cat "$d/m9/sleep")}
+	faults: [{name: cut, at: 0s, partition: {groups: [[a], [b, c]]}}]
+END
+like "a fault that cannot tell two processes apart says so" 'cut: it also hits the packets from .b. to .c.' "$(paste -sd ' ' <<<"$out")"
+kill "$(cat "$d/m2/sleep")" "$(cat "$d/m9/sleep")"
+
 mkdir -m 755 "$d/fake"
 # shellcheck disable=SC2016
 printf '#!/bin/sh\necho "run by $(id -u)" >&2\nexit 255\n' >"$d/fake/ssh"

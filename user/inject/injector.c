@@ -90,6 +90,13 @@ int injector__attach(struct injector *inj, const struct injector_hooks *hooks, s
 	int r;
 
 	inj->ctx.hooks = *hooks;
+	for (size_t i = 0; i < inj->ctx.e->n_faults; i++) {
+		_cleanup_free_ char *text = plan__side_effect(inj->ctx.plan, i);
+
+		if (text)
+			journal__note(inj->ctx.journal, NOTE_WARNING, "%s: %s",
+				      inj->ctx.e->faults[i].name, text);
+	}
 	dnat__scan(&inj->ctx.plan->dp, &inj->next_dnat_scan_ns);
 	r = dataplane__open(&inj->ctx.plan->dp, &inj->ctx.dp, err);
 	if (r)

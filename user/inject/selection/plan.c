@@ -7,6 +7,7 @@
 #include "lib/os/netns.h"
 #include "inject/selection/exempt.h"
 #include "inject/selection/members_file.h"
+#include "inject/selection/prefix.h"
 
 #include <string.h>
 
@@ -464,6 +465,58 @@ static int check_applied_once(const struct plan *p, size_t i, struct error *err)
 					selector__machine(m->selector), instead);
 		}
 	return exclude_other_machines(p, i, err);
+}
+
+static bool share_address(const struct dp_member *a, const struct dp_member *b)
+{
+	for (size_t i = 0; i < a->n_prefixes; i++)
+		for (size_t k = 0; k < b->n_prefixes; k++)
+			if (prefix__contains(&a->prefixes[i], &b->prefixes[k]))
+				return true;
+	return false;
+}
+
+/* Returns an endpoint whose packets to @to are not meant by fault @i, but look like those of @from. */
+static const char *find_lookalike(const struct plan *p, size_t i,
+				  const struct selection_member *from,
+				  const struct selection_member *to)
+{
+	const struct selection_member *end = p->selection->v + p->selection->n;
+
+	for (const struct selection_member *x = p->selection->v; x < end; x++)
+		if (selector__machine(x->selector) && !x->selector->whole_machine &&
+		    !has_edge(&p->edges[i], x->endpoint, to->endpoint) &&
+		    x->endpoint != to->endpoint &&
+		    share_address(&p->dp.members[from->member], &p->dp.members[x->member]))
+			return p->e->endpoints[x->endpoint].name;
+	return NULL;
+}
+
+char *plan__side_effect(const struct plan *p, size_t fault)
+{
+	const struct selection_member *end = p->selection->v + p->selection->n;
+
+	if (!p->e->has_ssh || fault__is_process(&p->e->faults[fault]))
+		return NULL;
+	for (const struct selection_member *to = p->selection->v; to < end; to++)
+		for (const struct selection_member *from = p->selection->v;
+		     from < end && experiment__is_here(p->e, to->selector); from++) {
+			const struct selector *s = from->selector;
+			const char *other;
+
+			if (!selector__machine(s) || s->whole_machine || s->ports.n ||
+			    experiment__is_here(p->e, s) ||
+			    !has_edge(&p->edges[fault], from->endpoint, to->endpoint) ||
+			    !applies_here(p, &p->dp.faults[fault], from->member, to->member))
+				continue;
+			other = find_lookalike(p, fault, from, to);
+			if (other)
+				return xasprintf(
+					"it also hits the packets from `%s` to `%s`, which cannot be told from those of `%s` on the same machine; give the endpoints `ports`, or machines of their own",
+					other, p->e->endpoints[to->endpoint].name,
+					p->e->endpoints[from->endpoint].name);
+		}
+	return NULL;
 }
 
 /* ---- faults ---- */

@@ -45,6 +45,9 @@ static inline void cleanup_plan(struct plan **p)
  */
 json_t *plan__edges(const struct plan *p, size_t fault);
 
+/* Returns a warning, for the caller to free, if the fault also hits an endpoint that it does not name. */
+char *plan__side_effect(const struct plan *p, size_t fault);
+
 /* The contents of scope.json: which connections each fault applies to. inject/flows/ parses it. */
 json_t *plan__scope(const struct plan *p);
 
