@@ -193,7 +193,7 @@ bool nats__stream_sequence(const char *reply, int64_t *ret);
 /* The configuration with which the workload of @spec creates @stream; a new reference. */
 json_t *nats__stream_config(const struct store_spec *spec, const char *stream);
 /* Returns false, with an error, if `topic_config` replaces a setting on which the reads rely. */
-bool nats__suits_check(const struct store_spec *spec, struct response *resp);
+bool nats__suits_check(const struct store_spec *spec, const char *stream, struct response *resp);
 /* Set @resp to a non-retryable failure unless @actual has all settings of @wanted. */
 void nats__compare_config(json_t *wanted, const json_t *actual, struct response *resp);
 /* Add the settings of @actual (may be NULL) that affect durability or were set explicitly. */

@@ -412,6 +412,19 @@ static void test_offsets_of_consumers(void **state)
 	assert_int_equal(etcd__event(NULL, &m), -EPROTO);
 }
 
+static void test_nats_subjects(void **state)
+{
+	struct topic_setting given = {(char *)"subjects", (char *)"[\"x\",\"orders.>\"]"};
+	struct topic_options topic = {.config = &given, .n_config = 1};
+	const struct store_spec spec = {.object = OBJECT_SET, .topic = &topic};
+	struct response resp = {0};
+
+	(void)state;
+	assert_true(nats__suits_check(&spec, "orders", &resp));
+	assert_false(nats__suits_check(&spec, "ORDERS", &resp));
+	assert_true(resp.non_retryable);
+}
+
 static void test_nats_config(void **state)
 {
 	struct topic_setting given[] = {{(char *)"storage", (char *)"memory"},
@@ -733,6 +746,7 @@ int main(void)
 		cmocka_unit_test(test_nats_messages),
 		cmocka_unit_test(test_nats_pages),
 		cmocka_unit_test(test_nats_names),
+		cmocka_unit_test(test_nats_subjects),
 		cmocka_unit_test(test_nats_config),
 		cmocka_unit_test(test_offsets_of_consumers),
 		cmocka_unit_test(test_redirections),

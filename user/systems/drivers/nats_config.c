@@ -65,12 +65,37 @@ static bool has_value(const json_t *actual, json_t *wanted)
 	return true;
 }
 
-bool nats__suits_check(const struct store_spec *spec, struct response *resp)
+/* Returns whether one of @subjects matches all that the clients publish to: STREAM.VALUE. */
+static bool captures_all(const json_t *subjects, const char *stream)
+{
+	const json_t *x;
+	size_t i;
+
+	json_array_foreach(subjects, i, x) {
+		const char *s = json_string_value(x) ?: "", *rest = strchrnul(s, '.');
+		const size_t n = (size_t)(rest - s);
+
+		if (!strcmp(s, ">") ||
+		    ((!strcmp(rest, ".*") || !strcmp(rest, ".>")) &&
+		     ((n == 1 && *s == '*') || (n == strlen(stream) && !strncmp(s, stream, n)))))
+			return true;
+	}
+	return false;
+}
+
+bool nats__suits_check(const struct store_spec *spec, const char *stream, struct response *resp)
 {
 	json_auto_t *given = given_config(spec->topic), *own = own_config(spec->object);
 	const char *key;
 	json_t *value;
 
+	if (json_object_get(given, "subjects") &&
+	    !captures_all(json_object_get(given, "subjects"), stream)) {
+		response__error(resp, OUTCOME_FAIL,
+				"the clients publish to %.64s.*; add that to `subjects`", stream);
+		resp->non_retryable = true;
+		return false;
+	}
 	json_object_foreach(own, key, value) {
 		_cleanup_free_ char *needs = format_value(value);
 

@@ -72,7 +72,7 @@ static void prepare_stream(struct nats_store *n, struct response *resp)
 	json_auto_t *wanted = nats__stream_config(&n->store.spec, n->stream), *actual = NULL;
 	const char *retention;
 
-	if (!nats__suits_check(&n->store.spec, resp) || !nats__connect(n, resp) ||
+	if (!nats__suits_check(&n->store.spec, n->stream, resp) || !nats__connect(n, resp) ||
 	    !ensure_stream(n, resp))
 		return;
 	*resp = (struct response){0};
