@@ -43,6 +43,16 @@ judge 1 "a bank that was read once" "Verdict: unknown .* only one read" /dev/std
 {:type :invoke, :f :read, :process 0}
 {:type :ok, :f :read, :value {0 50, 1 47}, :process 0}
 END
+judge 1 "a bank without transfers" "Verdict: unknown .* no transfer succeeded" /dev/stdin bank <<END
+{:type :invoke, :f :read, :process 0}
+{:type :ok, :f :read, :value {0 50, 1 47}, :process 0}
+{:type :invoke, :f :read, :process 0}
+{:type :ok, :f :read, :value {0 50, 1 47}, :process 0}
+END
+judge 2 "balances as rows" "expected the balances as a map" /dev/stdin bank <<END
+{:type :invoke, :f :read, :process 0, :rate ##NaN, :error #:db{:code #"x+"}}
+{:type :ok, :f :read, :value [{:id 0 :balance 50} {:id 1 :balance 50}], :process 0}
+END
 judge 1 "a value from before" "If the register had an initial value, give it with --initial" /dev/stdin register <<END
 {"type": "invoke", "f": "read", "process": 0}
 {"type": "ok", "f": "read", "process": 0, "value": 5}

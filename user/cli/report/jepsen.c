@@ -200,12 +200,14 @@ static void require_evidence(const struct jepsen *h, enum checker model, int64_t
 
 	for (size_t i = 0; i < h->n; i++)
 		n += has_observed_value(&h->ops[i], model);
-	if (res->verdict != CHECK_PASS || n >= needed)
+	if (res->verdict != CHECK_PASS ||
+	    (n >= needed && (model != CHECKER_BANK || h->has_transfer)))
 		return;
 	res->verdict = CHECK_INCONCLUSIVE;
 	res->decided_ns = 0;
-	res->reason = n ? "only one read succeeded, and --initial does not give the total"
-			: "no operation observed a value";
+	res->reason = n >= needed ? "no transfer succeeded"
+		      : n	  ? "only one read succeeded, and --initial does not give the total"
+				  : "no operation observed a value";
 }
 
 static int check(const char *file, enum checker model, int64_t initial, json_t **ret,

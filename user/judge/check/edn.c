@@ -171,7 +171,11 @@ static int read_tagged(struct edn *r, int depth, json_t **ret)
 
 	if (r->at < r->end && *r->at == '{')
 		return read_list(r, '}', depth, ret);
-	if (r->at == r->end || !isalpha((unsigned char)*r->at))
+	/* ##NaN and ##Inf are values, and so is the text of a regular expression. */
+	if (r->at < r->end && (*r->at == '#' || *r->at == '"'))
+		return *r->at == '#' ? read_token(r, ret) : read_string(r, ret);
+	/* The namespace of a map, #:ns{...}, is skipped like a tag. */
+	if (r->at == r->end || (!isalpha((unsigned char)*r->at) && *r->at != ':'))
 		return edn__error(r, start, "expected #{ or the name of a tag");
 	e = read_token(r, &tag);
 	if (e)

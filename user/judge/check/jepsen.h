@@ -45,6 +45,7 @@ struct jepsen {
 	struct intern keys;   /* names of the keys, by number; empty: the history has one object */
 	struct intern values; /* strings, for values >= JEPSEN_INTERNED */
 	bool timed;	      /* the events have times; if not, they are 1 ms apart */
+	bool has_transfer;    /* of a bank, that may have succeeded; @ops has only the reads */
 };
 
 /*

@@ -219,7 +219,8 @@ static int parse_value(struct jepsen_reader *r, const struct verb *v, json_t *x,
 		if (e)
 			return e;
 	}
-	if (keyed && v->shape == BALANCES && json_is_array(json_array_get(x, 0)))
+	if (keyed && v->shape == BALANCES &&
+	    (json_is_array(json_array_get(x, 0)) || json_is_object(json_array_get(x, 0))))
 		return edn__error(&r->edn, r->at,
 				  "expected the balances as a map, such as {0 45, 1 55}");
 	x = keyed ? second : x;
@@ -502,6 +503,7 @@ static int bank_reads(struct jepsen_reader *r, int64_t total)
 	size_t n = 0;
 
 	for (size_t i = 0; i < j->n; i++) {
+		j->has_transfer |= j->ops[i].kind == CHECK_WRITE && j->ops[i].outcome != CHECK_FAIL;
 		if (j->ops[i].kind != CHECK_READ || j->ops[i].outcome != CHECK_OK)
 			continue;
 		if (total == CHECK_NIL && !j->ops[i].arg)

@@ -1366,7 +1366,7 @@ const struct metric metric_table[] = {
 	 .at_most = OF(replication.convergence.at_most),
 	 .help = "Longest time from a heal until every replica had all writes that were acknowledged before it. The replicas are the servers that the clients use. With a check other than `set`, only the final reads show it, which gives an upper bound. " SAMPLED_IN_ORDER,
 	 .needs = {&need_workloads, &need_checked_workloads, &need_faults},
-	 .if_absent = "no fault has ended, no write was acknowledged, or no replica was read; clients with a `target` read only that server",
+	 .if_absent = "no fault has ended, no write was acknowledged, or no replica was read; clients with a `target` read only that server, and those of a bank only its total",
 	 .worse = WORSE_HIGHER,
 	 .why_no_phase = FROM_FAULT},
 
