@@ -401,10 +401,12 @@ enum { CHAOS_EXEMPT_MARKER = 255 };
 struct chaos_exempt_key {
 	struct chaos_addr addr;
 	__u16 port; /* host byte order */
+	/* Of the other side, or 0 for any. A client's port is reused for other destinations. */
+	__u16 peer_port;
 	__u8 proto; /* IPPROTO_* */
-	__u8 pad;
+	__u8 pad[3];
 };
-_Static_assert(sizeof(struct chaos_exempt_key) == 20, "ABI");
+_Static_assert(sizeof(struct chaos_exempt_key) == 24, "ABI");
 
 /*
  * Header of the frames that are passed to the TAP queue on kernels without fq

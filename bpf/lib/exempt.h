@@ -7,9 +7,11 @@
 #include "packet.h"
 #include "parse.h"
 
-static __always_inline bool exempt__has(const struct chaos_addr *addr, __u16 port, __u8 proto)
+static __always_inline bool exempt__has(const struct chaos_addr *addr, __u16 port, __u16 peer_port,
+					__u8 proto)
 {
-	struct chaos_exempt_key key = {.addr = *addr, .port = port, .proto = proto};
+	struct chaos_exempt_key key = {
+		.addr = *addr, .port = port, .peer_port = peer_port, .proto = proto};
 
 	return bpf_map_lookup_elem(&exempt, &key);
 }
@@ -17,7 +19,13 @@ static __always_inline bool exempt__has(const struct chaos_addr *addr, __u16 por
 /* Returns whether any flow of this address is exempt. */
 static __always_inline bool exempt__has_any_flow(const struct chaos_addr *addr)
 {
-	return exempt__has(addr, 0, CHAOS_EXEMPT_MARKER);
+	return exempt__has(addr, 0, 0, CHAOS_EXEMPT_MARKER);
+}
+
+static __always_inline bool exempt__has_port(const struct chaos_addr *addr, __u16 port,
+					     __u16 peer_port, __u8 proto)
+{
+	return exempt__has(addr, port, 0, proto) || exempt__has(addr, port, peer_port, proto);
 }
 
 /*
@@ -29,10 +37,11 @@ static __always_inline bool packet__exempt(const struct packet *pkt)
 
 	if (pkt->flags & PACKET_QUOTES_EXEMPT)
 		return true;
-	if (exempt__has(&pkt->src, 0, proto) || exempt__has(&pkt->dst, 0, proto))
+	if (exempt__has(&pkt->src, 0, 0, proto) || exempt__has(&pkt->dst, 0, 0, proto))
 		return true;
-	return (pkt->flags & PACKET_PORTS) && (exempt__has(&pkt->src, pkt->sport, proto) ||
-					       exempt__has(&pkt->dst, pkt->dport, proto));
+	return (pkt->flags & PACKET_PORTS) &&
+	       (exempt__has_port(&pkt->src, pkt->sport, pkt->dport, proto) ||
+		exempt__has_port(&pkt->dst, pkt->dport, pkt->sport, proto));
 }
 
 static __always_inline bool packet__is_icmp_error(const struct packet *pkt)

@@ -739,6 +739,24 @@ for m in m1 m2; do
 	on $m pkill -F /var/tmp/vpn
 done
 
+# Linux gives the port of one connection to another with a different destination.
+cat >"$d/reuse" <<-'END'
+	port=$(ss -Htn state established dst 10.77.0.1:22 | awk -F '[: ]+' '{ print $4; exit }')
+	range=$(sysctl -n net.ipv4.ip_local_port_range)
+	sysctl -qw net.ipv4.ip_local_port_range="$port $port"
+	socat -u OPEN:/dev/null TCP:10.77.0.1:6379,connect-timeout=2
+	sysctl -qw net.ipv4.ip_local_port_range="$range"
+END
+like "a connection from the port of ssh to another service is not exempt" "timed out" \
+	"$(chaos inject partition --isolate ssh:m1 -- sh "$d/reuse")"
+
+on m1 nft 'add table ip nat; add chain ip nat in { type nat hook prerouting priority -100; }
+	add rule ip nat in tcp dport 2222 redirect to :22'
+printf 'Host redirected\nHostName 10.77.0.1\nPort 2222\nHostKeyAlias 10.77.0.1\n' >>"$d/ssh_config"
+out=$(chaos inject partition --isolate ssh:redirected -- sh -c 'sleep 6 && ! ping -qc1 -W1 10.77.0.1')
+is "a connection to a redirected port survives an isolation" 0 $? || diag "$out"
+on m1 nft delete table ip nat
+
 machine_start m9 host-pids || exit
 for m in m2 m9; do
 	on $m sh -c 'sleep 100 & echo $! >/var/tmp/sleep'

@@ -470,7 +470,10 @@ void dataplane__set_window_end(struct dataplane *dp, size_t fault, unsigned int 
 
 static int write_exempt(int fd, const struct dp_exempt *x, bool add)
 {
-	const struct chaos_exempt_key key = {.addr = x->addr, .port = x->port, .proto = x->proto},
+	const struct chaos_exempt_key key = {.addr = x->addr,
+					     .port = x->port,
+					     .peer_port = x->peer_port,
+					     .proto = x->proto},
 				      marker = {.addr = x->addr, .proto = CHAOS_EXEMPT_MARKER};
 	__u8 one = 1;
 	int r;

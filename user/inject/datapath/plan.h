@@ -116,7 +116,7 @@ enum chaos_fault_side dp_rule__side(const struct chaos_rule *r);
 /* One side of a flow that no fault may affect. */
 struct dp_exempt {
 	struct chaos_addr addr;
-	uint16_t port; /* 0 = any */
+	uint16_t port, peer_port; /* of this side and of the other; 0 = any */
 	uint8_t proto;
 	bool control;  /* an end of a coordinator's SSH connection */
 	char what[64]; /* description: "ssh session from 192.0.2.1:5000" */

@@ -258,6 +258,7 @@ static bool read_exempt(const json_t *j, struct scope_exempt *x)
 	json_int_t port = json__integer(j, "port", 0);
 
 	x->port = (uint16_t)port;
+	x->peer_port = (uint16_t)json__integer(j, "peer_port", 0);
 	x->proto = (uint8_t)json__integer(j, "proto", 0);
 	return port >= 0 && port <= UINT16_MAX && read_addr(j, &x->addr);
 }
@@ -472,13 +473,15 @@ static bool on_side(const struct scope_run *r, const struct scope_side *s,
 	return in_members(r, s, bits) && has_port(s->ports, s->n_ports, e->port);
 }
 
-static bool is_exempt(const struct scope_run *r, uint8_t proto, const struct flow_end *e)
+static bool is_exempt(const struct scope_run *r, uint8_t proto, const struct flow_end *e,
+		      const struct flow_end *peer)
 {
 	for (size_t i = 0; i < r->n_exempts; i++) {
 		const struct scope_exempt *x = &r->exempts[i];
 
 		if (addr__equal(&x->addr, &e->addr) && x->proto == proto &&
-		    (!x->port || x->port == e->port))
+		    (!x->port || x->port == e->port) &&
+		    (!x->peer_port || x->peer_port == peer->port))
 			return true;
 	}
 	return false;
@@ -517,7 +520,7 @@ bool scope_fault__matches(struct scope_run *r, const struct scope_fault *f, uint
 			continue;
 		if (on_side(r, &e->from, &e->to, from, from_bits) &&
 		    on_side(r, &e->to, &e->from, to, to_bits))
-			return !is_exempt(r, proto, from) && !is_exempt(r, proto, to);
+			return !is_exempt(r, proto, from, to) && !is_exempt(r, proto, to, from);
 	}
 	return false;
 }

@@ -53,8 +53,8 @@ struct scope_member {
 
 struct scope_exempt {
 	struct chaos_addr addr;
-	uint16_t port; /* 0: any */
-	uint8_t proto; /* 0: only neighbour discovery */
+	uint16_t port, peer_port; /* 0: any */
+	uint8_t proto;		  /* 0: only neighbour discovery */
 };
 
 struct scope_cache;

@@ -40,7 +40,8 @@ static bool is_in_plan(const struct dp_plan *plan, const struct chaos_addr *addr
 
 static bool is_same(const struct dp_exempt *a, const struct dp_exempt *b)
 {
-	return a->port == b->port && a->proto == b->proto && addr__equal(&a->addr, &b->addr);
+	return a->port == b->port && a->peer_port == b->peer_port && a->proto == b->proto &&
+	       addr__equal(&a->addr, &b->addr);
 }
 
 static void append(struct dp_plan *plan, const struct dp_exempt *x)
@@ -323,21 +324,49 @@ void exempt__find(struct dp_plan *plan, bool host)
 		    "kubernetes api server");
 }
 
-static void append_ssh(struct dp_plan *plan, const struct chaos_addr *addr, uint16_t port)
+static void append_ssh(struct dp_plan *plan, const struct chaos_addr *addr, uint16_t port,
+		       uint16_t peer_port)
 {
-	struct dp_exempt x = {.addr = *addr, .port = port, .proto = IPPROTO_TCP, .control = true};
+	struct dp_exempt x = {.addr = *addr,
+			      .port = port,
+			      .peer_port = peer_port,
+			      .proto = IPPROTO_TCP,
+			      .control = true};
 	char text[INET6_ADDRSTRLEN];
 
+	/* The session of this process has been added with any peer. */
+	for (struct dp_exempt *s = plan->exempts; s < plan->exempts + plan->n_exempts; s++)
+		if (!s->control && s->port == port && s->proto == IPPROTO_TCP &&
+		    addr__equal(&s->addr, addr))
+			s->peer_port = peer_port;
 	snprintf(x.what, sizeof(x.what), "ssh at %.46s", addr__format(addr, text, sizeof(text)));
 	append(plan, &x);
 	/* The connection also needs neighbour discovery, which may be that of a router. */
 	add_neighbour(plan, *addr, true);
 }
 
+/* If this machine translates the server's port, its devices see another one than its sockets. */
+static void add_translated_ports(struct dp_plan *plan, const struct discover_netns *n)
+{
+	const size_t end = plan->n_exempts;
+
+	for (const struct discover_nat *t = n->nat; t < n->nat + n->n_nat; t++)
+		for (size_t i = 0; t->proto == IPPROTO_TCP && i < end; i++) {
+			const struct chaos_addr client = addr__from(t->family, t->client);
+			const struct dp_exempt x = plan->exempts[i];
+
+			if (x.port == t->client_port && addr__equal(&x.addr, &client) &&
+			    (x.peer_port == t->server_port || x.peer_port == t->orig_port))
+				append_ssh(plan, &client, x.port,
+					   x.peer_port == t->orig_port ? t->server_port
+								       : t->orig_port);
+		}
+}
+
 /*
  * The two ends of a control connection do not know the hops to and between jump hosts, which ssh
- * and sshd have open. Each is exempted by the port of its client, so other connections to the same
- * server are not.
+ * and sshd have open. Each is exempted by its client and the port of its server, so other
+ * connections to the same server are not.
  */
 static void add_ssh_hops(struct dp_plan *plan)
 {
@@ -355,8 +384,12 @@ static void add_ssh_hops(struct dp_plan *plan)
 		    !snapshot__is_ssh(&s, &s.processes[s.owners[i].process]))
 			continue;
 		addr = addr__from(k->family, k->accepted ? k->remote : k->local);
-		append_ssh(plan, &addr, k->accepted ? k->remote_port : k->local_port);
+		append_ssh(plan, &addr, k->accepted ? k->remote_port : k->local_port,
+			   k->accepted ? k->local_port : k->remote_port);
 	}
+	snapshot__load_nat(&s);
+	for (size_t i = 0; i < s.n_netns; i++)
+		add_translated_ports(plan, &s.netns[i]);
 }
 
 void exempt__control_connections(struct dp_plan *plan, const struct members_file *m)
@@ -370,7 +403,8 @@ void exempt__control_connections(struct dp_plan *plan, const struct members_file
 
 		if (port >= 1 && port <= 65535 &&
 		    !addr__parse(json__text(end, "address", ""), &addr))
-			append_ssh(plan, &addr, (uint16_t)port);
+			append_ssh(plan, &addr, (uint16_t)port,
+				   (uint16_t)json__integer(end, "peer_port", 0));
 	}
 	/* The list is empty if the logins have no SSH_CONNECTION. */
 	if (!json_is_array(json_object_get(m->root, "ssh")))

@@ -181,7 +181,8 @@ static json_t *exempt_json(const struct dp_exempt *x)
 	char text[INET6_ADDRSTRLEN];
 
 	inet_ntop(AF_INET6, &x->addr, text, sizeof(text));
-	return json_pack("{s:s,s:i,s:i}", "address", text, "port", x->port, "proto", x->proto);
+	return json_pack("{s:s,s:i,s:i,s:i}", "address", text, "port", x->port, "peer_port",
+			 x->peer_port, "proto", x->proto);
 }
 
 json_t *plan__scope(const struct plan *plan)

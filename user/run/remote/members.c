@@ -427,7 +427,7 @@ static int add_endpoint(const struct member_combiner *c, const struct endpoint *
 	return 0;
 }
 
-/* Adds both ends of the SSH connection that @inventory reports. */
+/* Adds both ends of the SSH connection that @inventory reports. The server has any client. */
 static void add_ssh_ends(const json_t *inventory, json_t *list)
 {
 	char address[2][INET6_ADDRSTRLEN + 16], port[2][6];
@@ -437,8 +437,10 @@ static void add_ssh_ends(const json_t *inventory, json_t *list)
 		return;
 	for (size_t i = 0; i < 2; i++) {
 		address[i][strcspn(address[i], "%")] = '\0'; /* the zone of a link-local address */
-		json_array_append_new(list, json_pack("{s:s,s:I}", "address", address[i], "port",
-						      (json_int_t)strtol(port[i], NULL, 10)));
+		json_array_append_new(list,
+				      json_pack("{s:s,s:I,s:I}", "address", address[i], "port",
+						(json_int_t)strtol(port[i], NULL, 10), "peer_port",
+						(json_int_t)(i ? 0 : strtol(port[1], NULL, 10))));
 	}
 }
 
