@@ -342,7 +342,7 @@ static const struct field_spec final[] = {
 
 static const struct field_spec settle[] = {
 	{"workload", NAME("workload"), REQUIRED, .help = "The workload."},
-	{"changing", BOOL, REQUIRED, .help = "Values were still arriving."},
+	{"changing", BOOL, REQUIRED, .help = "The replicas were still changing."},
 	{"partial", BOOL, REQUIRED,
 	 .help = "This host stopped before the limit, without knowing the replicas of other hosts."},
 	{0},

@@ -160,7 +160,7 @@ struct history_workload {
 	const char *retry;	     /* the policy: "none", "immediate" ... or NULL */
 	/* the endpoint that all clients send to; HISTORY_OTHER: each client uses its own */
 	int target;
-	bool changing; /* values were still arriving when the final reads ended */
+	bool changing; /* replicas were still changing when the final reads ended */
 	bool partial;  /* a host stopped reading early, without knowing the other replicas */
 	/* When it generates load; the end may be HISTORY_T_MAX. Of a command: as it reported. */
 	struct window active;

@@ -418,6 +418,6 @@ bool finals__prove_loss_of(const struct history *h, const struct finals *f,
 const char *finals__why_loss_unknown(const struct finals *f)
 {
 	if (f->changing)
-		return "values were still arriving when the run stopped waiting (see `settle`)";
+		return "the replicas were still changing when the run stopped waiting (see `settle`)";
 	return f->hidden ?: "a replica did not respond to the final read";
 }
