@@ -23,7 +23,9 @@ certificate()
 }
 certificate ca
 certificate other
-certificate client -CA ca.crt -CAkey ca.key
+certificate intermediate -CA ca.crt -CAkey ca.key
+certificate client -CA intermediate.crt -CAkey intermediate.key
+cat intermediate.crt >>client.crt
 cp "$tap_root/tests/tools/secure_server" .
 chmod a+rx . ca.key secure_server
 export SECRET=Zq7xW$RANDOM$RANDOM

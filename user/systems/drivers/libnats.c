@@ -55,15 +55,18 @@ void nats__disconnect(void *store)
 
 static int set_tls(const struct tls_options *tls, natsOptions *o)
 {
-	const char *ca = tls__pem(tls, PEM_CA), *cert = tls__pem(tls, PEM_CERT);
+	char paths[PEM_COUNT][TLS_PATH_SIZE];
+	const char *ca = tls__pem(tls, PEM_CA), *cert = tls__path(tls, PEM_CERT, paths[PEM_CERT]);
 	int s = nats.natsOptions_SetSecure(o, true);
 
 	if (!s)
 		s = nats.natsOptions_SkipServerVerification(o, tls->insecure);
 	if (!s && ca)
 		s = nats.natsOptions_SetCATrustedCertificates(o, ca);
+	/* natsOptions_SetCertificatesChain() would leave out the intermediate certificates. */
 	if (!s && cert)
-		s = nats.natsOptions_SetCertificatesChain(o, cert, tls__pem(tls, PEM_KEY));
+		s = nats.natsOptions_LoadCertificatesChain(o, cert,
+							   tls__path(tls, PEM_KEY, paths[PEM_KEY]));
 	return s;
 }
 

@@ -21,7 +21,7 @@
 	X(natsOptions_SetToken)                 \
 	X(natsOptions_SetSecure)                \
 	X(natsOptions_SetCATrustedCertificates) \
-	X(natsOptions_SetCertificatesChain)     \
+	X(natsOptions_LoadCertificatesChain)    \
 	X(natsOptions_SkipServerVerification)   \
 	X(natsOptions_SetTimeout)               \
 	X(natsOptions_SetWriteDeadline)         \

@@ -65,7 +65,7 @@ static int set_security(rd_kafka_conf_t *conf, const struct store_spec *spec, ch
 						    {"ssl", "sasl_ssl"}};
 	const struct workload_login *l = spec->login;
 	const bool tls = tls__is_on(spec->tls), insecure = tls && spec->tls->insecure;
-	char ca[TLS_PATH_SIZE];
+	char ca[TLS_PATH_SIZE], cert[TLS_PATH_SIZE];
 	const struct kafka_setting all[] = {
 		{"security.protocol", protocols[tls][l->user != NULL]},
 		connect_timeout(spec),
@@ -73,7 +73,8 @@ static int set_security(rd_kafka_conf_t *conf, const struct store_spec *spec, ch
 		{"sasl.username", l->user},
 		{"sasl.password", l->password},
 		{"ssl.ca.location", tls__path(spec->tls, PEM_CA, ca)},
-		{"ssl.certificate.pem", tls ? tls__pem(spec->tls, PEM_CERT) : NULL},
+		/* Of ssl.certificate.pem, the library sends no intermediate certificates. */
+		{"ssl.certificate.location", tls__path(spec->tls, PEM_CERT, cert)},
 		{"ssl.key.pem", tls ? tls__pem(spec->tls, PEM_KEY) : NULL},
 		{"enable.ssl.certificate.verification", insecure ? "false" : NULL},
 		{"ssl.endpoint.identification.algorithm", insecure ? "none"
