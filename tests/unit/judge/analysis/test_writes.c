@@ -206,27 +206,41 @@ static void a_write_in_flight_is_no_violation(void **state)
 	assert_string_at(old, "checks.0.verdict", "fail");
 }
 
-/* A server of @system is killed at 3 s. The read at @read_ms gets a value that nobody wrote. */
-static bool fails_by_read(const char *system, int read_ms)
+/*
+ * A fault of @type begins at 3 s. The read at @read_ms gets a value that nobody wrote. With @dies, the
+ * next connection is refused.
+ */
+static bool fails_by_read_in(const char *type, bool dies, const char *system, int read_ms)
 {
+	_cleanup_free_ char *fault = xasprintf(
+		"{\"name\":\"f\",\"parts\":[\"%s\"],\"windows\":[[3000000000,6000000000]],\"edges\":[],\"sides\":[]}",
+		type);
 	_cleanup_free_ char *workload = xasprintf(
 		"{\"name\":\"r\",\"system\":\"%s\",\"check\":\"register\",\"nodes\":[\"n1\"]}",
 		system);
 	_cleanup_json_ json_t *s = NULL;
 	struct ev_record e;
 
-	ev__run(&e,
-		(struct ev_run){
-			.faults =
-				"{\"name\":\"f\",\"parts\":[\"kill\"],\"windows\":[[3000000000,6000000000]],\"edges\":[],\"sides\":[]}",
-			.resources = "",
-			.workloads = workload});
+	ev__run(&e, (struct ev_run){.faults = fault, .resources = "", .workloads = workload});
 	add_register_op(&e, "write", 75, 100);
 	ev__armed(&e, "f", 3000);
 	ev__cleared(&e, "f", 6000, 5);
 	add_register_op(&e, "read", 7, read_ms);
+	if (dies)
+		ev__line(
+			&e,
+			"{\"t_ns\":%1$d" MS_JSON
+			",\"type\":\"op\",\"workload\":\"r\",\"client\":0,\"node\":\"n1\",\"op\":\"read\",\"key\":0,\"intended_ns\":%1$d" MS_JSON
+			",\"invoke_ns\":%1$d" MS_JSON ",\"return_ns\":%1$d" MS_JSON
+			",\"outcome\":\"fail\",\"cause\":\"connection\"}",
+			read_ms + 10);
 	s = ev__complete(&e, 10000);
 	return !strcmp(json_string_value(at(s, "checks.0.verdict")), "fail");
+}
+
+static bool fails_by_read(const char *system, int read_ms)
+{
+	return fails_by_read_in("kill", false, system, read_ms);
 }
 
 static void a_kill_may_truncate_a_read(void **state)
@@ -236,6 +250,10 @@ static void a_kill_may_truncate_a_read(void **state)
 	assert_true(fails_by_read("mine", 2000));
 	assert_true(fails_by_read("mine", 5000));
 	assert_true(fails_by_read("redis", 3000)); /* Its protocol has lengths. */
+	assert_false(fails_by_read_in("restart", false, "mine", 4100));
+	assert_false(fails_by_read_in("command", true, "mine", 5000));
+	assert_true(fails_by_read_in("command", false, "mine", 5000));
+	assert_true(fails_by_read_in("command", true, "mine", 8000));
 }
 
 static void the_last_attempt_counts(void **state)

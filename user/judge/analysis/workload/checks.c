@@ -186,7 +186,7 @@ static bool read_op(const struct checks *c, size_t i, struct history_op *ret)
 		ret->outcome = OP_UNKNOWN;
 	/* A part of a response can match the patterns too, as with some of a bank's accounts. */
 	if (c->by_patterns && ret->verb == VERB_READ && ret->outcome == OP_OK &&
-	    request__may_be_truncated(c->h, ret))
+	    request__may_be_truncated(c->h, i, ret))
 		ret->outcome = OP_UNKNOWN;
 	return ret->workload == (int)c->workload && ret->invoke_ns <= c->until_ns;
 }

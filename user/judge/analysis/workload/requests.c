@@ -143,18 +143,44 @@ static bool is_declared_wrong(const struct history *h, const struct history_op *
 	       !c->junit;
 }
 
-/* A body without a length ends with its connection, so a truncated one looks complete. */
-bool request__may_be_truncated(const struct history *h, const struct history_op *o)
+/* Returns whether a connection to the server of @o, which is attempt @i, failed right after it. */
+static bool precedes_connection_failure(const struct history *h, size_t i,
+					const struct history_op *o)
 {
-	for (size_t i = 0; i < h->n_faults; i++) {
-		const struct history_fault *f = &h->faults[i];
-		const size_t k = windows__after(&f->actual, o->invoke_ns);
+	enum { NEIGHBOURS = 64 };
+	struct history_op x;
 
-		if (k == f->actual.n || f->actual.v[k].start_ns > o->return_ns ||
-		    o->invoke_ns >= f->actual.v[k].start_ns + DYING_NS)
-			continue;
-		for (size_t j = 0; j < f->types.n; j++)
-			if (!strcmp(f->types.v[j], "kill"))
+	for (size_t k = i + 1; k < h->n_attempts && k <= i + NEIGHBOURS; k++)
+		if (history__attempt(h, k, &x) && x.workload == o->workload && x.node == o->node &&
+		    x.cause == CAUSE_CONNECTION && llabs(x.return_ns - o->return_ns) < DYING_NS)
+			return true;
+	return false;
+}
+
+/* Returns for how long from its start @f may end a process, or 0. */
+static int64_t killing_time(const struct history_fault *f)
+{
+	for (size_t i = 0; i < f->types.n; i++) {
+		if (!strcmp(f->types.v[i], "kill"))
+			return DYING_NS;
+		if (!strcmp(f->types.v[i], "restart"))
+			return 2 * DYING_NS; /* SIGKILL comes a second after SIGTERM */
+	}
+	return 0;
+}
+
+/* A body without a length ends with its connection, so a truncated one looks complete. */
+bool request__may_be_truncated(const struct history *h, size_t i, const struct history_op *o)
+{
+	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++) {
+		const int64_t killing_ns = killing_time(f);
+		const size_t k = windows__after(
+			&f->actual, o->invoke_ns - (f->command ? DYING_NS : killing_ns));
+
+		for (size_t j = k; j < f->actual.n && f->actual.v[j].start_ns <= o->return_ns; j++)
+			if (f->command ? precedes_connection_failure(h, i, o)
+				       : killing_ns && o->invoke_ns <
+							       f->actual.v[j].start_ns + killing_ns)
 				return true;
 	}
 	return false;
@@ -189,7 +215,7 @@ static void count_wrong(const struct history *h, struct requests *r)
 		    !(has_wrong_body(&o) || is_declared_wrong(h, &o)))
 			continue;
 		r->wrong_declared |= is_declared_wrong(h, &o);
-		maybe_modified = request__may_be_truncated(h, &o);
+		maybe_modified = request__may_be_truncated(h, i, &o);
 		for (size_t k = 0; k < h->n_faults && !maybe_modified; k++)
 			maybe_modified = may_modify(&h->faults[k], &o, h->endpoint_of[o.node]);
 		modified += maybe_modified;
