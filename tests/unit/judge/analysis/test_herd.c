@@ -548,6 +548,32 @@ static void a_metastable_failure(void **state)
 	}
 }
 
+/* A queue would hold up all attempts, but here over a fifth succeed at once. */
+static void slow_requests_are_no_metastable_failure(void **state)
+{
+	_cleanup_json_ json_t *s = NULL;
+	struct ev_record e;
+
+	(void)state;
+	start_with_partition(&e, NULL);
+	bins(&e, (struct herd_series){"n1", "n2", 80, 100, 300, tripled, .first_us = queueing_us,
+				      .bytes = tripled, .data = tripled, .responses = doubled,
+				      .first_bytes = doubled});
+	for (int i = 0; i < 300; i++) {
+		const int64_t t = 100 * (int64_t)i;
+
+		for (int64_t n = 0; n < (t < 10000 ? 1 : 3); n++) {
+			const bool ok = t < 10000 || (t >= 20000 && n == 2 && i % 8 < 5);
+
+			request(&e, i, (int)n, t, t + 30 * n, t + 30 * n + 20,
+				ok ? "ok" : "unknown", ok ? "" : ",\"cause\":\"timeout\"");
+		}
+	}
+	ev__phase(&e, 31500, "end");
+	s = ev__summary(&e);
+	assert_null_at(s, "herd.metastable");
+}
+
 /* It is not a metastable failure if the load disappears because the clients gave up. */
 static void vanished_load_is_not_metastable(void **state)
 {
@@ -646,6 +672,7 @@ int main(void)
 		cmocka_unit_test(a_load_that_stays_is_no_flood),
 		cmocka_unit_test(the_reads_of_a_replica_are_no_flood),
 		cmocka_unit_test(a_metastable_failure),
+		cmocka_unit_test(slow_requests_are_no_metastable_failure),
 		cmocka_unit_test(vanished_load_is_not_metastable),
 		cmocka_unit_test(a_repeating_fault_is_not_a_retry_period),
 		cmocka_unit_test(batches_are_not_a_retry_period),

@@ -5,7 +5,8 @@
  * does not recover is not enough evidence: a server that hangs, is dead or returns errors looks the
  * same to its clients. So at the end of the run all of this must be measured:
  *
- *   - goodput has not recovered
+ *   - goodput has not recovered, and at least four in five attempts fail. A queue holds up nearly
+ *     all of them; if more succeed, the others may be slow whatever the load
  *   - there are 1.2 times as many attempts as before the fault
  *   - a service sends 1.1 times as many responses as before, so it works and has the capacity
  *   - it sends fewer responses than there are attempts, so its queue does not drain; a server that
@@ -37,6 +38,8 @@
 #define TOO_SHORT "the run ended less than 5 s after the heal"
 #define NOT_OVERLOADED \
 	"the service did not recover, but it was not seen to work at its capacity: it may hang or be slow"
+#define MANY_SUCCEED \
+	"the service did not recover, but so many attempts succeed that the others may be slow whatever the load"
 #define MAY_BE_SLOW \
 	"the service did not recover and works at its capacity, but it may be too slow for the timeout even without the additional attempts"
 /* It stands in for the timeout of clients other than chaos's own. */
@@ -199,14 +202,14 @@ static bool find_bottleneck(const struct history *h, const struct herd *x, struc
 	return found.service;
 }
 
-/* Returns whether nearly all attempts of a workload succeeded at its end. */
-static bool is_served(const struct herd *x, const struct herd_metric *m)
+/* Returns the ratio of the attempts of a workload that failed at its end, or 1 if it had none. */
+static double failed_at_end(const struct herd *x, const struct herd_metric *m)
 {
 	struct window end = m->windows->end;
 	const struct attempt_counts c =
 		attempts__count(&x->workloads[m->workload].attempts, &(struct windows){&end, 1});
 
-	return 10 * c.failed < c.sent;
+	return c.sent > 0 ? (double)c.failed / (double)c.sent : 1;
 }
 
 static void check_workload(const struct history *h, const struct herd *x, struct herd_metric *m)
@@ -221,7 +224,7 @@ static void check_workload(const struct history *h, const struct herd *x, struct
 	if (!window__exists(w->recovery))
 		return set_unknown(m, "the workload did not run during and after a fault");
 	m->metastable = 0;
-	if (!window__exists(w->baseline) && is_served(x, m))
+	if (!window__exists(w->baseline) && failed_at_end(x, m) < 0.1)
 		return;
 	if (need <= 0 || m->load.baseline <= 0)
 		return set_unknown(m, TOO_FEW);
@@ -231,6 +234,8 @@ static void check_workload(const struct history *h, const struct herd *x, struct
 		return set_unknown(m, TOO_SHORT);
 	if (m->load.end < 0.9 * m->load.baseline || fails_fast(h, w, m->workload))
 		return;
+	if (failed_at_end(x, m) < 0.8)
+		return set_unknown(m, MANY_SUCCEED);
 	if (find_bottleneck(h, x, m))
 		m->metastable = 1;
 }
