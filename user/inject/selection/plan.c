@@ -492,10 +492,24 @@ static const char *find_lookalike(const struct plan *p, size_t i,
 	return NULL;
 }
 
+/* A multicast packet is one frame for all receivers, so the sender can only drop it for all. */
+static bool cuts_vrrp_within(const struct plan *p, size_t fault)
+{
+	const struct edges *edges = &p->edges[fault];
+
+	for (size_t i = 0; edges->together && edges->n > 2 && i < p->e->n_roles; i++)
+		if (!strcmp(p->e->roles[i].system, "vrrp"))
+			return true;
+	return false;
+}
+
 char *plan__side_effect(const struct plan *p, size_t fault)
 {
 	const struct selection_member *end = p->selection->v + p->selection->n;
 
+	if (cuts_vrrp_within(p, fault))
+		return xstrdup(
+			"it also drops multicast among the isolated endpoints, such as VRRP advertisements; `halves` does not");
 	if (!p->e->has_ssh || fault__is_process(&p->e->faults[fault]))
 		return NULL;
 	for (const struct selection_member *to = p->selection->v; to < end; to++)
