@@ -112,6 +112,11 @@ static int assign_excludes(struct inject_spec *spec, const struct snapshot *s,
 							       : find_overlapping(s, side, text);
 			if (!to)
 				to = other->n ? find_overlapping(s, other, text) : &spec->except;
+			if (!to && !strncmp(text, "ssh:", strlen("ssh:")))
+				return err__set(
+					err, -EINVAL,
+					"--not %.64s cannot narrow a side; expected the selector without `ssh:HOST/`, or the address of the machine",
+					text);
 			if (!to)
 				return err__set(
 					err, -EINVAL,
