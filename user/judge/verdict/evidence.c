@@ -826,8 +826,8 @@ static int unwritten_claimant(const struct analysis *a, size_t resource)
 {
 	const struct split_resource *s = &a->split.v[resource];
 
-	/* With epochs, the claim in the older epoch is known to be harmless. */
-	if (s->level != 1 || s->same_epoch >= 0 || s->must_ns < FAILOVER_NS)
+	/* With epochs, the claim in the older epoch is harmless, unless it was used. */
+	if (s->level != 1 || (s->same_epoch >= 0 && !s->older_acked) || s->must_ns < FAILOVER_NS)
 		return -1;
 	for (size_t i = 0; i < s->n_nodes; i++) {
 		bool used = false;
@@ -874,7 +874,7 @@ static void describe_claimant(const struct metric_at *at, struct text *t)
 }
 
 const struct evidence need_written_claimants = {
-	.name = "a client at each of several leaders without epochs",
+	.name = "a client at each of several leaders",
 	.holds = has_written_claimants,
 	.explain = describe_claimant,
 };

@@ -368,6 +368,30 @@ static void no_epochs_no_same_epoch(void **state)
 	assert_int_equal(m.a.split.v[0].same_epoch, -1);
 }
 
+/* Only the deposed leader has clients, so the level may be anything from L1 on. */
+static void an_old_leader_that_acknowledges_is_not_harmless(void **state)
+{
+	_cleanup_json_ json_t *s = NULL;
+	struct ev_record e;
+
+	(void)state;
+	ev__run(&e,
+		(struct ev_run){
+			.faults = "",
+			.workloads =
+				"{\"name\":\"set\",\"system\":\"etcd\",\"check\":\"set\",\"nodes\":[\"n1\"]}"});
+	ev__roles(&e, "n1", 0, 5000, 1, 1);
+	ev__roles(&e, "n2", 0, 1000, 0, 1);
+	ev__roles(&e, "n2", 1000, 5000, 1, 2);
+	for (int k = 0; k < 50; k++)
+		ev__add(&e, "n1", k, 100 * k, 100 * k + 1, "ok");
+	ev__phase(&e, 5000, "final");
+	ev__final(&e, "n1", 1, 5100, true, "[0,49]");
+	s = ev__complete(&e, 5200);
+	assert_string_at(s, "verdict", "unknown");
+	assert_true(ev__has_finding(s, "no client wrote to n2"));
+}
+
 /* Two Redis masters, and no client that could show whether both accept writes. */
 static void two_leaders_without_a_client(void **state)
 {
@@ -731,6 +755,7 @@ int main(void)
 		cmocka_unit_test(a_follower_of_one_epoch_did_not_lead),
 		cmocka_unit_test(no_epochs_no_same_epoch),
 		cmocka_unit_test(two_leaders_without_a_client),
+		cmocka_unit_test(an_old_leader_that_acknowledges_is_not_harmless),
 		cmocka_unit_test(a_sentinel_never_claims),
 		cmocka_unit_test(every_level),
 		cmocka_unit_test(only_writes_to_the_resource_count),

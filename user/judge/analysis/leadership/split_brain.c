@@ -140,7 +140,7 @@ static int64_t error_in(const struct history *h, const struct clock_view *v, int
 }
 
 struct served {
-	bool stale, both, both_after_heal, maybe_both;
+	bool stale, both, both_after_heal, maybe_both, by_older;
 	int64_t unattributed; /* acknowledged writes whose claimant is not known */
 	/*
 	 * One of them could be harmful without being lost: no check reads it, or it came through a
@@ -216,11 +216,20 @@ static bool is_after_heal(const struct windows *healed, const struct history_op 
 
 static void add_claimants(const struct claimants *p, struct served *ret)
 {
+	int64_t first_acked_ns = INT64_MAX, latest_ns = INT64_MIN; /* when the claims began */
 	size_t acked = 0, after_heal = 0, maybe = 0;
 
 	for (size_t i = 0; i < p->n; i++) {
-		if (i && p->v[i].overlap != p->v[i - 1].overlap)
+		if (i && p->v[i].overlap != p->v[i - 1].overlap) {
 			acked = after_heal = maybe = 0;
+			first_acked_ns = INT64_MAX;
+			latest_ns = INT64_MIN;
+		}
+		if (p->v[i].acked && p->v[i].since_ns < first_acked_ns)
+			first_acked_ns = p->v[i].since_ns;
+		if (p->v[i].since_ns > latest_ns)
+			latest_ns = p->v[i].since_ns;
+		ret->by_older |= first_acked_ns < latest_ns;
 		acked += p->v[i].acked;
 		after_heal += p->v[i].acked_after_heal;
 		maybe += p->v[i].acked || p->v[i].maybe_acked;
@@ -787,6 +796,7 @@ static void analyze_resource(const struct history *h, const struct timing *t,
 		s->same_epoch = 1;
 	s->level = s->must_ns ? level_of(g.served, lost_data(h, resource, w, true)) : 0;
 	s->unattributed = g.served.unattributed;
+	s->older_acked = g.served.by_older;
 	s->unchecked_writes = s->level < 3 && g.served.maybe_both;
 	s->level_at_least = s->unchecked_writes || (s->level < 3 && g.served.maybe_harmful) ||
 			    ((s->level == 3 || (s->level < 3 && s->unattributed)) &&

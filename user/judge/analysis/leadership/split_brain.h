@@ -20,6 +20,7 @@ struct split_resource {
 	bool level_at_least;
 	/* Below L3, two claimants accepted HTTP requests that may be writes. This is a bound too. */
 	bool unchecked_writes;
+	bool older_acked;	 /* a claimant acknowledged a write although a later one existed */
 	int64_t unattributed;	 /* writes that an unknown claimant acknowledged in an overlap */
 	struct windows must;	 /* the certain overlaps */
 	int64_t must_ns, may_ns; /* total length of the certain and of the possible overlaps */
