@@ -3,6 +3,7 @@
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 #include "lib/memory.h"
+#include "systems/transport/ca_store.h"
 #include "systems/transport/sock.h"
 #include "systems/system.h"
 
@@ -196,24 +197,38 @@ void http__prepare(CURL *easy, const char *method)
 		curl_easy_setopt(easy, CURLOPT_CUSTOMREQUEST, method);
 }
 
+/* Returns the file with the CA certificates that @tls trusts, or NULL if there is none. */
+static const char *ca_path(CURL *easy, const struct tls_options *tls, char buf[TLS_PATH_SIZE])
+{
+	char *bundle = NULL;
+
+	if (tls->insecure)
+		return NULL;
+	if (tls->pem[PEM_CA].text)
+		return tls->fds[PEM_CA] ? tls__path(tls, PEM_CA, buf) : NULL;
+	return curl_easy_getinfo(easy, CURLINFO_CAINFO, &bundle) ? NULL : bundle;
+}
+
 void http__configure_tls(CURL *easy, const struct tls_options *tls)
 {
 	static const CURLoption blobs[PEM_COUNT] = {[PEM_CA] = CURLOPT_CAINFO_BLOB,
 						    [PEM_CERT] = CURLOPT_SSLCERT_BLOB,
 						    [PEM_KEY] = CURLOPT_SSLKEY_BLOB};
+	char buf[TLS_PATH_SIZE];
+	const bool is_shared = ca_store__use(easy, ca_path(easy, tls, buf));
 
 	for (enum tls_pem i = 0; i < PEM_COUNT; i++) {
 		char *pem = (char *)tls__pem(tls, i);
 		struct curl_blob blob = {pem, pem ? strlen(pem) : 0, CURL_BLOB_NOCOPY};
 
-		if (pem)
+		if (pem && !(is_shared && i == PEM_CA))
 			curl_easy_setopt(easy, blobs[i], &blob);
 	}
 	/* Without a passphrase, OpenSSL would prompt for that of an encrypted key in a Secret. */
 	if (tls__pem(tls, PEM_KEY))
 		curl_easy_setopt(easy, CURLOPT_KEYPASSWD, "");
 	/* Only the given authorities are trusted. Reading the public ones takes long, too. */
-	if (tls->pem[PEM_CA].text || tls->insecure) {
+	if (tls->pem[PEM_CA].text || tls->insecure || is_shared) {
 		curl_easy_setopt(easy, CURLOPT_CAINFO, NULL);
 		curl_easy_setopt(easy, CURLOPT_CAPATH, NULL);
 	}
@@ -362,6 +377,8 @@ static void set_request(struct http *h, const struct http_request *rq)
 		http__configure(c, rq->options);
 		http__decompress(c, rq->options);
 	}
+	if (h->any_certificate)
+		ca_store__use(c, NULL);
 	if (rq->options && rq->options->http2 && http__repeats_preface())
 		curl_easy_setopt(c, CURLOPT_FORBID_REUSE, 1L);
 }
