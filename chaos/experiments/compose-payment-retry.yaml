@@ -22,8 +22,6 @@ spec:
     cure: false
     project: compose-payment-retry
     outage: 4s
-    # The database outlives a run, so the duplicates of the bug must not count against the cure.
-    prefix: {if: cure, then: keyed, else: naive}
   duration: 14s
   endpoints:
     payments: compose:${project}/payments
@@ -41,7 +39,7 @@ spec:
       - name: checkout
         system: http
         url: http://payments:8080/charges
-        body: '{"order": "${prefix}-${id}"}'
+        body: '{"order": "${run_tag}-${id}"}'
         headers: {if: cure, then: {Idempotency-Key: "${uuid}"}}
         rate: 5/s
         retry: {policy: fixed, delay: 500ms, attempts: 5}
@@ -50,5 +48,6 @@ spec:
       sql:
         host: db
         user: postgres
-        query: select count(*) - count(distinct order_id) from charges where order_id like '${prefix}-%'
+        # The database outlives a run, so only the orders of this one count.
+        query: select count(*) - count(distinct order_id) from charges where order_id like '${run_tag}-%'
       expect: 0

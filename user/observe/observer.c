@@ -10,6 +10,7 @@
 #include "observe/sampler.h"
 #include "observe/workload_set.h"
 #include "observe/command_set.h"
+#include "systems/variables.h"
 
 #include <string.h>
 
@@ -34,6 +35,7 @@ struct observer *observer__new(const struct observer_config *cfg)
 	struct observer *o = xcalloc(1, sizeof(*o));
 
 	o->cfg = *cfg;
+	request_variables__set_run_tag(cfg->run_number ?: request_variables__new_run());
 	o->instances = instances__new(cfg->selection, cfg->journal);
 	o->probes = probe_set__new(&o->cfg, o->instances);
 	o->workloads = workload_set__new(&o->cfg, o->instances);
@@ -190,6 +192,9 @@ int observer__warm_up(struct observer *o, struct error *err)
 
 int observer__prepare_clients(struct observer *o, struct error *err)
 {
+	/* The nodes of a cluster have no coordinator, but have agreed on the start by now. */
+	if (o->cfg.node && !o->cfg.run_number)
+		request_variables__set_run_tag((uint64_t)journal__start_realtime(o->cfg.journal));
 	o->gaps = reach__find_gaps(o->cfg.selection, o->instances);
 	return workload_set__open(o->workloads, 0, err);
 }

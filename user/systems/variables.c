@@ -21,6 +21,13 @@ uint64_t request_variables__new_run(void)
 	return rng__next(&r);
 }
 
+static uint64_t run_tag;
+
+void request_variables__set_run_tag(uint64_t tag)
+{
+	run_tag = tag;
+}
+
 /* Version 4 of RFC 9562. */
 static const char *format_uuid(struct request_variables *v)
 {
@@ -51,6 +58,10 @@ const char *request_variables__lookup(const char *name, void *variables)
 	}
 	if (!strcmp(name, "id")) {
 		snprintf(v->text, sizeof(v->text), "%016" PRIx64 "-%" PRIu64, v->run, v->operation);
+		return v->text;
+	}
+	if (!strcmp(name, "run_tag")) {
+		snprintf(v->text, sizeof(v->text), "%016" PRIx64, run_tag);
 		return v->text;
 	}
 	if (!strcmp(name, "uuid"))

@@ -10,7 +10,7 @@
 
 #include <stdint.h>
 
-#define REQUEST_VARIABLES "id, uuid, key, value, client, workload"
+#define REQUEST_VARIABLES "id, uuid, key, value, client, workload, run_tag"
 /* Only the operations of a custom system have these. */
 #define OPERATION_VARIABLES "expect, lease_ms, to_key"
 
@@ -28,6 +28,8 @@ struct request_variables {
 
 /* Returns a new value for request_variables.run. */
 uint64_t request_variables__new_run(void);
+/* Sets ${run_tag} for this process, and for the workers that it starts from now on. */
+void request_variables__set_run_tag(uint64_t tag);
 /* Returns the value of ${@name}, which is valid until the next call, or NULL if it is unknown. */
 const char *request_variables__lookup(const char *name, void *variables);
 /* Returns @template with its variables replaced, for the caller to free, or NULL with @err set. */

@@ -8,6 +8,7 @@
 #include "lib/clock.h"
 #include "lib/os/wait.h"
 #include "systems/system.h"
+#include "systems/variables.h"
 #include "systems/transport/program.h"
 
 #include <setjmp.h>
@@ -95,6 +96,9 @@ static void test_commands(void **state)
 	assert_int_equal(OUTCOME_OK, command("echo ${key}=${value} by ${client} of ${workload}",
 					     "^3=5 by 7 of w$", NULL, TIMEOUT_NS)
 					     .outcome);
+	request_variables__set_run_tag(0xab);
+	assert_int_equal(OUTCOME_OK,
+			 command("echo ${run_tag}", "^0+ab$", NULL, TIMEOUT_NS).outcome);
 	/* it may have taken effect before it failed */
 	resp = command("echo partly; exit 3", NULL, NULL, TIMEOUT_NS);
 	assert_int_equal(OUTCOME_UNKNOWN, resp.outcome);

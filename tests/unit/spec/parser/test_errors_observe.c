@@ -150,7 +150,7 @@ static const struct error_case cases[] = {
 	{LAB "  systems:\n  - name: a\n    workload:\n      tcp: 70000\n      queue:\n        push: {send: 'x ${vale}'}\n        pop: {send: '\\q', ok: '(.)'}\n        list: {send: x, ok: '.'}\n",
 	 "f.yaml:10:12: `70000` is out of range; expected 1 to 65535\n"
 "f.yaml:12:15: push of queue needs `ok`, a pattern for the line that reports success\n"
-"f.yaml:12:22: unknown `${vale}`; `$${` gives a `${`; expected id, uuid, key, value, client, workload, expect, lease_ms, to_key, ip, node, ENDPOINT.ip, or in a lab ip6, dir and NODE.ip6\n"
+"f.yaml:12:22: unknown `${vale}`; `$${` gives a `${`; expected id, uuid, key, value, client, workload, run_tag, expect, lease_ms, to_key, ip, node, ENDPOINT.ip, or in a lab ip6, dir and NODE.ip6\n"
 "f.yaml:13:21: bad escape; expected \\n"
 " \\r \\t \\\\ \\\" or \\xHH, not \\x00\n"
 "f.yaml:14:15: list of queue needs `value`, a pattern with (...) around a value"},
@@ -387,7 +387,7 @@ static const struct error_case cases[] = {
 	{LAB "  observe: {workloads: [{name: w, system: http, url: ftp://x, endpoints: n1}]}\n",
 	 "f.yaml:7:54: `ftp://x` is not a valid URL; expected e.g. http://${server.ip}:8080/${key}"},
 	{LAB "  observe: {workloads: [{name: w, system: http, url: 'http://${n9.ip}/${key}', endpoints: n1}]}\n",
-	 "f.yaml:7:54: unknown `${n9.ip}`; `$${` gives a `${`; expected id, uuid, key, value, client, workload, ip, node, ENDPOINT.ip, or in a lab ip6, dir and NODE.ip6"},
+	 "f.yaml:7:54: unknown `${n9.ip}`; `$${` gives a `${`; expected id, uuid, key, value, client, workload, run_tag, ip, node, ENDPOINT.ip, or in a lab ip6, dir and NODE.ip6"},
 	{LAB "  endpoints: {net: {cidr: 10.0.0.0/8}}\n"
 	 "  observe: {roles: [{resource: r, system: redis, endpoints: net}]}\n",
 	 "f.yaml:8:61: `net` has no network namespace to run in; expected a lab node, a netns, pods, a container, processes or one address; without `endpoints` it runs on this machine"},
