@@ -722,6 +722,30 @@ wait_until 60 on m1 ip link set tun0 mtu 1400
 wait_until 60 "${controller[@]}" ping -qc1 -W1 10.77.2.1
 out=$(chaos inject partition --isolate ssh:vpn -- sh -c 'sleep 6 && ! ping -qc1 -W1 10.77.2.1 && ! ping -qc1 -W1 10.77.0.1')
 is "a connection through a VPN survives an isolation, and nothing else does" 0 $? || diag "$out"
+
+"${controller[@]}" ip addr add 10.77.4.254/32 dev tun0
+"${controller[@]}" ip route add 10.77.2.1 dev tun0 src 10.77.4.254
+on m1 sh -c 'ip route add 10.77.4.254 dev eth0; ip route add default dev tun0 table 7; ip rule add from 10.77.2.1 lookup 7
+	sysctl -qw net.ipv4.conf.all.rp_filter=0 net.ipv4.conf.tun0.rp_filter=0'
+out=$(chaos inject partition --isolate ssh:vpn -- sh -c 'sleep 6 && ! ping -qc1 -W1 10.77.0.1')
+is "so does one that policy routing leads through it" 0 $? || diag "$out"
+on m1 sh -c 'ip route del 10.77.4.254; ip rule del lookup 7'
+"${controller[@]}" ip route del 10.77.2.1
+
+on m3 ip addr add 10.77.5.3/24 dev eth0
+on m1 sh -c 'ip addr add 10.77.5.1/24 dev eth0; sysctl -qw net.ipv4.ip_forward=1'
+on m1 nft 'add table ip nat; add chain ip nat out { type nat hook postrouting priority 100; }
+	add rule ip nat out ip saddr 10.77.2.0/24 masquerade'
+"${controller[@]}" ip route add 10.77.5.3 dev tun0
+printf 'Host behind\nHostName 10.77.5.3\nHostKeyAlias 10.77.0.3\n' >>"$d/ssh_config"
+run gateway <<-'END'
+	duration: 7s
+	endpoints: {gateway: ssh:m1, app: ssh:behind}
+	faults: [{name: cut, at: 0s, partition: {isolate: gateway}}]
+END
+is "a connection through a VPN gateway survives its isolation" 0 "$((status > 1))" || diag "$out"
+on m1 sh -c 'nft delete table ip nat; ip addr del 10.77.5.1/24 dev eth0; sysctl -qw net.ipv4.ip_forward=0'
+on m3 ip addr del 10.77.5.3/24 dev eth0
 kill $pid
 on m1 pkill -x socat
 

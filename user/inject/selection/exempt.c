@@ -232,6 +232,27 @@ static void add_uplink(struct dp_plan *plan, int netns_fd, struct mnl_socket *nl
 	}
 }
 
+/*
+ * The main routing table does not show every VPN that carries @x. Policy routing may choose the one
+ * that has its address. And a client that has an address of this router may be masqueraded, and then
+ * comes from any of them.
+ */
+static void add_vpns_of_address(struct dp_plan *plan, int netns_fd, const struct netns_scan *own,
+				struct dp_exempt x, bool *is_done)
+{
+	const struct addr_info *a = netns_scan__address(own, &x.addr);
+
+	for (size_t i = 0; a && i < own->n_links; i++) {
+		const struct link_info *l = &own->links[i];
+
+		if (is_done[i] || !is_vpn(l) || l->master ||
+		    (l->ifindex != a->ifindex && !(own->forwards && x.peer_port)))
+			continue;
+		add_tunnel(plan, netns_fd, own, l, "which may carry ssh");
+		is_done[i] = true;
+	}
+}
+
 static void add_uplinks(struct dp_plan *plan)
 {
 	_cleanup_close_ int self = netns__open_self();
@@ -246,6 +267,9 @@ static void add_uplinks(struct dp_plan *plan)
 	for (size_t i = 0; i < end; i++)
 		if (plan->exempts[i].proto == IPPROTO_TCP)
 			add_uplink(plan, self, nl, &own, plan->exempts[i], is_done);
+	for (size_t i = 0; i < end; i++)
+		if (plan->exempts[i].control && plan->exempts[i].proto == IPPROTO_TCP)
+			add_vpns_of_address(plan, self, &own, plan->exempts[i], is_done);
 }
 
 /* Reads the client of the SSH session in which process @pid was started from its environment. */
