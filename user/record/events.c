@@ -265,6 +265,8 @@ static const struct field_spec op[] = {
 	 .help = "The server that responded, if the client chooses it or the response names it: an address, or an id such as Kafka's node.id or etcd's member ID."},
 	{"partition", INT(0, INT_MAX), SINCE(2), .help = "The partition of the topic that it wrote to."},
 	{"found", BOOL, .help = "A read found the value."},
+	{"unframed", BOOL, SINCE(2),
+	 .help = "Nothing marked the end of the response of a custom system, so a truncated one looks complete."},
 	{"cause", CAUSE, SINCE(2), .help = "Why it did not succeed."},
 	{"error", STRING, .help = "The error message."},
 	{0},

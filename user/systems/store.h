@@ -91,6 +91,7 @@ struct response {
 	unsigned int resent;  /* how often the client library has retried the request internally */
 	bool non_retryable;   /* a precondition failed, so a retry is pointless */
 	bool retry_elsewhere; /* this server rejected it; another (the leader) may accept it */
+	bool unframed;	      /* nothing marks the end of the response, so it may be truncated */
 	bool has_partition;
 	int32_t partition; /* of the topic that was written to */
 	char error[128];

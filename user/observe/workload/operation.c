@@ -47,6 +47,8 @@ static void record(const struct load_client *c, const struct operation *op)
 		fields__int(o, "partition", op->response.partition);
 	if (op->is_read && op->response.outcome == OUTCOME_OK)
 		fields__bool(o, "found", op->response.found);
+	if (op->response.unframed && op->response.outcome == OUTCOME_OK)
+		fields__bool(o, "unframed", true);
 	if (op->response.outcome != OUTCOME_OK) {
 		fields__string(o, "cause", cause_names[op->response.cause ?: CAUSE_OTHER]);
 		fields__redacted(o, "error", op->response.error);

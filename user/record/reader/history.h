@@ -288,6 +288,7 @@ struct history_op {
 	enum op_outcome outcome;
 	enum cause cause; /* CAUSE_NONE if and only if OP_OK */
 	bool found;	  /* of a successful read: the value was present */
+	bool unframed;	  /* a truncated response would have looked complete */
 	bool has_partition;
 	bool new_conn; /* of an attempt: it opened a new connection */
 	bool resent;   /* the client library has retried it internally */

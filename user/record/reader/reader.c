@@ -837,6 +837,7 @@ static void parse_op(struct event_parser *ep, struct history *h, const json_t *o
 	x.invoke_ns = event__int(ep, o, "invoke_ns");
 	x.return_ns = event__int(ep, o, "return_ns");
 	x.found = event__bool(ep, o, "found");
+	x.unframed = event__bool(ep, o, "unframed");
 	/* A pop that has found the queue empty has changed nothing. */
 	if (x.verb == VERB_POP && x.outcome == OP_OK && x.value == HISTORY_NONE)
 		x.kind = OP_READ;

@@ -510,6 +510,7 @@ static void exchange_http(struct custom_store *s, const struct custom_exchange *
 	if (resp->outcome != OUTCOME_OK)
 		return;
 	keep_response(match, (int)h->status, h->body, h->len);
+	resp->unframed = http__is_unframed(h);
 	expected = x->has_statuses ? statuses__has(&x->statuses, h->status) : h->status / 100 == 2;
 	matcher__match_http(matcher, (int)h->status, expected, h->body, h->len, match);
 	if ((expected || !x->has_statuses || (match->decided && match->by == CUSTOM_FAIL)) &&
@@ -651,6 +652,7 @@ void custom__exchange(struct custom_store *s, const struct custom_exchange *x,
 		return;
 	if (x->via == VIA_COMMAND) {
 		exchange_command(s, x, &matcher, match, resp);
+		resp->unframed = true; /* The command may pass on such a response, as curl does. */
 	} else if (x->via == VIA_HTTP) {
 		exchange_http(s, x, &matcher, match, resp);
 	} else if (x->via == VIA_SQL) {

@@ -571,6 +571,15 @@ bool http__has_header(const struct http *h, const char *name)
 	return !curl_easy_header(h->easy, name, 0, CURLH_HEADER, -1, &header);
 }
 
+bool http__is_unframed(const struct http *h)
+{
+	long version = 0;
+
+	curl_easy_getinfo(h->easy, CURLINFO_HTTP_VERSION, &version);
+	return version < CURL_HTTP_VERSION_2_0 && h->status != 204 &&
+	       !http__has_header(h, "Content-Length") && !http__has_header(h, "Transfer-Encoding");
+}
+
 void http__base(char *buf, size_t size, const char *ip, uint16_t port,
 		const struct tls_options *tls)
 {

@@ -120,6 +120,8 @@ int http__read_line(struct http *h, int64_t until_ns, char **ret);
 
 /* Return whether the last response has the header @name. */
 bool http__has_header(const struct http *h, const char *name);
+/* Returns whether the body of the last response was ended only by its connection. */
+bool http__is_unframed(const struct http *h);
 
 /* "http://IP:PORT", with brackets around an IPv6 address, or with TLS https and tls__host(). */
 #define HTTP_BASE_SIZE (sizeof("https://") + SOCK_ADDRESS_SIZE)

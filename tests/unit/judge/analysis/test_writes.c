@@ -206,54 +206,59 @@ static void a_write_in_flight_is_no_violation(void **state)
 	assert_string_at(old, "checks.0.verdict", "fail");
 }
 
-/*
- * A fault of @type begins at 3 s. The read at @read_ms gets a value that nobody wrote. With @dies, the
- * next connection is refused.
- */
-static bool fails_by_read_in(const char *type, bool dies, const char *system, int read_ms)
-{
-	_cleanup_free_ char *fault = xasprintf(
-		"{\"name\":\"f\",\"parts\":[\"%s\"],\"windows\":[[3000000000,6000000000]],\"edges\":[],\"sides\":[]}",
-		type);
-	_cleanup_free_ char *workload = xasprintf(
-		"{\"name\":\"r\",\"system\":\"%s\",\"check\":\"register\",\"nodes\":[\"n1\"]}",
-		system);
-	_cleanup_json_ json_t *s = NULL;
-	struct ev_record e;
+#define READ_AT                                                                                                                   \
+	"{\"t_ns\":%1$d" MS_JSON                                                                                                  \
+	",\"type\":\"op\",\"workload\":\"r\",\"client\":0,\"node\":\"n1\",\"op\":\"read\",\"key\":0,\"intended_ns\":%1$d" MS_JSON \
+	",\"invoke_ns\":%1$d" MS_JSON ",\"return_ns\":%1$d" MS_JSON
 
-	ev__run(&e, (struct ev_run){.faults = fault, .resources = "", .workloads = workload});
-	add_register_op(&e, "write", 75, 100);
-	ev__armed(&e, "f", 3000);
-	ev__cleared(&e, "f", 6000, 5);
-	add_register_op(&e, "read", 7, read_ms);
-	if (dies)
-		ev__line(
-			&e,
-			"{\"t_ns\":%1$d" MS_JSON
-			",\"type\":\"op\",\"workload\":\"r\",\"client\":0,\"node\":\"n1\",\"op\":\"read\",\"key\":0,\"intended_ns\":%1$d" MS_JSON
-			",\"invoke_ns\":%1$d" MS_JSON ",\"return_ns\":%1$d" MS_JSON
-			",\"outcome\":\"fail\",\"cause\":\"connection\"}",
-			read_ms + 10);
-	s = ev__complete(&e, 10000);
-	return !strcmp(json_string_value(at(s, "checks.0.verdict")), "fail");
-}
-
-static bool fails_by_read(const char *system, int read_ms)
+/* The fault lasts from 3 to 6 s. A read gets a value that nobody wrote. */
+static void a_dying_server_may_truncate_a_read(void **state)
 {
-	return fails_by_read_in("kill", false, system, read_ms);
-}
+	static const struct {
+		const char *type, *unframed;
+		int read_ms;
+		bool refused; /* the next connection */
+		const char *verdict;
+	} cases[] = {
+		{"kill", "true", 3000, false, "unknown"},
+		{"kill", "false", 3000, false, "fail"},
+		{"kill", "true", 2000, false, "fail"},
+		{"kill", "true", 5000, false, "fail"},
+		{"restart", "true", 4100, false, "unknown"},
+		{"command", "true", 5000, true, "unknown"},
+		{"command", "true", 5000, false, "fail"},
+		{"command", "true", 8000, true, "fail"},
+	};
 
-static void a_kill_may_truncate_a_read(void **state)
-{
 	(void)state;
-	assert_false(fails_by_read("mine", 3000));
-	assert_true(fails_by_read("mine", 2000));
-	assert_true(fails_by_read("mine", 5000));
-	assert_true(fails_by_read("redis", 3000)); /* Its protocol has lengths. */
-	assert_false(fails_by_read_in("restart", false, "mine", 4100));
-	assert_false(fails_by_read_in("command", true, "mine", 5000));
-	assert_true(fails_by_read_in("command", false, "mine", 5000));
-	assert_true(fails_by_read_in("command", true, "mine", 8000));
+	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+		_cleanup_free_ char *fault = xasprintf(
+			"{\"name\":\"f\",\"parts\":[\"%s\"],\"windows\":[[3000000000,6000000000]],\"edges\":[],\"sides\":[]}",
+			cases[i].type);
+		_cleanup_json_ json_t *s = NULL;
+		struct ev_record e;
+
+		ev__run(&e,
+			(struct ev_run){
+				.faults = fault,
+				.resources = "",
+				.workloads =
+					"{\"name\":\"r\",\"system\":\"mine\",\"check\":\"register\",\"nodes\":[\"n1\"]}"});
+		add_register_op(&e, "write", 75, 100);
+		add_register_op(&e, "read", 75, 200);
+		ev__armed(&e, "f", 3000);
+		ev__cleared(&e, "f", 6000, 5);
+		ev__line(&e, READ_AT ",\"outcome\":\"ok\",\"value\":7,\"unframed\":%2$s}",
+			 cases[i].read_ms, cases[i].unframed);
+		if (cases[i].refused)
+			ev__line(&e, READ_AT ",\"outcome\":\"fail\",\"cause\":\"connection\"}",
+				 cases[i].read_ms + 10);
+		s = ev__complete(&e, 10000);
+		assert_string_at(s, "checks.0.verdict", cases[i].verdict);
+		assert_int_equal(
+			!strcmp(cases[i].verdict, "unknown"),
+			!!strstr(json_string_value(at(s, "checks.0.words")), "may have died"));
+	}
 }
 
 static void the_last_attempt_counts(void **state)
@@ -598,7 +603,7 @@ int main(void)
 		cmocka_unit_test(what_was_not_measured_is_null),
 		cmocka_unit_test(a_pattern_that_never_matches_proves_no_empty_bank),
 		cmocka_unit_test(equal_totals_prove_no_convergence),
-		cmocka_unit_test(a_kill_may_truncate_a_read),
+		cmocka_unit_test(a_dying_server_may_truncate_a_read),
 		cmocka_unit_test(a_write_in_flight_is_no_violation),
 		cmocka_unit_test(the_last_attempt_counts),
 		cmocka_unit_test(only_what_no_replica_has_is_lost),

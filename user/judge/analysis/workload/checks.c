@@ -185,7 +185,7 @@ static bool read_op(const struct checks *c, size_t i, struct history_op *ret)
 	if (ret->return_ns > c->until_ns && ret->outcome == OP_OK)
 		ret->outcome = OP_UNKNOWN;
 	/* A part of a response can match the patterns too, as with some of a bank's accounts. */
-	if (c->by_patterns && ret->verb == VERB_READ && ret->outcome == OP_OK &&
+	if (ret->unframed && ret->verb == VERB_READ && ret->outcome == OP_OK &&
 	    request__may_be_truncated(c->h, i, ret))
 		ret->outcome = OP_UNKNOWN;
 	return ret->workload == (int)c->workload && ret->invoke_ns <= c->until_ns;
@@ -1508,6 +1508,23 @@ static const char *why_final_unknown(const struct finals *f, enum checker checke
 	return NULL;
 }
 
+/* Returns whether the check would fail if the reads that may have been truncated were complete. */
+static bool fails_if_complete(const struct checks *c, const struct finals *f, bool settled)
+{
+	json_auto_t *results = json_array();
+	struct history view = *c->h;
+	struct history_op o;
+	bool any = false;
+
+	for (size_t i = 0; c->by_patterns && !any && i < c->n_attempts; i++)
+		any = read_op(c, i, &o) && o.unframed && o.outcome == OP_UNKNOWN;
+	if (!any)
+		return false;
+	view.n_faults = 0;
+	run_checks(&view, c->workload, f, settled, results);
+	return any_failed(results);
+}
+
 static void check_workload(const struct history *h, size_t w, const struct claims *claims,
 			   json_t *out)
 {
@@ -1546,6 +1563,10 @@ static void check_workload(const struct history *h, size_t w, const struct claim
 		return add_result(&c, "", h->workloads[w].check, "unknown", NULL, no_final, out);
 	run_checks_on_each_clock(h, w, &f, true, results);
 	why_unknown = any_failed(results) ? why_final_unknown(&f, checker) : NULL;
+	if (!untested && !any_failed(results) &&
+	    fails_if_complete(&c, &f, !why_final_unknown(&f, checker)))
+		untested =
+			"a read shows a violation, but a server may have died in the middle of that response, which has no length";
 	if (why_unknown) {
 		json_array_clear(results);
 		run_checks_on_each_clock(h, w, &f, false, results);
