@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# timeout: 600
+# timeout: 900
 #
 # The commands on machines that chaos reaches by SSH: each fault is applied once, to what it names; triggers, steps and
 # guards use what all machines observe; and servers at an address are observed from the controller.

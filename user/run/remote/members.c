@@ -256,17 +256,18 @@ static bool is_beside_unique(const struct member_combiner *c, const json_t *ns, 
 
 /*
  * Returns a floating address that @machine shares with another, or NULL. One that they have shared
- * from the start may also be that of docker0, which has a subnet of its own.
+ * from the start may also be that of docker0, which has a subnet of its own. A container there may
+ * have a unique address by chance, so @ns counts only if it is reached @directly.
  */
 static json_t *contested_address(const struct member_combiner *c, const char *machine,
-				 const json_t *ns)
+				 const json_t *ns, bool directly)
 {
 	const json_t *list = json_object_get(json_object_get(c->inventories, machine), "addresses");
 	char buf[INET6_ADDRSTRLEN];
 
 	for (size_t i = 0; i < json_array_size(list); i++)
 		if (address_at(list, i, buf) && !json__text(c->owners, buf, NULL) &&
-		    (is_new(c, buf) || is_beside_unique(c, ns, buf)))
+		    (is_new(c, buf) || (directly && is_beside_unique(c, ns, buf))))
 			return json_string(buf);
 	return NULL;
 }
@@ -279,13 +280,16 @@ static bool shares_subnet(const struct member_combiner *c, const char *machine, 
 	json_t *x;
 
 	json_object_foreach((json_t *)c->inventories, other, x) {
-		if (!strcmp(other, machine) ||
-		    !address_at(json_object_get(x, "addresses"), 0, buf) ||
-		    !json__text(c->owners, buf, NULL))
-			continue;
-		for (size_t i = 0; i < json_array_size(json_object_get(ns, "addresses")); i++)
-			if (in_subnet(ns, i, buf))
-				return true;
+		const json_t *list = json_object_get(x, "addresses");
+
+		for (size_t k = 0; strcmp(other, machine) != 0 && k < json_array_size(list); k++) {
+			if (!address_at(list, k, buf) || !json__text(c->owners, buf, NULL))
+				continue;
+			for (size_t i = 0; i < json_array_size(json_object_get(ns, "addresses"));
+			     i++)
+				if (in_subnet(ns, i, buf))
+					return true;
+		}
 	}
 	return false;
 }
@@ -373,7 +377,7 @@ static json_t *instance_json(const struct member_combiner *c, const char *machin
 			 json_sprintf("%lld", (long long)json__integer(ns, "netns", 0)), "node",
 			 machine, "ips", ips, "server_ip", direct ? server_index(ips, ns) : 0,
 			 "own", own, "subnets", own ? container_subnets(c, machine, ns) : NULL,
-			 "contested", contested_address(c, machine, ns));
+			 "contested", contested_address(c, machine, ns, direct));
 }
 
 /* A single instance takes the name of its endpoint. Several are ENDPOINT/MACHINE[/NETNS]. */

@@ -115,6 +115,8 @@ static void test_shared_addresses_identify_no_machine(void **state)
 static void test_a_container_in_the_subnet_of_the_machines(void **state)
 {
 	static const char *const cases[][2] = {{"10.1.0.9", "['10.1.0.9']"},
+					       /* SSH uses another network. */
+					       {"10.2.0.9", "['10.2.0.9']"},
 					       {"172.17.0.2", "['10.1.0.1', '172.17.0.2']"},
 					       /* Both machines have 10.88.0.1. */
 					       {"10.88.0.2", "['10.1.0.1']"}};
@@ -123,7 +125,7 @@ static void test_a_container_in_the_subnet_of_the_machines(void **state)
 	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
 		_cleanup_free_ char *text = xasprintf(
 			"{'m1': {'addresses': ['10.1.0.1', '10.88.0.1'], 'endpoints': {'a': [[{'netns': 2, 'addresses': ['%s'], 'lengths': [120]}]]}}, 'm2': " INVENTORY(
-				"'10.1.0.2', '10.88.0.1'", "b") "}",
+				"'10.1.0.2', '10.88.0.1', '10.2.0.2'", "b") "}",
 			cases[i][0]);
 		json_auto_t *inventories = load(text), *expected = load(cases[i][1]),
 			    *members = NULL;
@@ -136,6 +138,7 @@ static void test_a_container_in_the_subnet_of_the_machines(void **state)
 		a = json_array_get(json_object_get(members, "endpoints"), 0);
 		a = json_array_get(json_object_get(a, "pods"), 0);
 		assert_true(json_equal(json_object_get(a, "ips"), expected));
+		assert_null(json_object_get(a, "contested"));
 	}
 }
 
