@@ -175,6 +175,8 @@ static void another_fault_does_not_hide_an_outage(void **state)
 		{"delay", 0, 58000, 59010, 39.01, "at most", "unknown"},
 		{"delay", 0, 58000, 26000, 6, "at most", "pass"},
 		{"delay", 0, 30000, 59010, 29.01, "at least", "fail"},
+		{"delay", 23000, 58000, 59010, 39.01, "at most", "unknown"},
+		{"delay", 15000, 58000, 59010, 39.01, "at most", "unknown"},
 		{"partition", 3000, 58000, 59010, 39.01, "at most", "unknown"},
 		{"partition", 9500, 58000, 59010, 1.01, "", "pass"},
 		{"command", 24000, 24020, 33000, 13, "at most", "unknown"},

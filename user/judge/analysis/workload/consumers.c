@@ -337,24 +337,30 @@ static bool is_background(const struct history *h, const struct history_fault *f
 }
 
 /*
- * Gets the faults that explain @stall. Returns false if that is all of them. A background fault or a
- * later action may prolong the stall, but may as well hide that the consumers have not recovered.
+ * Gets the faults that explain @stall. Returns false if that is all of them. A background fault, or
+ * another that begins later and is no outage, may prolong the stall. But it may as well hide that the
+ * consumers have not recovered.
  */
 static bool find_causes(const struct history *h, struct window stall, struct windows *ret)
 {
 	bool has_others = false;
 
-	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++)
-		for (size_t k = windows__after(&f->actual, stall.start_ns);
-		     k < f->actual.n && f->actual.v[k].start_ns < stall.end_ns; k++) {
-			const struct window w = f->actual.v[k];
+	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++) {
+		const size_t first = windows__after(&f->actual, stall.start_ns);
+		const bool is_outage = f->partition || (f->processes_of.n && !f->command);
 
-			if ((f->command && w.start_ns > stall.start_ns + ONSET_NS) ||
-			    is_background(h, f, w, stall.start_ns))
+		for (size_t k = first; k < f->actual.n && f->actual.v[k].start_ns < stall.end_ns;
+		     k++) {
+			/* The repetitions of a fault on packets that has caused the stall explain it too. */
+			const int64_t since_ns = f->actual.v[f->command ? k : first].start_ns;
+
+			if ((!is_outage && since_ns > stall.start_ns + ONSET_NS) ||
+			    is_background(h, f, f->actual.v[k], stall.start_ns))
 				has_others = true;
 			else
-				*ARRAY_ADD(ret->v, ret->n) = w;
+				*ARRAY_ADD(ret->v, ret->n) = f->actual.v[k];
 		}
+	}
 	windows__merge(ret);
 	return has_others;
 }
