@@ -113,9 +113,11 @@ static void init_workers(struct load *l)
 	 * Values that an earlier run left must be avoided, since no client of this run wrote them.
 	 * Sets start above such values, and other objects use new keys. A distributed workload uses
 	 * new keys too, because it could mistake the values of other nodes for those of an earlier
-	 * run.
+	 * run. So does a log whose messages have no mark, or its consumers would get those of a run
+	 * at the same time.
 	 */
-	if (l->object == OBJECT_SET && !cfg->shared_run_id)
+	if (l->object == OBJECT_SET && !cfg->shared_run_id &&
+	    (!cfg->w.check || strcmp(cfg->w.check, "log") != 0 || l->ops->marks))
 		l->key_prefix = xstrdup(cfg->w.name);
 	else
 		l->key_prefix = xasprintf("%s:%" PRIx64, cfg->w.name,
