@@ -7,8 +7,8 @@
 
 #include <string.h>
 
-#define RESPONSE_MAX (256 * 1024)
-#define TOKEN_MAX 8192 /* the token of a service account has about 1 KiB */
+#define RESPONSE_MAX (16 * 1024 * 1024) /* NATS lists all its streams */
+#define TOKEN_MAX 8192			/* the token of a service account has about 1 KiB */
 
 /* Read the first line of @file. */
 static int read_token(const char *file, char **ret, struct error *err)
