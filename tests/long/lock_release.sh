@@ -35,4 +35,10 @@ for revoke in false true; do
 	is "revoke=$revoke: the lock counts as lost only if it was" $revoke \
 		"$(jq '.checks[] | select(.name == "lock-renewals").verdict == "fail"' "$run/summary.json")"
 done
+
+# etcd has no lease below 1.5 election timeouts.
+sed -i 's|rate: 0.5/s, lease: 30s|rate: 5/s, lease: 1s|' "$tmp/e.yaml"
+"$CHAOS" run --out "$tmp/short" "$tmp/e.yaml" 2>&1 | sed 's/^/# /'
+check "the record has the lease that was granted" grep -q '"op":"acquire".*"lease_ns":2000000000' "$tmp/short/events.jsonl"
+check "and so have the settings" grep -q '"name":"granted lease","value":"2 s"' "$tmp/short/events.jsonl"
 finish

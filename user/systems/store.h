@@ -87,7 +87,8 @@ struct response {
 	bool found;	  /* ACTION_FIND; a read of a bank: the accounts exist */
 	int64_t value;	  /* result of ACTION_READ, INC and POP if OK; may be NO_VALUE */
 	int64_t token; /* ACTION_ACQUIRE: the token, or NO_VALUE; ACTION_USE: its number, from 1 */
-	int status;    /* of HTTP, if the operation of a custom system has failed; otherwise 0 */
+	int64_t lease_ns; /* ACTION_ACQUIRE and ACTION_RENEW: as granted; 0: as requested */
+	int status;	  /* of HTTP, if the operation of a custom system has failed; otherwise 0 */
 	unsigned int resent;  /* how often the client library has retried the request internally */
 	bool non_retryable;   /* a precondition failed, so a retry is pointless */
 	bool retry_elsewhere; /* this server rejected it; another (the leader) may accept it */
@@ -162,6 +163,7 @@ struct store_spec {
 	 */
 	_Atomic int64_t *first_offsets;
 	int64_t session_timeout_ns; /* 0: the default */
+	int64_t lease_ns;	    /* of a lock; 0: the default */
 	/* For a consumer; the members above @first_offsets are those of its log. */
 	const struct consumer_options *consumer;
 	char subscription[SUBSCRIPTION_SIZE]; /* its name, which the members of a group share */

@@ -130,14 +130,14 @@ static void update_view(struct load_client *c, const struct request *rq, const s
 		break;
 	case ACTION_ACQUIRE:
 		c->held_lock = ok ? rq->value : NO_VALUE;
-		c->lease_until_ns = op->invoke_ns + rq->lease_ns;
+		c->lease_until_ns = op->invoke_ns + (resp->lease_ns ?: rq->lease_ns);
 		c->token = resp->token;
 		c->release_ns = op->return_ns + c->load->cfg.w.hold_ns;
 		c->token_used = false;
 		break;
 	case ACTION_RENEW:
 		if (ok)
-			c->lease_until_ns = op->invoke_ns + rq->lease_ns;
+			c->lease_until_ns = op->invoke_ns + (resp->lease_ns ?: rq->lease_ns);
 		else if (resp->non_retryable)
 			c->held_lock = NO_VALUE;
 		break;
@@ -195,7 +195,7 @@ static void describe(const struct load *l, const struct request *rq, struct oper
 	if (rq->action == ACTION_USE && ok)
 		fields__int(op->extra_fields, "place", op->response.token);
 	if (rq->action == ACTION_ACQUIRE || rq->action == ACTION_RENEW)
-		fields__int(op->extra_fields, "lease_ns", rq->lease_ns);
+		fields__int(op->extra_fields, "lease_ns", op->response.lease_ns ?: rq->lease_ns);
 	if (rq->action == ACTION_ACQUIRE && ok && op->response.token != NO_VALUE)
 		fields__int(op->extra_fields, "token", op->response.token);
 }

@@ -59,6 +59,7 @@ struct store_spec load__spec(const struct load *l, const struct load_worker *p, 
 
 	spec.first_offsets = l->first_offsets;
 	spec.session_timeout_ns = l->cfg.w.session_timeout_ns;
+	spec.lease_ns = l->cfg.w.lease_ns;
 	if (!l->cfg.log)
 		return spec;
 	spec.consumer = &l->cfg.w.consumer;

@@ -326,23 +326,30 @@ static void revoke_lease(struct etcd *s, struct response *resp)
 		response__conflict(resp, REFUSED_LOCK_LOST);
 }
 
+/* Returns the TTL in @response, or 0 if it has none that is plausible. */
+static int64_t ttl_of(json_t *response)
+{
+	uint64_t ttl = 0;
+
+	return http__u64(response, "TTL", &ttl) || ttl > INT32_MAX ? 0 : (int64_t)ttl * NS_PER_S;
+}
+
 /* The TTL in the response is missing or not positive if the lease no longer exists. */
 static void renew_lease(struct etcd *s, struct response *resp)
 {
 	json_auto_t *o = NULL;
-	uint64_t ttl = 0;
 	char json[64];
 
 	snprintf(json, sizeof(json), "{\"ID\":\"%" PRId64 "\"}", s->lease);
 	o = post(s, "/v3/lease/keepalive", json, resp);
-	if (o && (http__u64(o, "TTL", &ttl) || !ttl))
+	resp->lease_ns = o ? ttl_of(o) : 0;
+	if (o && !resp->lease_ns)
 		response__conflict(resp, REFUSED_LOCK_LOST);
 }
 
-static void acquire(struct etcd *s, const char *key, const char *value, int64_t lease_ns,
-		    struct response *resp)
+/* Returns the TTL, which etcd raises to 1.5 election timeouts. Sets s->lease, to 0 on failure. */
+static int64_t grant_lease(struct etcd *s, int64_t lease_ns, struct response *resp)
 {
-	struct response ignored = {0};
 	json_auto_t *o = NULL;
 	uint64_t id = 0;
 	char json[64];
@@ -353,12 +360,26 @@ static void acquire(struct etcd *s, const char *key, const char *value, int64_t 
 	if (!o) {
 		/* No other client can see a lease, so nothing has happened. */
 		resp->outcome = OUTCOME_FAIL;
-		return;
+		return 0;
 	}
-	if (http__u64(o, "ID", &id) || !id || id > INT64_MAX)
-		return response__non_retryable(resp, "the lease grant has no valid ID");
+	if (http__u64(o, "ID", &id) || !id || id > INT64_MAX) {
+		response__non_retryable(resp, "the lease grant has no valid ID");
+		return 0;
+	}
 	s->lease = (int64_t)id;
+	return ttl_of(o);
+}
+
+static void acquire(struct etcd *s, const char *key, const char *value, int64_t lease_ns,
+		    struct response *resp)
+{
+	const int64_t granted_ns = grant_lease(s, lease_ns, resp);
+	struct response ignored = {0};
+
+	if (!s->lease)
+		return;
 	transact(s, key, absent, value, REFUSED_LOCK_HELD, resp);
+	resp->lease_ns = granted_ns;
 	/* The lock was not acquired, so the lease is not needed. */
 	if (resp->outcome == OUTCOME_FAIL)
 		revoke_lease(s, &ignored);
@@ -389,9 +410,20 @@ static void etcd_execute(void *store, const struct request *rq, struct response 
 
 static bool etcd_settings(void *store, struct settings *ret)
 {
-	const struct etcd *s = store;
+	struct etcd *s = store;
+	const struct store_spec *spec = &s->store.spec;
+	struct response resp = {0};
+	int64_t granted_ns;
 
-	settings__add_option(ret, "consistency", s->store.spec.login->consistency, "linearizable");
+	settings__add_option(ret, "consistency", spec->login->consistency, "linearizable");
+	if (spec->object != OBJECT_LOCK)
+		return true;
+	granted_ns = grant_lease(s, spec->lease_ns ?: DEFAULT_LEASE_NS, &resp);
+	if (!s->lease)
+		return false;
+	settings__add(ret, "granted lease", SETTING_SERVER, "%lld s", granted_ns / NS_PER_S);
+	revoke_lease(s, &resp);
+	s->lease = 0;
 	return true;
 }
 
