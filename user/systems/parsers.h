@@ -203,8 +203,8 @@ struct nats_raft_group {
 	char account[NATS_GROUP_SIZE], name[NATS_GROUP_SIZE]; /* "" = none, or not known */
 };
 /*
- * Parse the streams of /jsz into the role of server @self for the stream @name of @account, which may
- * be NULL if the server has only one.
+ * Parse the streams of /jsz into the role of server @self for the stream @name of @account, which
+ * may be NULL if the server has only one.
  */
 void nats__stream_role(const char *jsz, const char *account, const char *name, const char *self,
 		       struct sample *s, struct nats_raft_group *ret);

@@ -164,9 +164,9 @@ static void add_tunnel_socket(struct dp_plan *plan, const struct netns_scan *own
 }
 
 /*
- * Exempts the outer packets of @link, a VPN in @netns_fd. Faults still act on the inner ones, at that
- * device. A VPN's sockets are those of the process that has its TUN device open, and the UDP socket
- * of WireGuard, like that of any tunnel in the kernel, belongs to no process.
+ * Exempts the outer packets of @link, a VPN in @netns_fd. Faults still act on the inner ones, at
+ * that device. A VPN's sockets are those of the process that has its TUN device open, and the UDP
+ * socket of WireGuard, like that of any tunnel in the kernel, belongs to no process.
  */
 static void add_tunnel(struct dp_plan *plan, int netns_fd, const struct netns_scan *own,
 		       const struct link_info *link, const char *why)
@@ -234,8 +234,8 @@ static void add_uplink(struct dp_plan *plan, int netns_fd, struct mnl_socket *nl
 
 /*
  * The main routing table does not show every VPN that carries @x. Policy routing may choose the one
- * that has its address. And a client that has an address of this router may be masqueraded, and then
- * comes from any of them.
+ * that has its address. And a client that has an address of this router may be masqueraded, and
+ * then comes from any of them.
  */
 static void add_vpns_of_address(struct dp_plan *plan, int netns_fd, const struct netns_scan *own,
 				struct dp_exempt x, bool *is_done)
@@ -505,8 +505,9 @@ static void add_vpns(struct dp_plan *plan, const struct dp_instance *in)
 		return;
 	for (const struct link_info *l = scan.links; l < scan.links + scan.n_links; l++) {
 		/*
-		 * A bridge port is the TAP device of a virtual machine. The outer packets of a TUN device
-		 * are those of another process, whereas those of WireGuard keep the inner socket.
+		 * A bridge port is the TAP device of a virtual machine. The outer packets of a TUN
+		 * device are those of another process, whereas those of WireGuard keep the inner
+		 * socket.
 		 */
 		if (!is_vpn(l) || l->master || (in->by_socket && !strcmp(l->kind, "tun")))
 			continue;

@@ -43,8 +43,8 @@ int exempt__node(struct node_exempts *current, struct dp_plan *plan, struct data
 		 const struct members_file *m);
 
 /*
- * Exempts the outer packets of each VPN of a member, if a fault of @plan would otherwise add up on a
- * packet and on the one that carries it.
+ * Exempts the outer packets of each VPN of a member, if a fault of @plan would otherwise add up on
+ * a packet and on the one that carries it.
  */
 void exempt__vpns(struct dp_plan *plan);
 

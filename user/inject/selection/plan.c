@@ -476,7 +476,9 @@ static bool share_address(const struct dp_member *a, const struct dp_member *b)
 	return false;
 }
 
-/* Returns an endpoint whose packets to @to are not meant by fault @i, but look like those of @from. */
+/*
+ * Returns an endpoint whose packets to @to are not meant by fault @i, but look like those of @from.
+ */
 static const char *find_lookalike(const struct plan *p, size_t i,
 				  const struct selection_member *from,
 				  const struct selection_member *to)

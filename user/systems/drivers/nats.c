@@ -88,8 +88,8 @@ static void copy_name(const char *name, char buf[NATS_GROUP_SIZE])
 }
 
 /*
- * Each account has stream names of its own. A server lists all accounts with JetStream, but only the
- * streams of which it has a replica, so it cannot tell whether a name is ambiguous.
+ * Each account has stream names of its own. A server lists all accounts with JetStream, but only
+ * the streams of which it has a replica, so it cannot tell whether a name is ambiguous.
  */
 static const json_t *find_account(const json_t *accounts, const char *name, struct sample *s)
 {

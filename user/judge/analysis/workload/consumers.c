@@ -338,8 +338,8 @@ static bool is_background(const struct history *h, const struct history_fault *f
 
 /*
  * Gets the faults that explain @stall. Returns false if that is all of them. A background fault, or
- * another that begins later and is no outage, may prolong the stall. But it may as well hide that the
- * consumers have not recovered.
+ * another that begins later and is no outage, may prolong the stall. But it may as well hide that
+ * the consumers have not recovered.
  */
 static bool find_causes(const struct history *h, struct window stall, struct windows *ret)
 {
@@ -351,7 +351,10 @@ static bool find_causes(const struct history *h, struct window stall, struct win
 
 		for (size_t k = first; k < f->actual.n && f->actual.v[k].start_ns < stall.end_ns;
 		     k++) {
-			/* The repetitions of a fault on packets that has caused the stall explain it too. */
+			/*
+			 * The repetitions of a fault on packets that has caused the stall explain
+			 * it too.
+			 */
 			const int64_t since_ns = f->actual.v[f->command ? k : first].start_ns;
 
 			if ((!is_outage && since_ns > stall.start_ns + ONSET_NS) ||

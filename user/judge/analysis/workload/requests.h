@@ -46,7 +46,9 @@ struct requests {
 void requests__compute(const struct history *h, const struct timing *t, const struct outcomes *x,
 		       const struct recovery *recovery, struct requests *ret);
 void requests__free(struct requests *r);
-/* Returns whether a kill, a restart or an action may have cut off the response to @o, attempt @i. */
+/*
+ * Returns whether a kill, a restart or an action may have cut off the response to @o, attempt @i.
+ */
 bool request__may_be_truncated(const struct history *h, size_t i, const struct history_op *o);
 /* Returns whether so many in @c are pending that its failures are a lower bound. */
 bool requests__are_pending(const struct request_counts *c);
