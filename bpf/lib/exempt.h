@@ -7,41 +7,39 @@
 #include "packet.h"
 #include "parse.h"
 
-static __always_inline bool exempt__has(const struct chaos_addr *addr, __u16 port, __u16 peer_port,
-					__u8 proto)
+/* Returns whether any flow of this address is exempt. */
+static __always_inline bool exempt__has_any_flow(const struct chaos_addr *addr)
 {
-	struct chaos_exempt_key key = {
-		.addr = *addr, .port = port, .peer_port = peer_port, .proto = proto};
+	struct chaos_exempt_key key = {.addr = *addr, .proto = CHAOS_EXEMPT_MARKER};
 
 	return bpf_map_lookup_elem(&exempt, &key);
 }
 
-/* Returns whether any flow of this address is exempt. */
-static __always_inline bool exempt__has_any_flow(const struct chaos_addr *addr)
-{
-	return exempt__has(addr, 0, 0, CHAOS_EXEMPT_MARKER);
-}
-
-static __always_inline bool exempt__has_port(const struct chaos_addr *addr, __u16 port,
-					     __u16 peer_port, __u8 proto)
-{
-	return exempt__has(addr, port, 0, proto) || exempt__has(addr, port, peer_port, proto);
-}
-
 /*
- * Returns whether either end is exempt, on this port or on all. Neighbour discovery has no ports.
+ * Returns whether the source or destination is exempt: on all ports, on its own, or towards that of
+ * its peer. Neighbour discovery has no ports. Linux 5.10 has stack for only one key, and for no
+ * values that are kept across the lookups.
  */
+static __always_inline bool exempt__has_end(const struct packet *pkt, bool source)
+{
+	struct chaos_exempt_key key = {.addr = source ? pkt->src : pkt->dst,
+				       .proto = pkt->flags & PACKET_NEIGHBOUR ? 0 : pkt->proto};
+
+	if (bpf_map_lookup_elem(&exempt, &key))
+		return true;
+	if (!(pkt->flags & PACKET_PORTS))
+		return false;
+	key.port = source ? pkt->sport : pkt->dport;
+	if (bpf_map_lookup_elem(&exempt, &key))
+		return true;
+	key.peer_port = source ? pkt->dport : pkt->sport;
+	return bpf_map_lookup_elem(&exempt, &key);
+}
+
 static __always_inline bool packet__exempt(const struct packet *pkt)
 {
-	__u8 proto = pkt->flags & PACKET_NEIGHBOUR ? 0 : pkt->proto;
-
-	if (pkt->flags & PACKET_QUOTES_EXEMPT)
-		return true;
-	if (exempt__has(&pkt->src, 0, 0, proto) || exempt__has(&pkt->dst, 0, 0, proto))
-		return true;
-	return (pkt->flags & PACKET_PORTS) &&
-	       (exempt__has_port(&pkt->src, pkt->sport, pkt->dport, proto) ||
-		exempt__has_port(&pkt->dst, pkt->dport, pkt->sport, proto));
+	return (pkt->flags & PACKET_QUOTES_EXEMPT) || exempt__has_end(pkt, true) ||
+	       exempt__has_end(pkt, false);
 }
 
 static __always_inline bool packet__is_icmp_error(const struct packet *pkt)
