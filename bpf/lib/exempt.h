@@ -17,8 +17,8 @@ static __always_inline bool exempt__has_any_flow(const struct chaos_addr *addr)
 
 /*
  * Returns whether the source or destination is exempt: on all ports, on its own, or towards that of
- * its peer. Neighbour discovery has no ports. Linux 5.10 has stack for only one key, and for no
- * values that are kept across the lookups.
+ * its peer. Neighbour discovery has no ports. All lookups share one key: with one for each, the
+ * hook exceeded the stack limit on Linux 5.10.
  */
 static __always_inline bool exempt__has_end(const struct packet *pkt, bool source)
 {

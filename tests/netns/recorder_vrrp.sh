@@ -53,4 +53,26 @@ is "clean shutdown" 0 $?
 is "no errors" 0 "$(rec '[.[] | select(.role == "error")] | length')"
 # The number of gaps depends on the host's load.
 diag "$(rec '[.[] | select(.type == "probe_gap")] | length') probe gaps"
+
+# isolate NODES: prints the progress line that warns about multicast, if any.
+isolate()
+{
+	local dir
+
+	dir=$(mktemp -d) || return
+	cat >"$dir/e.yaml" <<-END
+		apiVersion: netchaos.dev/v1alpha1
+		kind: Experiment
+		spec:
+		  duration: 1s
+		  lab: {nodes: {a: {}, b: {}, c: {}}}
+		  faults: [{name: cut, at: 0s, partition: {isolate: [$1]}}]
+		  observe: {roles: [{resource: vip, system: vrrp, vip: $vip, endpoints: [a, b]}]}
+	END
+	"$CHAOS" run "$dir/e.yaml" --out "$dir/run" 2>&1 | grep -E '^ *[+-][0-9.]+s .*multicast'
+	rm -rf "$dir"
+}
+
+like "isolating two nodes together gets a warning, at the start" '^ *\+0\.0s ' "$(isolate 'a, b')"
+is "isolating one does not" "" "$(isolate a)"
 finish

@@ -785,7 +785,7 @@ machine_start m9 host-pids || exit
 for m in m2 m9; do
 	on $m sh -c 'sleep 100 & echo $! >/var/tmp/sleep'
 done
-run lookalike <<-END
+run same-address <<-END
 	duration: 1s
 	endpoints: {a: ssh:m2/pid:$(cat "$d/m2/pid"), b: ssh:m2/pid:$(cat "$d/m2/sleep"), c: ssh:m9/pid:$(cat "$d/m9/sleep")}
 	faults: [{name: cut, at: 0s, partition: {groups: [[a], [b, c]]}}]

@@ -14,6 +14,7 @@ enum { WARNINGS_MAX = 16, MESSAGE_MAX = 512 };
 
 struct journal {
 	int64_t t0_ns, start_realtime_ns, joined_ns;
+	bool awaits_start; /* @t0_ns is only a placeholder */
 
 	char *dir;
 	struct recorder *recorder; /* NULL while the file is not open */
@@ -63,17 +64,20 @@ void journal__start_now(struct journal *j)
 {
 	j->t0_ns = clock__now();
 	j->start_realtime_ns = 0;
+	j->awaits_start = false;
 }
 
 void journal__start_at(struct journal *j, int64_t realtime_ns)
 {
 	j->t0_ns = clock__from_realtime(realtime_ns);
+	j->awaits_start = !realtime_ns;
 	j->start_realtime_ns = realtime_ns;
 }
 
 void journal__start_synchronized(struct journal *j, int64_t realtime_ns, int64_t monotonic_ns)
 {
 	j->t0_ns = monotonic_ns;
+	j->awaits_start = false;
 	j->start_realtime_ns = realtime_ns;
 }
 
@@ -214,6 +218,8 @@ log_line(struct journal *j, int64_t t_ns, bool is_count, const char *fmt, va_lis
 {
 	char line[MESSAGE_MAX];
 
+	if (j->awaits_start)
+		t_ns = 0;
 	vsnprintf(line, sizeof(line), fmt, ap);
 	log_debug("%+.3fs %s", (double)t_ns / NS_PER_S, line);
 	if (j->log)

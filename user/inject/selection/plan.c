@@ -479,9 +479,9 @@ static bool share_address(const struct dp_member *a, const struct dp_member *b)
 /*
  * Returns an endpoint whose packets to @to are not meant by fault @i, but look like those of @from.
  */
-static const char *find_lookalike(const struct plan *p, size_t i,
-				  const struct selection_member *from,
-				  const struct selection_member *to)
+static const char *find_indistinguishable(const struct plan *p, size_t i,
+					  const struct selection_member *from,
+					  const struct selection_member *to)
 {
 	const struct selection_member *end = p->selection->v + p->selection->n;
 
@@ -525,7 +525,7 @@ char *plan__side_effect(const struct plan *p, size_t fault)
 			    !has_edge(&p->edges[fault], from->endpoint, to->endpoint) ||
 			    !applies_here(p, &p->dp.faults[fault], from->member, to->member))
 				continue;
-			other = find_lookalike(p, fault, from, to);
+			other = find_indistinguishable(p, fault, from, to);
 			if (other)
 				return xasprintf(
 					"it also hits the packets from `%s` to `%s`, which cannot be told from those of `%s` on the same machine; give the endpoints `ports`, or machines of their own",

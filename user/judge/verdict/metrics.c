@@ -469,7 +469,8 @@ static struct metric_value consumer_outage(const struct metric_at *at)
 	const int64_t by_default_ns = 10 * NS_PER_S;
 	const bool is_masked = x->max_outage_ns > x->outage_ns;
 
-	if (x->outage_at_least || x->outage_is_cut || (is_masked && x->outage_ns > by_default_ns))
+	if (x->outage_at_least || x->outage_unbounded ||
+	    (is_masked && x->outage_ns > by_default_ns))
 		return seconds_at_least(x->outage_ns, true);
 	return bounded_seconds(is_masked ? x->max_outage_ns : x->outage_ns, false, is_masked);
 }

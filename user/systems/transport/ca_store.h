@@ -11,8 +11,7 @@
 
 /*
  * Makes @easy verify servers with the certificates in @path, instead of those of its options.
- * Returns false, and leaves that to the options, if @path is NULL or libcurl does not use OpenSSL
- * 3.
+ * Returns false if @path is NULL or libcurl does not use OpenSSL 3; the options then apply.
  */
 bool ca_store__use(CURL *easy, const char *path);
 

@@ -370,8 +370,8 @@ static bool find_causes(const struct history *h, struct window stall, struct win
 
 struct outage {
 	int64_t ns;
-	bool is_last; /* it lasts until the end of the stall */
-	bool is_cut;  /* a fault has begun in a long outage, which need not be this one */
+	bool is_last;	     /* it lasts until the end of the stall */
+	bool is_interrupted; /* a fault began during this or another long outage */
 };
 
 /* Returns the longest part of @stall outside of @faults. */
@@ -384,7 +384,7 @@ static struct outage longest_outage(const struct windows *faults, struct window 
 		const bool last = i == faults->n || faults->v[i].start_ns >= stall.end_ns;
 		const int64_t length = (last ? stall.end_ns : faults->v[i].start_ns) - from_ns;
 
-		o.is_cut |= !last && length >= RECOVERY_NEVER_NS;
+		o.is_interrupted |= !last && length >= RECOVERY_NEVER_NS;
 		if (length > o.ns) {
 			o.ns = length;
 			o.is_last = last;
@@ -410,9 +410,9 @@ static void add_outages(const struct log_analysis *l, struct window stall, struc
 	if (window__length(part) > ONSET_NS && find_causes(l->h, stall, &causes)) {
 		possible = longest_outage(&causes, part);
 		x->max_outage_ns = higher(x->max_outage_ns, possible.ns);
-		x->outage_is_cut |= open && possible.is_last && possible.ns > certain.ns;
+		x->outage_unbounded |= open && possible.is_last && possible.ns > certain.ns;
 	}
-	x->outage_is_cut |= possible.is_cut;
+	x->outage_unbounded |= possible.is_interrupted;
 }
 
 /* Adds the stall from @from_ns until the delivery @end. The one @before it may be NULL. */

@@ -16,7 +16,7 @@ struct consumption {
 	int64_t stall_ns, outage_ns;
 	bool stall_at_least, outage_at_least; /* it lasted until the consumers stopped */
 	int64_t max_outage_ns; /* if only the faults that explain a stall count; 0: they are all */
-	bool outage_is_cut; /* a further fault or the end came first, so there is no upper bound */
+	bool outage_unbounded; /* another fault began, or the consumers stopped, before its end */
 	struct latencies delay, max_delay; /* as the clocks show it; with their errors added */
 
 	/* These are for the findings. The pointers are into the history, and may be NULL. */
