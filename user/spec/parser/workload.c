@@ -669,8 +669,9 @@ static bool separates_workloads(const struct custom_workload *c, const char *obj
 {
 	bool found = names_workload(c->session) || names_workload(c->hello);
 
-	for (const struct custom_exchange *x = c->exchanges; x < c->exchanges + c->n_exchanges;
-	     x++) {
+	for (size_t k = 0; k < c->n_exchanges; k++) {
+		const struct custom_exchange *x = &c->exchanges[k];
+
 		if (strcmp(x->check, object) != 0)
 			continue;
 		found |= names_workload(x->text) || names_workload(x->body);
