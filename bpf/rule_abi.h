@@ -30,6 +30,16 @@ enum chaos_match_flags {
 	CHAOS_MATCH_REQUEST = 1 << 7,
 };
 
+/*
+ * The packets of a pair that a rule gets if two hooks share them. Those from a lower port to a
+ * higher one count as responses. That may be wrong, but both hooks come to the same result.
+ */
+enum chaos_match_part {
+	CHAOS_PART_ALL,
+	CHAOS_PART_RESPONSES,
+	CHAOS_PART_OTHERS,
+};
+
 /* FIN, PSH and CWR. GSO sets these flags only on the first or the last segment. */
 #define CHAOS_TCP_UNREPLICATED 0x89
 
@@ -65,7 +75,8 @@ struct chaos_match {
 	__u32 ratio;
 	__u32 conn_seed;
 	/* 1: matches no packet, and only parses requests for the reverse direction's rule. */
-	__u32 observe_only;
+	__u16 observe_only;
+	__u16 part; /* enum chaos_match_part */
 	/* Only packets after the connection has sent this many bytes in their direction; 0: all. */
 	__u64 after;
 };

@@ -146,7 +146,7 @@ static __always_inline bool match__is_all(const struct chaos_match *m)
 {
 	return !(m->proto | (m->flags & ~(CHAOS_MATCH_NEIGHBOUR | CHAOS_MATCH_PORTLESS)) |
 		 m->tcp_mask | m->n_sport | m->n_dport | m->n_port | m->nth | m->first | m->ratio |
-		 m->observe_only | m->after);
+		 m->observe_only | m->part | m->after);
 }
 
 /* Caches the verdict if the rules of @pair treat all packets between these addresses alike. */

@@ -42,6 +42,15 @@ static __always_inline bool match__ports(const struct chaos_match *m, const stru
 	       !!(m->flags & CHAOS_MATCH_NOT_PORT);
 }
 
+static __always_inline bool match__part(const struct chaos_match *m, const struct packet *pkt)
+{
+	if (m->part == CHAOS_PART_ALL)
+		return true;
+	if ((pkt->flags & PACKET_PORTS) && pkt->sport < pkt->dport)
+		return m->part == CHAOS_PART_RESPONSES;
+	return m->part == CHAOS_PART_OTHERS;
+}
+
 static __always_inline __u64 packet__connection(const struct packet *pkt, __u64 seed)
 {
 	return connection__hash(&pkt->src, pkt->sport, &pkt->dst, pkt->dport, seed);
@@ -160,8 +169,8 @@ __global_func int match__packet(__u32 rule_id, __u64 run_ns, __u32 mode)
 		return false;
 	if ((m->flags & CHAOS_MATCH_DNS) && !(pkt->flags & PACKET_DNS))
 		return false;
-	return match__ports(m, pkt) && match__connection(m, pkt) && match__request(m, pkt) &&
-	       match__after(m, pkt);
+	return match__part(m, pkt) && match__ports(m, pkt) && match__connection(m, pkt) &&
+	       match__request(m, pkt) && match__after(m, pkt);
 }
 
 #endif

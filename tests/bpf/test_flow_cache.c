@@ -86,6 +86,8 @@ static struct chaos_match some_match(void)
 		{.tcp_mask = TCP_SYN, .tcp_flags = TCP_SYN},
 		{.ratio = 1U << 31, .conn_seed = 7},
 		{.observe_only = 1},
+		{.part = CHAOS_PART_RESPONSES},
+		{.part = CHAOS_PART_OTHERS},
 		{.flags = CHAOS_MATCH_LENGTH, .length_lo = 1, .length_hi = 40},
 	};
 

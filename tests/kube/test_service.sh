@@ -50,12 +50,35 @@ none_responds()
 }
 check "the Service responds" wait_until 60 all_respond "$vip"
 
+# delayed_once ADDRESS[:PORT]: whether each of 12 handshakes, 6 per client, takes one delay of 500 ms.
+delayed_once()
+{
+	local client times
+
+	times=$(for client in {a,z}{1..6}; do
+		nsenter --net="/proc/${pid[${client%?}]}/ns/net" curl -s -o /dev/null -m 9 -w '%{time_connect}\n' "http://$1/" &
+	done)
+	echo "$times"
+	[ "$(grep -c '^0\.[5-9]' <<<"$times")" = 12 ]
+}
+clients='[{pods: {name: a}}, {pods: {name: z}}]'
+for edge in 'from: s, to: a' 'from: a, to: s' 'from: s' 'from: a'; do
+	{
+		experiment slow 300s
+		echo "  endpoints: {a: $clients, s: {pods: {labels: {app: web}}}}"
+		echo "  faults: [{name: slow, at: 1s, for: 290s, $edge, delay: 500ms}]"
+	} | kn apply -f - >/dev/null
+	check "$edge: the delay applies once through the ClusterIP" wait_until 40 delayed_once "$vip"
+	check_twice "$edge: and to the address of a pod" delayed_once "${ip[b]}:8080"
+	kn delete experiment slow >/dev/null
+done
+
 # cut NAME ENDPOINT: partition the clients from ENDPOINT.
 cut()
 {
 	{
 		experiment "$1" 300s
-		echo "  endpoints: {a: [{pods: {name: a}}, {pods: {name: z}}], s: $2}"
+		echo "  endpoints: {a: $clients, s: $2}"
 		echo "  faults: [{name: cut, at: 1s, for: 290s, partition: {halves: [a, s]}}]"
 	} | kn apply -f - >/dev/null
 }

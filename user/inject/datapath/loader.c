@@ -210,7 +210,9 @@ static int size_map(const struct loader_input *in, const struct dp_maps *maps, e
 	const size_t sizes[DP_N_MAPS] = {
 		[DP_MAP_windows] = at_least_1(in->plan->n_faults),
 		/* There are no rules yet while no member is on this host. */
-		[DP_MAP_rules] = 2 * (c->n_rules + in->plan->n_faults) + (n_dynamic ? 64 : 16),
+		/* In a cluster, a rule may come to exist for each enum chaos_match_part. */
+		[DP_MAP_rules] = (n_dynamic ? 6 : 2) * (c->n_rules + in->plan->n_faults) +
+				 (n_dynamic ? 64 : 16),
 		[DP_MAP_rule_states] =
 			(needs.any ? edge_entries_needed(in, true) : 1) + n_triggers(in->plan),
 		[DP_MAP_verdict_cache] = needs.verdicts ? CHAOS_VERDICT_SLOTS : 1,

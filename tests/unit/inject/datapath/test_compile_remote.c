@@ -64,6 +64,93 @@ static void rules_are_on_the_receivers_host(void **state)
 	assert_int_equal(world__hits_at(w, 0, IN, "10.0.2.1", "10.0.2.2"), 0);
 }
 
+#define SERVICE "10.96.0.10"
+
+static unsigned int tcp_hits(const struct compile_world *w, size_t ns, int direction,
+			     const char *src, const char *dst, bool is_response)
+{
+	const struct pkt p = {.src = world__ip(src),
+			      .dst = world__ip(dst),
+			      .sport = is_response ? 80 : 40000,
+			      .dport = is_response ? 40000 : 80,
+			      .ports = true,
+			      .proto = 6};
+	unsigned int counts[64] = {0};
+
+	world__apply_rules(w, world__hook(w, ns, "eth0"), direction, &p, counts);
+	return counts[0];
+}
+
+/*
+ * Checks that TCP from web to db is hit once, on one host and on two, directly and through a
+ * Service. The other host is the mirror image of this one.
+ */
+static void assert_hit_once(const struct compile_world *w)
+{
+	for (int i = 0; i < 8; i++) {
+		const bool is_response = i & 1, by_service = i & 2, two_hosts = i & 4;
+		const char *dst = by_service && !is_response ? SERVICE
+				  : two_hosts		     ? "10.0.2.2"
+							     : "10.0.1.2";
+		const char *src = by_service && is_response ? SERVICE
+				  : two_hosts		    ? "10.0.2.1"
+							    : "10.0.1.1";
+
+		assert_int_equal(tcp_hits(w, 0, OUT, "10.0.1.1", dst, is_response) +
+					 tcp_hits(w, 1, IN, src, "10.0.1.2", is_response),
+				 1);
+	}
+}
+
+/* Conntrack shows only the Services that clients on this host have used. */
+static void add_backend(struct compile_world *w, const char *ip)
+{
+	*ARRAY_ADD(w->plan.dnat_addrs, w->plan.n_dnat_addrs) = world__ip(ip);
+	w->recompile = true;
+	assert_int_equal(world__compile(w), 0);
+}
+
+static void packets_through_a_service_are_hit_once(void **state)
+{
+	struct compile_world *w = two_hosts(state);
+
+	assert_int_equal(world__compile(w), 0);
+	assert_hit_once(w);
+	add_backend(w, "10.0.1.1");
+	assert_hit_once(w);
+	add_backend(w, "10.0.1.2");
+	assert_hit_once(w);
+}
+
+static void packets_to_any_address_are_hit_once(void **state)
+{
+	struct compile_world *w = two_hosts(state);
+	struct dp_fault *f = &w->plan.faults[0];
+
+	for (size_t i = 0; i < 2; i++) {
+		struct dp_side *db = i ? &f->edges[i].from : &f->edges[i].to;
+
+		db->any = true;
+		db->n_members = 0;
+	}
+	assert_int_equal(world__compile(w), 0);
+	assert_hit_once(w);
+}
+
+/* Two hooks would each allow the full rate. */
+static void a_rate_stays_at_the_receiver(void **state)
+{
+	struct compile_world *w = two_hosts(state);
+
+	w->plan.faults[0].rule.types = CHAOS_BIT_RATE;
+	assert_int_equal(world__compile(w), 0);
+	add_backend(w, "10.0.1.1");
+	for (int is_response = 0; is_response < 2; is_response++) {
+		assert_int_equal(tcp_hits(w, 0, OUT, "10.0.1.1", "10.0.2.2", is_response), 0);
+		assert_int_equal(tcp_hits(w, 1, IN, "10.0.2.1", "10.0.1.2", is_response), 1);
+	}
+}
+
 static void any_includes_remote_and_external_peers(void **state)
 {
 	struct compile_world *w = *state;
@@ -187,6 +274,9 @@ static void an_instance_moves_and_returns(void **state)
 }
 
 UNIT_TESTS(WORLD_TEST(rules_are_on_the_receivers_host),
+	   WORLD_TEST(packets_through_a_service_are_hit_once),
+	   WORLD_TEST(packets_to_any_address_are_hit_once),
+	   WORLD_TEST(a_rate_stays_at_the_receiver),
 	   WORLD_TEST(any_includes_remote_and_external_peers),
 	   WORLD_TEST(a_remote_address_inside_a_prefix),
 	   WORLD_TEST(remote_wins_over_a_plain_address),

@@ -1527,6 +1527,7 @@ struct edge_use {
 	uint32_t fault;
 	/* 1: the edge is for the other direction (chaos_match.observe_only) */
 	uint32_t observe_only;
+	uint32_t part; /* the same for all uses of a fault with one key */
 	uint32_t box;
 };
 
@@ -1548,7 +1549,7 @@ struct rule_list {
 };
 
 struct rule_lists {
-	struct intern keys; /* fault, observe_only, boxes... */
+	struct intern keys; /* fault, observe_only, part, boxes... */
 	struct rule_list *v;
 	struct rule_ref *pair; /* of the pair under construction */
 	size_t n_pair;
@@ -1573,12 +1574,13 @@ static struct csr build_set_groups(const struct compiler *c)
  * Returns whether @src is behind DNAT, so that the device of @dst sees a different address for it.
  * If @dst is behind DNAT too, neither device sees both real addresses, and the rule stays at the
  * receiver. It also stays there if @dst consists only of sockets, which only their own device can
- * identify.
+ * identify, or if it is on another host, which knows nothing of our translations.
  */
 static bool is_behind_dnat(const struct compiler *c, uint32_t src, uint32_t dst)
 {
 	return src < c->n_groups && c->groups[src].dnat && dst < c->n_groups &&
 	       !c->groups[dst].dnat && c->groups[dst].of_address &&
+	       compiler__group_location(c, dst) != LOCATION_REMOTE &&
 	       location__is_local(compiler__group_location(c, src));
 }
 
@@ -1592,35 +1594,79 @@ static bool replies_to_sockets(const struct compiler *c, uint32_t src, uint32_t 
 	       !c->groups[dst].of_address && location__is_local(compiler__group_location(c, src));
 }
 
+/* Only in a cluster do other hosts compile the same edges, and only whole pods look alike to all. */
+static bool has_only_whole_pods(const struct compiler *c)
+{
+	return c->plan->dynamic && !c->plan->by_socket;
+}
+
 /*
- * Returns whether @e matches all egress traffic of its senders, also to each other. Such an edge
- * acts only at the sender. A packet to the address of a Service would otherwise be hit twice: there
- * as one to any address, and after DNAT at a receiver that is a member too.
+ * Returns whether @e matches all egress traffic of its senders. Such an edge acts only at the
+ * sender. A packet to the address of a Service would otherwise be hit twice: there as one to any
+ * address, and after DNAT at a receiver that is a member too.
  */
 static bool has_all_egress(const struct compiler *c, const struct set_edge *e)
 {
 	const struct dp_fault *f = &c->plan->faults[e->fault];
 
-	if (!f->internal || e->to != SET_ANY)
+	if (e->to != SET_ANY)
 		return false;
 	/* With both directions, the two edges must share their hook for the same reason. */
-	for (size_t i = 1; i < f->n_edges; i++)
-		if (f->edges[i].to.any != f->edges[0].to.any)
+	if (f->internal) {
+		for (size_t i = 1; i < f->n_edges; i++)
+			if (f->edges[i].to.any != f->edges[0].to.any)
+				return false;
+		return true;
+	}
+	for (const struct set_edge *o = c->edges; o < c->edges + c->n_edges; o++)
+		if (o->fault == e->fault && o->to != SET_ANY &&
+		    (o->from != SET_ANY || o->to != e->from))
+			return false;
+	/* The sender cannot tell whether a Service leads to an excluded pod. */
+	return has_only_whole_pods(c) && !f->n_excluded;
+}
+
+/* Returns whether @r treats a packet the same, whichever others its hook has seen. */
+static bool is_stateless(const struct chaos_rule *r)
+{
+	return !(r->types & CHAOS_BIT_RATE) && !r->match.nth && !r->match.first &&
+	       !(r->match.flags & (CHAOS_MATCH_ESTABLISHED | CHAOS_MATCH_REQUEST)) &&
+	       !r->loss.every && !r->loss.first && !r->trigger.packets;
+}
+
+/*
+ * Returns whether @fault acts on responses at the sender, and on other packets at the receiver. A
+ * client's device sees the address of the Service in both directions, so only that of the server
+ * sees both pods. A fault on packets from any address has no such need.
+ */
+static bool splits_by_port(const struct compiler *c, uint32_t fault)
+{
+	if (!has_only_whole_pods(c) || !is_stateless(&c->plan->faults[fault].rule))
+		return false;
+	for (const struct set_edge *e = c->edges; e < c->edges + c->n_edges; e++)
+		if (e->fault == fault && e->from == SET_ANY)
 			return false;
 	return true;
 }
 
-static int add_use(struct compiler *c, const struct set_edge *e, bool observe_only, uint32_t src,
-		   uint32_t dst, struct edge_uses *u)
-{
+/* Where an edge acts, and on which packets. */
+struct placement {
+	const struct set_edge *edge;
+	bool observe_only;
 	/*
 	 * Most faults act at the receiver, whose ingress sees addresses after NAT and can drop
 	 * without notifying the sender. If the preferred side has no hooks, the other side's hooks
 	 * act. If it has hooks on another host, that host acts and there is no rule here.
 	 */
-	bool at_sender = c->plan->faults[e->fault].side == CHAOS_AT_SENDER ||
-			 has_all_egress(c, e) || is_behind_dnat(c, src, dst) ||
-			 (e->at_sender && compiler__group_location(c, dst) == LOCATION_REMOTE);
+	bool at_sender;
+	enum chaos_match_part part;
+};
+
+static int add_use(struct compiler *c, struct placement p, uint32_t src, uint32_t dst,
+		   struct edge_uses *u)
+{
+	const struct set_edge *e = p.edge;
+	const bool at_sender = p.at_sender;
 	uint32_t preferred = compiler__group_location(c, at_sender ? src : dst);
 	uint32_t location =
 		preferred ? preferred : compiler__group_location(c, at_sender ? dst : src);
@@ -1639,7 +1685,8 @@ static int add_use(struct compiler *c, const struct set_edge *e, bool observe_on
 			.direction = at_receiver ? CHAOS_INGRESS : CHAOS_EGRESS,
 			.scope = (__u16)location__scope(location)},
 		.fault = e->fault,
-		.observe_only = observe_only,
+		.observe_only = p.observe_only,
+		.part = p.part,
 		.box = e->box,
 	};
 	if (at_receiver && replies_to_sockets(c, src, dst)) {
@@ -1650,6 +1697,26 @@ static int add_use(struct compiler *c, const struct set_edge *e, bool observe_on
 		*ARRAY_ADD(u->v, u->n) = at_egress;
 	}
 	return 0;
+}
+
+static int add_uses(struct compiler *c, struct placement p, bool splits, uint32_t src, uint32_t dst,
+		    struct edge_uses *u)
+{
+	const uint32_t from = compiler__group_location(c, src),
+		       to = compiler__group_location(c, dst);
+	struct placement responses = p;
+
+	if (p.at_sender || !splits || from == LOCATION_NONE || to == LOCATION_NONE) {
+		p.at_sender |=
+			is_behind_dnat(c, src, dst) || (p.edge->at_sender && to == LOCATION_REMOTE);
+		return add_use(c, p, src, dst, u);
+	}
+	responses.at_sender = true;
+	responses.part = CHAOS_PART_RESPONSES;
+	/* A partition cannot hit twice, and has a fast path if it matches all packets. */
+	if (c->plan->faults[p.edge->fault].rule.types != CHAOS_BIT_PARTITION)
+		p.part = CHAOS_PART_OTHERS;
+	return add_use(c, responses, src, dst, u) ?: add_use(c, p, src, dst, u);
 }
 
 struct group_list {
@@ -1689,6 +1756,13 @@ static int edge_uses(struct compiler *c, const struct csr *set_groups, const str
 {
 	struct group_list from = side_groups(c, set_groups, e->from, not_in_any(c, e, e->to));
 	struct group_list to = side_groups(c, set_groups, e->to, not_in_any(c, e, e->from));
+	const struct placement p = {
+		.edge = e,
+		.observe_only = observe_only,
+		.at_sender =
+			c->plan->faults[e->fault].side == CHAOS_AT_SENDER || has_all_egress(c, e),
+	};
+	const bool splits = splits_by_port(c, e->fault);
 	uint32_t s, d, excluded = c->excluded[e->fault];
 	int r;
 
@@ -1698,7 +1772,7 @@ static int edge_uses(struct compiler *c, const struct csr *set_groups, const str
 		for (size_t j = 0; j < to.n; j++) {
 			if (!list_at(c, &to, j, &d) || compiler__group_has(c, d, excluded))
 				continue;
-			r = add_use(c, e, observe_only, s, d, u);
+			r = add_uses(c, p, splits, s, d, u);
 			if (r)
 				return r;
 		}
@@ -1829,7 +1903,7 @@ static int check_edge(struct compiler *c, const struct csr *set_groups, const st
 
 /* The fields that distinguish one rule from another. */
 struct rule_key {
-	uint32_t fault, observe_only;
+	uint32_t fault, observe_only, part;
 	struct port_box box;
 };
 
@@ -1837,11 +1911,11 @@ static int build_rules(struct compiler *c, const uint32_t *key, size_t n_key, st
 {
 	const struct dp_fault *f = &c->plan->faults[key[0]];
 	_cleanup_free_ struct port_box *boxes = xcalloc(BOXES_MAX, sizeof(*boxes));
-	size_t n = n_key - 2;
+	size_t n = n_key - 3;
 	int n_boxes;
 
 	for (size_t i = 0; i < n && n <= BOXES_MAX; i++)
-		boxes[i] = *(const struct port_box *)intern__get(&c->boxes, key[2 + i], NULL);
+		boxes[i] = *(const struct port_box *)intern__get(&c->boxes, key[3 + i], NULL);
 	n_boxes = n <= BOXES_MAX ? port_boxes__disjoint(boxes, n) : -E2BIG;
 	if (n_boxes < 0)
 		return err__set(
@@ -1851,7 +1925,7 @@ static int build_rules(struct compiler *c, const uint32_t *key, size_t n_key, st
 	ret->n = (uint32_t)n_boxes;
 	for (uint32_t i = 0; i < ret->n; i++) {
 		const struct rule_key rule = {
-			.fault = key[0], .observe_only = key[1], .box = boxes[i]};
+			.fault = key[0], .observe_only = key[1], .part = key[2], .box = boxes[i]};
 
 		ret->rule[i] = intern__put(&c->num->rules, &rule, sizeof(rule));
 	}
@@ -1862,15 +1936,16 @@ static int build_rules(struct compiler *c, const uint32_t *key, size_t n_key, st
 static int rules_for(struct compiler *c, struct rule_lists *l, const struct edge_use *u, size_t n,
 		     const struct rule_list **ret)
 {
-	_cleanup_free_ uint32_t *key = xmalloc((n + 2) * sizeof(*key));
-	size_t n_key = 2, n_before = l->keys.n;
+	_cleanup_free_ uint32_t *key = xmalloc((n + 3) * sizeof(*key));
+	size_t n_key = 3, n_before = l->keys.n;
 	uint32_t id;
 	int r;
 
 	key[0] = u[0].fault;
 	key[1] = u[0].observe_only;
+	key[2] = u[0].part;
 	for (size_t i = 0; i < n; i++)
-		if (n_key == 2 || key[n_key - 1] != u[i].box)
+		if (n_key == 3 || key[n_key - 1] != u[i].box)
 			key[n_key++] = u[i].box;
 	id = intern__put(&l->keys, key, n_key * sizeof(*key));
 	if (id == n_before) {
@@ -1978,7 +2053,8 @@ static void emit_rules(struct compiler *c)
 		f = &c->plan->faults[key.fault];
 		*rule = f->rule;
 		rule->fault = key.fault;
-		rule->match.observe_only = key.observe_only;
+		rule->match.observe_only = (__u16)key.observe_only;
+		rule->match.part = (__u16)key.part;
 		rule->seed = rule_seed(f, &key.box);
 		if (f->table)
 			rule->delay.table = dp_plan__table_offset(c->plan, key.fault);
