@@ -46,6 +46,7 @@ static bool parse_end(const char *s, double *ret, const char **ret_suffix)
 static int parse_range(const char *lo, const char *hi, struct axis_range *ret, struct error *err)
 {
 	const char *lo_unit, *hi_unit;
+	uint64_t lo_bytes, hi_bytes;
 	int64_t lo_ns, hi_ns;
 	double a, b;
 
@@ -66,10 +67,12 @@ static int parse_range(const char *lo, const char *hi, struct axis_range *ret, s
 			b * 8,
 			false,
 			{{"bit", 1}, {"kbit", 1e3}, {"mbit", 1e6}, {"gbit", 1e9}}};
+	else if (!units__size(lo, &lo_bytes) && !units__size(hi, &hi_bytes))
+		*ret = (struct axis_range){(double)lo_bytes, (double)hi_bytes, true, {{"b", 1}}};
 	else
 		return err__set(
 			err, -EINVAL,
-			"the units differ; expected one unit, as in 1%%..20%%, or two durations or bandwidths");
+			"the units differ; expected one unit, as in 1%%..20%%, or two durations, bandwidths or sizes");
 	if (ret->lo >= ret->hi)
 		return err__set(err, -EINVAL, "expected a first value below the second");
 	if (ret->hi > NUMBER_MAX || (ret->lo ?: ret->hi) < NUMBER_MIN ||

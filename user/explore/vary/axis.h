@@ -11,7 +11,7 @@
 enum { AXES_MAX = 2, AXIS_VALUES_MAX = 256 };
 
 struct axis_value {
-	double number; /* in the unit of both ends; if theirs differ, in seconds or in bit/s */
+	double number; /* in the unit of both ends; if theirs differ, in seconds, bit/s or bytes */
 	char text[32]; /* as for --set */
 };
 
@@ -27,9 +27,9 @@ struct axis {
 };
 
 /*
- * Parse "NAME=LO..HI". Both ends are numbers with the same unit, or two durations, or two
- * bandwidths. If they have neither a unit nor a fraction, all values are integers. Returns 0, or
- * -EINVAL with a message.
+ * Parse "NAME=LO..HI". Both ends are numbers with the same unit, or two durations, bandwidths or
+ * sizes. If they have neither a unit nor a fraction, all values are integers. Returns 0, or -EINVAL
+ * with a message.
  */
 int axis__parse(const char *text, struct axis *ret, struct error *err);
 
