@@ -155,6 +155,19 @@ wait $pid
 is "a machine that is its own name server loses the queries of others" 0 "$(on m1 awk '/^Udp: [0-9]/ { print $3 }' /proc/net/snmp)"
 on m1 umount /etc/resolv.conf
 
+on m1 sh -c 'mkdir -p /run/systemd/resolve && echo nameserver 10.77.0.3 >/run/systemd/resolve/resolv.conf'
+# shellcheck disable=SC2016
+unexpected_datagrams() { on m3 awk '/^Udp: [0-9]/ { print $3 }' /proc/net/snmp; }
+before=$(unexpected_datagrams)
+"${controller[@]}" "$CHAOS" inject partition --isolate ssh:m1 >"$d/inject" 2>&1 &
+pid=$!
+wait_until 60 is_partitioned m1 m3
+on m1 bash -c 'echo >/dev/udp/10.77.0.3/54; echo >/dev/udp/10.77.0.3/53'
+kill -TERM $pid
+wait $pid
+is "an isolated machine reaches the name server behind systemd-resolved, on that port only" $((before + 1)) "$(unexpected_datagrams)"
+on m1 rm -r /run/systemd/resolve
+
 # m3 gets a container behind a bridge, as with Docker.
 on m3 sh -ec 'ip netns add box
 	ip link add docker0 up type bridge

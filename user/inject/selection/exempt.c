@@ -319,9 +319,9 @@ static bool is_selected_machine(const struct dp_plan *plan, const char *text)
 	return false;
 }
 
-static void add_name_servers(struct dp_plan *plan)
+static void add_name_servers(struct dp_plan *plan, const char *resolv_conf)
 {
-	_cleanup_fclose_ FILE *f = fopen("/etc/resolv.conf", "re");
+	_cleanup_fclose_ FILE *f = fopen(resolv_conf, "re");
 	char line[512], server[64];
 
 	while (f && fgets(line, sizeof(line), f)) {
@@ -342,7 +342,9 @@ void exempt__find(struct dp_plan *plan, bool host)
 	if (!host)
 		return;
 	add_uplinks(plan);
-	add_name_servers(plan);
+	add_name_servers(plan, "/etc/resolv.conf");
+	/* That file may name only the stub of systemd-resolved, which forwards to these. */
+	add_name_servers(plan, "/run/systemd/resolve/resolv.conf");
 	if (api)
 		add(plan, api, port ? (unsigned int)strtoul(port, NULL, 10) : 443, IPPROTO_TCP,
 		    "kubernetes api server");
