@@ -31,8 +31,8 @@ enum chaos_match_flags {
 };
 
 /*
- * The packets of a pair that a rule gets if two hooks share them. Those from a lower port to a
- * higher one count as responses. That may be wrong, but both hooks come to the same result.
+ * The packets of a pair that a rule gets if two hooks share them. Only the ports decide what is a
+ * response (match.h). That may be wrong, but both hooks come to the same result.
  */
 enum chaos_match_part {
 	CHAOS_PART_ALL,

@@ -42,11 +42,20 @@ static __always_inline bool match__ports(const struct chaos_match *m, const stru
 	       !!(m->flags & CHAOS_MATCH_NOT_PORT);
 }
 
+/*
+ * Returns whether only the destination port looks like that of a client. By default, connect()
+ * picks an even port from 32768 on, which sets it apart from servers such as gRPC's 50051 too.
+ */
+static __always_inline bool ports__from_server(__u32 sport, __u32 dport)
+{
+	return dport >= 32768 && (sport < 32768 || (sport & ~dport & 1));
+}
+
 static __always_inline bool match__part(const struct chaos_match *m, const struct packet *pkt)
 {
 	if (m->part == CHAOS_PART_ALL)
 		return true;
-	if ((pkt->flags & PACKET_PORTS) && pkt->sport < pkt->dport)
+	if ((pkt->flags & PACKET_PORTS) && ports__from_server(pkt->sport, pkt->dport))
 		return m->part == CHAOS_PART_RESPONSES;
 	return m->part == CHAOS_PART_OTHERS;
 }

@@ -99,6 +99,31 @@ static void test_all_ports_but(void **state)
 	assert_false(ports_drop(&p, 9, 80));
 }
 
+static void test_parts(void **state)
+{
+	static const struct {
+		uint16_t sport, dport;
+		bool is_response;
+	} cases[] = {
+		{80, 32768, true},     {80, 40001, true},     {50051, 40000, true},
+		{40000, 80, false},    {40000, 50051, false}, {40001, 50051, false},
+		{40000, 50052, false}, {2000, 8080, false},   {7946, 7946, false},
+	};
+	_fixture_ struct fixture responses, others;
+
+	(void)state;
+	fixture__open_default(&responses);
+	fixture__partition(&responses, &(struct chaos_match){.part = CHAOS_PART_RESPONSES});
+	fixture__open_default(&others);
+	fixture__partition(&others, &(struct chaos_match){.part = CHAOS_PART_OTHERS});
+	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+		assert_int_equal(ports_drop(&responses, cases[i].sport, cases[i].dport),
+				 cases[i].is_response);
+		assert_int_equal(ports_drop(&others, cases[i].sport, cases[i].dport),
+				 !cases[i].is_response);
+	}
+}
+
 /* A fraction of the connections matches, each entirely and in both directions. */
 static void test_ratio(void **state)
 {
@@ -449,6 +474,7 @@ int main(void)
 		bpf_test(test_proto),
 		bpf_test(test_ports),
 		bpf_test(test_all_ports_but),
+		bpf_test(test_parts),
 		bpf_test(test_ratio),
 		bpf_test(test_port_list_length),
 		bpf_test(test_tcp_flags),

@@ -15,7 +15,7 @@ kn apply -f - >/dev/null <<'END2'
 apiVersion: v1
 kind: Service
 metadata: {name: web}
-spec: {selector: {app: web}, ports: [{port: 80, targetPort: 8080}]}
+spec: {selector: {app: web}, ports: [{name: web, port: 80, targetPort: 8080}, {name: grpc, port: 50051}]}
 ---
 apiVersion: v1
 kind: Service
@@ -61,6 +61,17 @@ delayed_once()
 	echo "$times"
 	[ "$(grep -c '^0\.[5-9]' <<<"$times")" = 12 ]
 }
+# In IPVS mode, which this kernel may lack, the ClusterIP is an address of each node.
+cleanup()
+{
+	"$cluster" on "$KUBE_DIR" n1 ip link del kube-ipvs0
+}
+"$cluster" on "$KUBE_DIR" n1 sh -c "ip link add kube-ipvs0 type bridge && ip addr add $vip/32 dev kube-ipvs0" || fail kube-ipvs0
+# A port among those of the clients.
+for p in b c; do
+	nsenter --net="/proc/${pid[$p]}/ns/net" busybox httpd -f -p 50051 -h "$work" &
+	watchers+=($!)
+done
 clients='[{pods: {name: a}}, {pods: {name: z}}]'
 for edge in 'from: s, to: a' 'from: a, to: s' 'from: s' 'from: a'; do
 	{
@@ -69,6 +80,7 @@ for edge in 'from: s, to: a' 'from: a, to: s' 'from: s' 'from: a'; do
 		echo "  faults: [{name: slow, at: 1s, for: 290s, $edge, delay: 500ms}]"
 	} | kn apply -f - >/dev/null
 	check "$edge: the delay applies once through the ClusterIP" wait_until 40 delayed_once "$vip"
+	check_twice "$edge: also on port 50051" delayed_once "$vip:50051"
 	check_twice "$edge: and to the address of a pod" delayed_once "${ip[b]}:8080"
 	kn delete experiment slow >/dev/null
 done

@@ -24,6 +24,7 @@
 
 #include <fcntl.h>
 #include <ifaddrs.h>
+#include <net/if.h>
 #include <netinet/in.h>
 #include <sched.h>
 #include <string.h>
@@ -136,6 +137,9 @@ static json_t *own_addresses(void)
 		char text[INET6_ADDRSTRLEN];
 		struct chaos_addr addr;
 
+		/* In IPVS mode, kube-proxy gives every ClusterIP to a device that is down. */
+		if (!(i->ifa_flags & IFF_UP))
+			continue;
 		if (family == AF_INET)
 			addr = addr__from(family, &((const struct sockaddr_in *)sa)->sin_addr);
 		else if (family == AF_INET6)

@@ -1712,10 +1712,11 @@ static int add_uses(struct compiler *c, struct placement p, bool splits, uint32_
 		return add_use(c, p, src, dst, u);
 	}
 	responses.at_sender = true;
-	responses.part = CHAOS_PART_RESPONSES;
-	/* A partition cannot hit twice, and has a fast path if it matches all packets. */
-	if (c->plan->faults[p.edge->fault].rule.types != CHAOS_BIT_PARTITION)
+	/* A partition cannot hit a packet twice, so it takes all that either hook identifies. */
+	if (c->plan->faults[p.edge->fault].rule.types != CHAOS_BIT_PARTITION) {
+		responses.part = CHAOS_PART_RESPONSES;
 		p.part = CHAOS_PART_OTHERS;
+	}
 	return add_use(c, responses, src, dst, u) ?: add_use(c, p, src, dst, u);
 }
 
