@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /* test_consumers.c: what the consumers of a log have received, and the verdict on it. */
-#include "events.h"
+#include "herd.h"
 
 #define GROUP "\"group\":true,\"ordered\":true"
 #define MESSAGES 59
@@ -354,6 +354,25 @@ static void duplicates_after_a_rebalance_are_reported(void **state)
 	}
 }
 
+/* Message 60 is acknowledged before message 59 is sent, and arrives after it. */
+static void a_retried_message_may_come_late(void **state)
+{
+	(void)state;
+	for (int retried = 0; retried < 2; retried++) {
+		_cleanup_json_ json_t *s = NULL;
+		struct ev_record e;
+
+		start(&e, GROUP, NULL);
+		if (retried)
+			attempt(&e, "set", "add", 7, 0, "60", 58100, 58100, 58200, "unknown", "");
+		attempt(&e, "set", "add", 7, retried, "60", 58100, 58300, 58400, "ok", "");
+		receive(&e, 0, 1, MESSAGES, 0);
+		event(&e, 0, 59500, "received", ",\"offset\":60,\"value\":60");
+		s = finish(&e, "[1,60]", true);
+		assert_number(s, "consumers.0.reordered", !retried);
+	}
+}
+
 /* What one member of a group has received counts for the other, but not outside of a group. */
 static void each_subscription_needs_all_messages(void **state)
 {
@@ -439,6 +458,7 @@ int main(void)
 		cmocka_unit_test(a_skipped_message_fails_the_run),
 		cmocka_unit_test(hidden_messages_wait),
 		cmocka_unit_test(duplicates_after_a_rebalance_are_reported),
+		cmocka_unit_test(a_retried_message_may_come_late),
 		cmocka_unit_test(each_subscription_needs_all_messages),
 		cmocka_unit_test(a_consumed_message_must_stay),
 		cmocka_unit_test(clock_errors_are_no_delay),

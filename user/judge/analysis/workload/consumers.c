@@ -16,8 +16,9 @@
  *   unexpected  received, but never sent
  *   duplicates  received again. At-least-once delivery allows that
  *   reordered   the offset is not above the previous one that this consumer got from the partition
- *               since its last assignment, unless that very message is repeated; or the message is new, and the consumer already has a
- *               later one of the partition
+ *               since its last assignment, unless that very message is repeated; or the message is
+ *               new and was sent only once, and the consumer already has a later one of the
+ *               partition
  *   stall       a time in which a message of a partition waited, and nothing new arrived from it,
  *               except during the start-up of the subscription. If delivery is not ordered, a
  *               message that a later one has overtaken only waits for its redelivery
@@ -51,7 +52,8 @@ struct sent_message {
 	int64_t value;
 	int64_t sent_ns, acked_ns; /* at the earliest; at the latest, or HISTORY_NEVER */
 	int host;		   /* of the producer */
-	bool received;		   /* by the current subscription */
+	bool retried;
+	bool received; /* by the current subscription */
 };
 
 /* The first delivery of a message to a subscription. */
@@ -136,6 +138,7 @@ static void collect_messages(struct log_analysis *l, int workload)
 		*ARRAY_ADD(l->messages, l->n_messages) = (struct sent_message){
 			.value = o.value,
 			.host = o.host,
+			.retried = o.attempts > 1,
 			.sent_ns = o.invoke_ns - error,
 			.acked_ns = o.outcome == OP_OK ? o.return_ns + error : HISTORY_NEVER,
 		};
@@ -161,7 +164,9 @@ static bool advance(struct subscription *s, const struct history_consumer_event 
 		&s->positions[(size_t)e->client * s->log->n_partitions + (size_t)e->partition];
 	const int assignment = s->consumers[e->client].assignment + 1;
 	const bool rewound = p->assignment == assignment && e->offset < p->offset + !m->received;
-	const bool overtaken = p->assignment && !m->received && m->acked_ns < p->latest_sent_ns;
+	/* An earlier attempt may take effect late, and compaction may leave only that copy. */
+	const bool overtaken =
+		p->assignment && !m->received && !m->retried && m->acked_ns < p->latest_sent_ns;
 
 	p->latest_sent_ns = p->assignment ? higher(p->latest_sent_ns, m->sent_ns) : m->sent_ns;
 	p->assignment = assignment;
