@@ -72,13 +72,12 @@ static const char *bound(const json_t *s, const char *path)
 }
 
 /* As in NATS, messages that were in flight at a fault come again after a timeout. */
-static void a_redelivery_is_no_stall(void **state)
+static void check_redelivery(const char *plan)
 {
 	_cleanup_json_ json_t *s = NULL;
 	struct ev_record e;
 
-	(void)state;
-	start(&e, "\"group\":true", NULL);
+	start(&e, plan, NULL);
 	event(&e, 0, 0, "started", "");
 	receive(&e, 0, 1, 9, 0);
 	receive(&e, 0, 12, MESSAGES, 20010);
@@ -90,6 +89,13 @@ static void a_redelivery_is_no_stall(void **state)
 	assert_number(s, "consumers.0.stall_s", 10);
 	assert_number(s, "consumers.0.outage_s", 0.01);
 	assert_number(s, "consumers.0.delay_ms.max", 70000);
+}
+
+static void a_redelivery_is_no_stall(void **state)
+{
+	(void)state;
+	check_redelivery("\"group\":true");
+	check_redelivery(GROUP);
 }
 
 static void a_stall_is_no_service(void **state)

@@ -20,8 +20,8 @@
  *               new and was sent only once, and the consumer already has a later one of the
  *               partition
  *   stall       a time in which a message of a partition waited, and nothing new arrived from it,
- *               except during the start-up of the subscription. If delivery is not ordered, a
- *               message that a later one has overtaken only waits for its redelivery
+ *               except during the start-up of the subscription. A message that a later one has
+ *               overtaken only waits for its redelivery
  *   outage      the part of a stall in which no fault was active. It is a bound if a fault that
  *               did not cause the stall may hide the rest
  *   lag         the number of messages that wait
@@ -471,7 +471,7 @@ static int64_t startup_end(const struct subscription *s)
  */
 static size_t waits_until(const struct subscription *s, size_t i)
 {
-	if (s->log->result->plan->ordered || s->log->n_partitions > 1)
+	if (s->log->n_partitions > 1)
 		return i;
 	return LOWER_BOUND(i, k,
 			   s->deliveries[k].latest_sent_ns <= s->deliveries[i].message->acked_ns);
