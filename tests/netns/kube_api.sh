@@ -178,6 +178,12 @@ check "a list in pages, of which several fail" saw 60 l '^SYNCED'
 is "is complete" 300 "$(state l | wc -w)"
 unwatch
 
+serve --nodes 1 --pods 100 --rule 'list:limit=64=cut:500' || fail "the server comes up again"
+watch s -v -p 64 /api/v1/pods
+check "a list whose pages are too large is read in smaller ones" saw 60 s '^SYNCED'
+is "completely" 100 "$(state s | wc -w)"
+unwatch
+
 # The second page is not a list, and an object from the first page is deleted. The list must restart and keep nothing
 # from the first attempt.
 serve --nodes 1 --pods 4 --rule 'list:continue#1=latency:2,wrong-list' || fail "the server comes up again"

@@ -101,7 +101,7 @@ def pod(i, nodes):
 
 class Rule:
     def __init__(self, text):
-        m = re.fullmatch(r"(\w+)(?::([^#=]*))?(?:#(\d+)(-(\d*))?)?=([a-z].*)", text)
+        m = re.fullmatch(r"(\w+)(?::([^#]*?))?(?:#(\d+)(-(\d*))?)?=([a-z].*)", text)
         if not m:
             raise ValueError("invalid rule: %s" % text)
         self.which, self.part = m[1], m[2] or ""

@@ -10,10 +10,11 @@
  *
  * These limits protect against defective or hostile servers and proxies:
  *   one response, list item or watch event  KUBE_RESPONSE_MAX bytes
- *   one list, all pages together            KUBE_LIST_MAX bytes
+ *   one page of a list                      KUBE_PAGE_BYTES_MAX bytes; then pages get smaller
  *   depth of JSON                           KUBE_DEPTH_MAX
  *   values in one response or object        KUBE_VALUES_MAX (100 bytes each)
  * A list is read object by object, so only one object is in memory, whatever the size of the page.
+ * It may be of any length, or one namespace could make a list of all of them fail.
  * Redirects are not followed. Timeouts also apply to slow transfers.
  */
 #ifndef CHAOS_K8S_CLIENT_KUBE_H
@@ -30,7 +31,7 @@
 enum {
 	KUBE_RESPONSE_MAX =
 		8 * 1024 * 1024, /* lists and watches truncate larger objects; see frame.h */
-	KUBE_LIST_MAX = 1024 * 1024 * 1024,
+	KUBE_PAGE_BYTES_MAX = 128 * 1024 * 1024,
 	KUBE_DEPTH_MAX = 128,
 	KUBE_VALUES_MAX = 1000000,
 	KUBE_PAGE = 500, /* objects in a page of a list */

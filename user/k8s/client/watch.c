@@ -10,6 +10,7 @@
 #include <string.h>
 
 #define PAGE_TIMEOUT_NS (60 * NS_PER_S)
+#define PAGE_DIVISOR 8 /* of the number of objects, after a page has failed */
 #define HEADER_TIMEOUT_NS (30 * NS_PER_S)
 #define STREAM_S_MIN 240
 #define STREAM_S_MAX 360
@@ -23,13 +24,13 @@
 struct kube_watch {
 	struct kube_transport *transport;
 	struct kube_watch *next;
-	char *path, *selectors; /* selectors: "&fieldSelector=..." */
-	unsigned int page, timeout_s;
+	char *path, *selectors;	     /* selectors: "&fieldSelector=..." */
+	unsigned int page, page_max; /* objects in the next page, and in any */
+	unsigned int timeout_s;
 	kube_event_fn *event;
 	void *arg;
 
 	struct object_cache cache;
-	uint64_t list_bytes;
 	char *continue_token; /* the `continue` token of the next page */
 	char *version;	      /* the resourceVersion to watch from; NULL: list first */
 
@@ -163,12 +164,16 @@ static void page_done(struct transfer *t, CURLcode code)
 	transfer__result(t, code, &body, message, sizeof(message));
 	json_decref(body);
 	if (!*message && t->status == 200) {
-		w->list_bytes += w->frame.bytes;
+		if (w->frame.bytes < KUBE_PAGE_BYTES_MAX / PAGE_DIVISOR)
+			w->page = w->page < w->page_max / 2 ? 2 * w->page : w->page_max;
 		if (!finish_page(w))
 			return resume_after(w, 0);
 		snprintf(message, sizeof(message), "the response is not a complete list");
 		/* The next page is unknown, and listed objects may be deleted before the relist. */
 		relist(w);
+	} else if (t->status == 200) {
+		/* A page of huge objects would be too long, or too slow, on every attempt. */
+		w->page = w->page / PAGE_DIVISOR ?: 1;
 	}
 	if (t->status == 410) {
 		relist(w);
@@ -302,10 +307,8 @@ static void start_page(struct kube_watch *w)
 	call.path = xasprintf("%s?limit=%u%s", w->path, w->page, w->selectors);
 	if (w->continue_token)
 		call.path = add_query(call.path, "continue", w->continue_token);
-	if (!w->cache.listed)
-		w->list_bytes = 0;
 	object_cache__start_list(&w->cache);
-	start_transfer(w, &call, FRAME_LIST, KUBE_LIST_MAX - w->list_bytes);
+	start_transfer(w, &call, FRAME_LIST, KUBE_PAGE_BYTES_MAX);
 	w->t->done = page_done;
 }
 
@@ -415,7 +418,7 @@ int watches__add(struct kube_watch **list, struct kube_transport *tp, struct rng
 	w->path = xstrdup(s->path);
 	w->selectors = encode_selectors(s);
 	w->cache = (struct object_cache){.notify = notify, .arg = w};
-	w->page = s->page ? s->page : KUBE_PAGE;
+	w->page = w->page_max = s->page ? s->page : KUBE_PAGE;
 	w->timeout_s = s->timeout_s;
 	w->event = s->event;
 	w->arg = s->arg;
