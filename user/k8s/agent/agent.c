@@ -365,6 +365,10 @@ static struct pods *updated_cache(struct agent *a)
 /* Switch to the new cache once the pods have been listed, and the nodes if they are needed. */
 static void swap_cache(struct agent *a)
 {
+	struct watch_scope scope = a->scope;
+
+	if (a->o->ns)
+		scope.ns[0] = '\0';
 	if (!kube_watch__synced(a->pod.watch) ||
 	    (a->scope.nodes && !kube_watch__synced(a->node.watch)))
 		return;
@@ -372,6 +376,7 @@ static void swap_cache(struct agent *a)
 		runs__set_pods(a->runs, NULL);
 		pods__free(a->pods);
 		a->pods = TAKE_PTR(a->next_pods);
+		runs__set_pods_scope(a->runs, &scope);
 	}
 	pods_changed(a);
 }

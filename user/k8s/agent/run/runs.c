@@ -100,6 +100,7 @@ struct runs {
 	struct runs_config c;
 	struct agent_run *first;
 	const struct pods *pods;
+	struct watch_scope pods_scope;
 	unsigned long pods_version;
 	char *pods_error;	      /* why the pods are not known, or NULL */
 	int64_t overflow_reported_ns; /* of the last Event about an ignored object, or 0 */
@@ -655,6 +656,58 @@ static bool review_probes(struct agent_run *r)
 	return true;
 }
 
+static void add_to_scope(struct watch_scope *w, const struct selector_query *t)
+{
+	size_t len = 0;
+	const char *ns = resolve__only_namespace(t, &len) ?: "";
+
+	/* An invalid namespace name must not become part of a request path. */
+	if (strspn(ns, "abcdefghijklmnopqrstuvwxyz0123456789-") < len)
+		len = 0;
+	w->nodes |= t->n_node_labels > 0;
+	if (!w->pods)
+		snprintf(w->ns, sizeof(w->ns), "%.*s", (int)len, ns);
+	else if (strlen(w->ns) != len || strncmp(w->ns, ns, len) != 0)
+		w->ns[0] = '\0';
+	w->pods = true;
+}
+
+static void add_run_to_scope(const struct agent_run *r, struct watch_scope *w)
+{
+	const struct selector_query own = {.pod_namespace = r->object.ns};
+	const struct experiment *e = r->object.spec.e;
+
+	if (!r->object.spec.e || has_stopped_acting(r) || r->phase == AGENT_RUN_DELETED)
+		return;
+	w->admission |= access__policies(e) != 0;
+	for (size_t i = 0; i < e->n_endpoints; i++)
+		for (size_t k = 0; k < e->endpoints[i].n_selectors; k++) {
+			const struct selector *s = &e->endpoints[i].selectors[k];
+
+			if (s->kind == SELECTOR_PODS && s->query)
+				add_to_scope(w, s->query);
+		}
+	for (size_t i = 0; i < e->n_steps; i++)
+		if (e->steps[i].kind == STEP_TASK)
+			add_to_scope(w, &own);
+}
+
+/*
+ * Returns the pod cache, or NULL if it lacks pods that @r may select. The watch is widened for a new
+ * run, but the old cache serves the others until the new one is complete.
+ */
+static const struct pods *pods_for(const struct agent_run *r)
+{
+	const struct watch_scope *has = &r->runs->pods_scope;
+	struct watch_scope needs = {0};
+
+	add_run_to_scope(r, &needs);
+	if (has->pods && needs.pods &&
+	    ((needs.nodes && !has->nodes) || (*has->ns && strcmp(has->ns, needs.ns) != 0)))
+		return NULL;
+	return r->runs->pods;
+}
+
 /* Select the pods of a pending run, as soon as all of its selectors match. */
 static void select_pods(struct agent_run *r)
 {
@@ -665,7 +718,7 @@ static void select_pods(struct agent_run *r)
 
 	if (coordinate__stop_requested(r->object.json) || coordinate__paused(r->object.json))
 		return;
-	if (!r->runs->pods) {
+	if (!pods_for(r)) {
 		replace_string(&r->waiting_for, r->runs->pods_error);
 		return;
 	}
@@ -728,8 +781,8 @@ static void refresh_members(struct agent_run *r)
 	struct error err = {0};
 	int rc;
 
-	if (!r->runs->pods || (r->placement.pods_version == r->runs->pods_version &&
-			       json_equal(picked ?: none, r->placement.picked ?: none)))
+	if (!pods_for(r) || (r->placement.pods_version == r->runs->pods_version &&
+			     json_equal(picked ?: none, r->placement.picked ?: none)))
 		return;
 	/* If the status has no `picked`, nothing was picked at the start, and nothing is now. */
 	rc = resolve__pods(r->runs->pods, &r->object.spec, r->object.config->node,
@@ -1182,7 +1235,7 @@ static void fail_without_task(struct agent_run *r)
 
 	if (!participates(r) || is_over(r) || has_failed(r) || r->object.stop_seen_ns)
 		return;
-	message = workflow_runner__missed_task(r->workflow, r->runs->pods, &started);
+	message = workflow_runner__missed_task(r->workflow, pods_for(r), &started);
 	if (message)
 		fail_locally(r, started ? "TaskTimedOut" : "TaskNotStarted", message);
 }
@@ -1263,7 +1316,7 @@ static void reconcile_selected(struct agent_run *r)
 	abort_after_task_failure(r);
 	reconcile_kills(r);
 	if (!is_over(r))
-		workflow_runner__sync(r->workflow, r->local->report, r->runs->pods,
+		workflow_runner__sync(r->workflow, r->local->report, pods_for(r),
 				      r->placement.nodes);
 	if (!is_over(r) && json_equal(kube__status(r->object.json, "picked"), r->placement.picked))
 		workflow_runner__replace_pods(r->workflow, r->placement.replacements);
@@ -1612,48 +1665,17 @@ void runs__set_pods(struct runs *runs, const struct pods *p)
 		r->object.dirty |= r->object.spec.e != NULL;
 }
 
+void runs__set_pods_scope(struct runs *runs, const struct watch_scope *scope)
+{
+	runs->pods_scope = *scope;
+}
+
 void runs__set_pods_error(struct runs *runs, const char *message)
 {
 	if (!replace_string(&runs->pods_error, message))
 		return;
 	for (struct agent_run *r = runs->first; r; r = r->next)
 		r->object.dirty |= r->object.spec.e != NULL;
-}
-
-static void add_to_scope(struct watch_scope *w, const struct selector_query *t)
-{
-	size_t len = 0;
-	const char *ns = resolve__only_namespace(t, &len) ?: "";
-
-	/* An invalid namespace name must not become part of a request path. */
-	if (strspn(ns, "abcdefghijklmnopqrstuvwxyz0123456789-") < len)
-		len = 0;
-	w->nodes |= t->n_node_labels > 0;
-	if (!w->pods)
-		snprintf(w->ns, sizeof(w->ns), "%.*s", (int)len, ns);
-	else if (strlen(w->ns) != len || strncmp(w->ns, ns, len) != 0)
-		w->ns[0] = '\0';
-	w->pods = true;
-}
-
-static void add_run_to_scope(const struct agent_run *r, struct watch_scope *w)
-{
-	const struct selector_query own = {.pod_namespace = r->object.ns};
-	const struct experiment *e = r->object.spec.e;
-
-	if (!r->object.spec.e || has_stopped_acting(r) || r->phase == AGENT_RUN_DELETED)
-		return;
-	w->admission |= access__policies(e) != 0;
-	for (size_t i = 0; i < e->n_endpoints; i++)
-		for (size_t k = 0; k < e->endpoints[i].n_selectors; k++) {
-			const struct selector *s = &e->endpoints[i].selectors[k];
-
-			if (s->kind == SELECTOR_PODS && s->query)
-				add_to_scope(w, s->query);
-		}
-	for (size_t i = 0; i < e->n_steps; i++)
-		if (e->steps[i].kind == STEP_TASK)
-			add_to_scope(w, &own);
 }
 
 struct watch_scope runs__watch_scope(const struct runs *runs)

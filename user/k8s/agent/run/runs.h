@@ -47,6 +47,8 @@ struct watch_scope runs__watch_scope(const struct runs *r);
  * while the cache is not synced.
  */
 void runs__set_pods(struct runs *r, const struct pods *p);
+/* The cache has only the pods of @scope. Until the first call, it has all. */
+void runs__set_pods_scope(struct runs *r, const struct watch_scope *scope);
 /* The permissions (access.h) have changed. Retries the objects that were forbidden. */
 void runs__grants_changed(struct runs *r);
 /* Set the reason why the pods are not known, for the status of pending runs. NULL clears it. */

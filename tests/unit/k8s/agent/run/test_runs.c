@@ -113,6 +113,25 @@ static void a_run_without_matching_pods_waits(void **state)
 	expect(w, "PATCH", PATH "/status", "selectedAt");
 }
 
+/* A pick among the pods that happen to be known would be final. */
+static void pods_are_selected_only_from_a_complete_cache(void **state)
+{
+	struct world *w = *state;
+
+	runs__set_pods_scope(w->runs, &(struct watch_scope){.pods = true, .ns = "other"});
+	put_pod(w, "web-1", "n1", "10.1.0.5");
+	put_settled(w, object(w, "{}"));
+	advance_time(w, 5 * NS_PER_S);
+	assert_null(find(w, "PATCH", PATH "/status", "selectedAt"));
+	assert_null(find(w, "PATCH", PATH "/status", "nothing matches"));
+	settle(w);
+	runs__set_pods_scope(w->runs, &(struct watch_scope){.pods = true});
+	runs__set_pods(w->runs, w->pods);
+	settle(w);
+	advance_time(w, 5 * NS_PER_S);
+	expect(w, "PATCH", PATH "/status", "selectedAt");
+}
+
 static void a_forbidden_pod_list_is_reported(void **state)
 {
 	struct world *w = *state;
@@ -617,7 +636,8 @@ static void a_workflow_reports_its_current_steps(void **state)
 UNIT_TESTS(TEST(pods_are_selected_once_and_the_start_comes_when_all_are_ready),
 	   TEST(the_start_waits_for_each_node_but_not_for_ever), TEST(a_conflict_leaves_no_backoff),
 	   TEST(a_run_without_matching_pods_waits), TEST(a_forbidden_pod_list_is_reported),
-	   TEST(a_refusal_names_the_field), TEST(a_node_patches_once_a_second_until_it_succeeds),
+	   TEST(pods_are_selected_only_from_a_complete_cache), TEST(a_refusal_names_the_field),
+	   TEST(a_node_patches_once_a_second_until_it_succeeds),
 	   TEST(counters_are_sent_less_often_with_more_nodes_and_time),
 	   TEST(a_spec_that_changes_after_the_start_is_not_read),
 	   TEST(annotations_that_change_after_the_start_are_not_read),
