@@ -129,6 +129,14 @@ id=$("$CHAOS" status | grep -o "^$name-[^ ]*")
 kill -KILL "$(jq .pid "/run/chaos/$id/info.json")"
 check "so does a SIGKILL of the replacement" wait_until 60 is_free "$first"
 forget_runs "\"$name\""
+sh -c 'python3 -c "import threading, time; threading.Thread(target=time.sleep, args=(300,)).start(); open(\"$1\", \"w\")" &
+	echo $! >"$1.pid"; wait' sh "$tmp/threads" &
+parent=$!
+wait_until 60 test -e "$tmp/threads" -a -s "$tmp/threads.pid"
+pause --to "pid:$(<"$tmp/threads.pid")" >/dev/null
+kill -KILL "$(<"$tmp/threads.pid")"
+check "a parent learns that its paused child was killed" wait_gone 20 "$parent"
+"$CHAOS" stop "$name" >/dev/null
 like "a name needs --detach" "only a fault with --detach" "$("$CHAOS" inject loss 1% --to "netns:$B" --name x --for 1s 2>&1)"
 like "an invalid name" "^chaos: --name: " "$(detach loss 1% --name ../x)"
 finish

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "inject/faults/ptrace_stop.h"
+#include "lib/array.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 
@@ -10,10 +11,12 @@
 #include <string.h>
 #include <sys/mman.h>
 #include <sys/ptrace.h>
+#include <sys/wait.h>
 
 #define LOCKS_NAME "chaos-pauses"
 /* How long the end of a stop waits for the tracer of a predecessor. */
 #define RESUME_TIMEOUT_NS (5 * NS_PER_S)
+#define REAP_INTERVAL_NS (250 * NS_PER_MS)
 #define TRACER_STACK_BYTES (256 << 10)
 
 /* A thread, whose exit resumes its processes. If stops are shared, each process has its own. */
@@ -21,6 +24,8 @@ struct tracer {
 	pthread_t thread;
 	pid_t *pids;
 	size_t n;
+	pid_t *tids; /* of all their threads; 0 if it has exited */
+	size_t n_tids;
 	int locks;     /* that of its stop */
 	bool borrowed; /* a predecessor has the thread */
 	bool running;
@@ -97,8 +102,9 @@ bool ptrace_stop__share(pid_t predecessor)
 }
 
 /* Stops all threads of @pid. New threads are traced from their first instruction on. */
-static int stop_threads(pid_t pid)
+static int stop_threads(struct tracer *t, pid_t pid)
 {
+	const size_t first = t->n_tids;
 	const long options = PTRACE_O_TRACECLONE | PTRACE_O_TRACEFORK | PTRACE_O_TRACEVFORK;
 	int n = 0, before = -1, r = -ESRCH;
 	char path[32];
@@ -110,11 +116,13 @@ static int stop_threads(pid_t pid)
 		const struct dirent *d;
 
 		before = n;
+		t->n_tids = first;
 		while (dir && (d = readdir(dir))) {
 			pid_t tid = (pid_t)strtol(d->d_name, NULL, 10);
 
 			if (tid <= 0)
 				continue;
+			*ARRAY_ADD(t->tids, t->n_tids) = tid;
 			if (!ptrace(PTRACE_SEIZE, tid, NULL, options))
 				n += !ptrace(PTRACE_INTERRUPT, tid, NULL, NULL);
 			else
@@ -124,12 +132,43 @@ static int stop_threads(pid_t pid)
 	return n ? 0 : r;
 }
 
+/*
+ * A parent learns that its child was killed only after the tracer has. A stop is left unread, since
+ * reading it would discard the signal that it may be for.
+ */
+static void reap_killed(struct tracer *t)
+{
+	const int flags = WEXITED | WNOHANG | __WALL | __WNOTHREAD;
+
+	/* The main thread comes first in the list, but can be reaped only after the others. */
+	for (size_t i = t->n_tids; i--;) {
+		siginfo_t info = {0};
+
+		if (!t->tids[i] || waitid(P_PID, (id_t)t->tids[i], &info, flags | WNOWAIT) ||
+		    !info.si_pid || info.si_code == CLD_TRAPPED)
+			continue;
+		waitid(P_PID, (id_t)t->tids[i], &info, flags);
+		t->tids[i] = 0;
+	}
+}
+
+static void wait_for_end(struct tracer *t)
+{
+	for (;;) {
+		const int64_t ns = clock__realtime() + REAP_INTERVAL_NS;
+
+		if (!sem_timedwait(&t->end, &(struct timespec){ns / NS_PER_S, ns % NS_PER_S}))
+			return;
+		reap_killed(t);
+	}
+}
+
 static void *tracer_main(void *arg)
 {
 	struct tracer *t = arg;
 
 	for (size_t i = 0; i < t->n; i++) {
-		const int r = stop_threads(t->pids[i]);
+		const int r = stop_threads(t, t->pids[i]);
 
 		t->n_stopped += !r;
 		if (r)
@@ -138,8 +177,8 @@ static void *tracer_main(void *arg)
 	if (t->locks >= 0 && !t->n_stopped)
 		set_lock(t->locks, F_OFD_SETLK, *t->pids, LOCK_TRACED, F_UNLCK);
 	sem_post(&t->ready);
-	while (sem_wait(&t->end) && errno == EINTR)
-		;
+	wait_for_end(t);
+	free(TAKE_PTR(t->tids));
 	if (t->locks < 0)
 		return NULL;
 	set_lock(t->locks, F_OFD_SETLKW, *t->pids, LOCK_NEEDED, F_WRLCK);
