@@ -310,6 +310,18 @@ experiment parts <<-'END'
 	faults: [{name: slow, at: 0s, to: [a, b], direction: both, delay: 5ms}]
 END
 like "a part of a machine cannot be one of them" 'applied twice between them' "$(chaos check "$d/parts.yaml")"
+sed -i 's/{a: ssh:m1, b: \(.*\)}$/{a: [ssh:m1, \1]}/; s/\[a, b\]/a/' "$d/parts.yaml"
+like "nor a part of an endpoint with a whole one" 'on only some of its machines' "$(chaos check "$d/parts.yaml")"
+experiment spared <<-'END'
+	duration: 1s
+	allowHost: true
+	endpoints: {db: [ssh:m1/comm:sshd, ssh:m3/comm:sshd], app: ssh:m1}
+	faults: [{name: slow, at: 0s, to: db, delay: 5ms}]
+END
+like "a side on two machines spares both entirely, which is reported" 'spares all packets between .db. and the machine .m1.' \
+	"$(chaos run --out "$d/spared" "$d/spared.yaml")"
+echo '  observe: {probes: [{name: up, endpoints: [app], http: "http://10.77.0.2/"}]}' >>"$d/spared.yaml"
+like "and refused if clients are there" 'would spare the clients of .up. in .app.' "$(chaos check "$d/spared.yaml")"
 
 # The queue of 3 kB takes a few of these datagrams, and would take as many for each receiver if it were not shared.
 "${controller[@]}" "$CHAOS" inject rate 800bit --queue 3kb --per sender --proto udp --from ssh:m1 --to ssh:m2 --to ssh:m3 \

@@ -301,9 +301,15 @@ static int exclude_other_machines(const struct plan *p, size_t i, struct error *
 			const struct selector *other = x->selector;
 
 			if (!selector__machine(other) || experiment__is_here(p->e, other) ||
-			    x->endpoint == m->endpoint || (own->ports.n && other->ports.n) ||
-			    !is_with_everyone(&p->edges[i], x))
+			    (own->ports.n && other->ports.n) || !is_with_everyone(&p->edges[i], x))
 				continue;
+			if (x->endpoint == m->endpoint && !own->ports.n && !other->ports.n)
+				continue;
+			if (x->endpoint == m->endpoint)
+				return err__set(
+					err, -EINVAL,
+					"%s:%d:%d: fault `%s`: `%s` has `ports` on only some of its machines, so the fault would be applied twice between them; expected both `from` and `to`, one direction, or `ports` on all",
+					at(p, f), f->name, p->e->endpoints[m->endpoint].name);
 			if (!is_all_of_machine(own) || !is_all_of_machine(other))
 				return err__set(
 					err, -EINVAL,
@@ -494,6 +500,41 @@ static const char *find_indistinguishable(const struct plan *p, size_t i,
 	return NULL;
 }
 
+/* True if @x and @m are on the named side of a fault with everyone else, and so spare each other. */
+static bool spare_each_other(const struct edges *edges, const struct selection_member *m,
+			     const struct selection_member *x)
+{
+	if (!has_edge(edges, m->endpoint, EDGE_ANY) && !has_edge(edges, EDGE_ANY, m->endpoint))
+		return false;
+	return x->endpoint == m->endpoint ||
+	       (edges->together && has_edge(edges, x->endpoint, EDGE_ANY));
+}
+
+/*
+ * True if fault @i spares the packets between @m and all of @machine, although it has only a part of
+ * that. The machine of @m cannot tell the part from the rest.
+ */
+static bool spares_machine(const struct plan *p, size_t i, const struct selection_member *m,
+			   const char *machine)
+{
+	bool has_part = false;
+
+	if (!machine || !selector__machine(m->selector) ||
+	    !experiment__is_here(p->e, m->selector) ||
+	    !strcmp(machine, selector__machine(m->selector)) || fault__is_process(&p->e->faults[i]))
+		return false;
+	for (const struct selection_member *x = p->selection->v;
+	     x < p->selection->v + p->selection->n; x++) {
+		if (strcmp(selector__machine(x->selector) ?: "", machine) != 0 ||
+		    !spare_each_other(&p->edges[i], m, x))
+			continue;
+		if (x->selector->whole_machine)
+			return false;
+		has_part = true;
+	}
+	return has_part;
+}
+
 /* A multicast packet is one frame for all receivers, so the sender can only drop it for all. */
 static bool cuts_vrrp_within(const struct plan *p, size_t fault)
 {
@@ -514,6 +555,13 @@ char *plan__side_effect(const struct plan *p, size_t fault)
 			"it also drops multicast among the isolated endpoints, such as VRRP advertisements; `halves` does not");
 	if (!p->e->has_ssh || fault__is_process(&p->e->faults[fault]))
 		return NULL;
+	for (const struct selection_member *m = p->selection->v; m < end; m++)
+		for (const struct selection_member *x = p->selection->v; x < end; x++)
+			if (spares_machine(p, fault, m, selector__machine(x->selector)))
+				return xasprintf(
+					"it spares all packets between `%s` and the machine `%s`, also those of other processes there; a fault for each machine does not",
+					p->e->endpoints[m->endpoint].name,
+					selector__machine(x->selector));
 	for (const struct selection_member *to = p->selection->v; to < end; to++)
 		for (const struct selection_member *from = p->selection->v;
 		     from < end && experiment__is_here(p->e, to->selector); from++) {
@@ -600,6 +648,43 @@ static int check_exceptions(const struct plan *p, size_t i, struct error *err)
 				err, -EINVAL,
 				"%s:%d:%d: fault `%s`: `%s` is only a part of its machine, which other machines cannot tell from the rest; expected the whole machine in `except`, or `match: {ports: ...}`",
 				at(p, f), f->name, name);
+	}
+	return 0;
+}
+
+/* Returns the name of a workload or probe whose clients run in @endpoint, or NULL. */
+static const char *client_in(const struct experiment *e, const char *endpoint)
+{
+	for (const struct workload *w = e->workloads; w && w < e->workloads + e->n_workloads; w++)
+		if (names__contain(w->endpoints, w->n_endpoints, endpoint))
+			return w->name;
+	for (const struct probe_spec *w = e->probes; w && w < e->probes + e->n_probes; w++)
+		if (w->config.purpose != PURPOSE_END &&
+		    names__contain(w->endpoints, w->n_endpoints, endpoint))
+			return w->resource;
+	return NULL;
+}
+
+/* Clients that a fault spares although they are outside of it would make the run pass. */
+static int check_spared_clients(const struct plan *p, size_t i, struct error *err)
+{
+	const struct selection_member *end = p->selection->v + p->selection->n;
+	const struct fault *f = &p->e->faults[i];
+
+	for (const struct selection_member *x = p->selection->v; p->e->has_ssh && x < end; x++) {
+		const char *name = p->e->endpoints[x->endpoint].name,
+			   *machine = selector__machine(x->selector),
+			   *client = client_in(p->e, name);
+
+		if (!client || names__contain(f->except.names, f->except.n, name))
+			continue;
+		for (const struct selection_member *m = p->selection->v; m < end; m++)
+			if (spares_machine(p, i, m, machine) &&
+			    !spare_each_other(&p->edges[i], m, x))
+				return err__set(
+					err, -EINVAL,
+					"%s:%d:%d: fault `%s` would spare the clients of `%s` in `%s`, because other machines cannot tell them from the part of `%s` that the fault names; expected both sides of the fault, as in `from: %s` and `to`, or a fault for each machine",
+					at(p, f), f->name, client, name, machine, name);
 	}
 	return 0;
 }
@@ -860,6 +945,9 @@ static int build_fault(struct plan *p, size_t i, struct error *err)
 	if (r)
 		return r;
 	r = check_own_clients(p, i, err);
+	if (r)
+		return r;
+	r = check_spared_clients(p, i, err);
 	if (r)
 		return r;
 	return check_exceptions(p, i, err);

@@ -45,7 +45,7 @@ static inline void cleanup_plan(struct plan **p)
  */
 json_t *plan__edges(const struct plan *p, size_t fault);
 
-/* Returns a warning, for the caller to free, if the fault hits more than it names. */
+/* Returns a warning, for the caller to free, if the fault hits more or less than it names. */
 char *plan__side_effect(const struct plan *p, size_t fault);
 
 /* The contents of scope.json: which connections each fault applies to. inject/flows/ parses it. */
