@@ -3,7 +3,7 @@
 # timeout: 240
 #
 # select_hosts.sh: a host name is resolved again while a fault is active. The fault follows the name's IPv4 and IPv6
-# addresses, and a name that no longer resolves selects nothing.
+# addresses, and a name that no longer resolves keeps them.
 # shellcheck source=tests/safety/lib.sh disable=SC2015,SC2016
 . "$(dirname "$0")/../safety/lib.sh"
 private_host "$@"
@@ -44,7 +44,8 @@ named 192.0.2.3 2001:db8::3
 check "an added IPv6 address is blocked" wait_until 60 silent a 2001:db8::3
 check "and the IPv4 address still is" silent a 192.0.2.3
 : >"$work/hosts"
-check "the name is removed: nothing is blocked" wait_until 60 eval 'can_ping a 192.0.2.3 && can_ping a 2001:db8::3'
+sleep 7
+check "the name is removed: its addresses stay blocked" eval 'silent a 192.0.2.3 && silent a 2001:db8::3'
 check "the run continues" eval '! gone "$pid"'
 named 192.0.2.2
 check "the name returns: blocked again" wait_until 60 silent a 192.0.2.2
@@ -63,7 +64,7 @@ spec:
 END
 start "$CHAOS" run --out "$work/run" "$work/dns.yaml"
 check "beside a dns fault, the address is blocked too" wait_until 60 silent a 192.0.2.2
-: >"$work/hosts"
+named 192.0.2.3
 sleep 7
 check "but the name is resolved only once" silent a 192.0.2.2
 kill -INT "$pid"

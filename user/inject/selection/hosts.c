@@ -40,7 +40,8 @@ struct resolved_name {
 struct hosts {
 	struct resolved_name *v;
 	size_t n;
-	bool once, changed;
+	enum hosts_refresh refresh;
+	bool changed;
 };
 
 static void release(struct host_lookup *l)
@@ -103,14 +104,15 @@ static struct chaos_addr *addresses(const struct addrinfo *list, size_t *ret_n)
 }
 
 /* Returns true if the addresses have changed. */
-static bool apply_result(struct resolved_name *host, int code, const struct addrinfo *list)
+static bool apply_result(const struct hosts *h, struct resolved_name *host, int code,
+			 const struct addrinfo *list)
 {
-	const bool first = !host->resolved, is_gone = code == EAI_NONAME || code == EAI_NODATA;
+	const bool first = !host->resolved, is_gone = h->refresh == HOSTS_FORGET &&
+						      (code == EAI_NONAME || code == EAI_NODATA);
 	struct chaos_addr *v;
 	size_t n;
 
 	host->resolved = true;
-	/* After other errors the name keeps its addresses. */
 	if (code && !is_gone && host->n)
 		return false;
 	host->code = code;
@@ -132,20 +134,20 @@ static void poll_lookups(struct hosts *h)
 		struct host_lookup *l = host->lookup;
 
 		if (l && l->done) {
-			h->changed |= apply_result(host, l->code, l->list);
+			h->changed |= apply_result(h, host, l->code, l->list);
 			release(TAKE_PTR(host->lookup));
 		}
-		if (!h->once && !host->lookup && clock__now() >= host->next_ns)
+		if (h->refresh != HOSTS_ONCE && !host->lookup && clock__now() >= host->next_ns)
 			start_lookup(host);
 	}
 }
 
-struct hosts *hosts__open(const char *const *names, size_t n, bool once)
+struct hosts *hosts__open(const char *const *names, size_t n, enum hosts_refresh refresh)
 {
 	const int64_t end = clock__now() + HOSTS_TIMEOUT_S * NS_PER_S;
 	struct hosts *h = xcalloc(1, sizeof(*h));
 
-	h->once = once;
+	h->refresh = refresh;
 	h->v = xcalloc(n, sizeof(*h->v));
 	for (; h->n < n; h->n++) {
 		h->v[h->n].name = xstrdup(names[h->n]);

@@ -14,13 +14,21 @@
 
 enum { HOSTS_INTERVAL_S = 5, HOSTS_TIMEOUT_S = 5 };
 
+enum hosts_refresh {
+	HOSTS_ONCE, /* never resolve again */
+	/* A name that is withdrawn keeps its addresses, since its clients go on using them. */
+	HOSTS_KEEP,
+	/* It loses them, since a cluster soon gives the address of a pod to another one. */
+	HOSTS_FORGET,
+};
+
 struct hosts;
 
 /*
  * Resolves @names, which are copied. Waits until each lookup has succeeded or failed, but at most
- * HOSTS_TIMEOUT_S. With @once, they are never resolved again.
+ * HOSTS_TIMEOUT_S.
  */
-struct hosts *hosts__open(const char *const *names, size_t n, bool once);
+struct hosts *hosts__open(const char *const *names, size_t n, enum hosts_refresh refresh);
 
 /*
  * Returns true if an address has changed since the last call. It also starts the lookups that are

@@ -1123,7 +1123,10 @@ static void find_hosts(struct selection *sel)
 		names[n++] = sel->v[i].selector->value;
 	}
 	if (n)
-		sel->hosts = hosts__open(names, n, has_dns_fault(sel->e));
+		sel->hosts = hosts__open(names, n,
+					 has_dns_fault(sel->e)	      ? HOSTS_ONCE
+					 : selection__lists_pods(sel) ? HOSTS_FORGET
+								      : HOSTS_KEEP);
 }
 
 /* ---- maxEndpoints ---- */

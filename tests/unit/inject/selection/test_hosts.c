@@ -16,7 +16,7 @@
 static void a_literal_address_resolves_to_itself(void **state)
 {
 	static const char *const names[] = {"192.0.2.7", "2001:db8::7"};
-	struct hosts *h = hosts__open(names, 2, false);
+	struct hosts *h = hosts__open(names, 2, HOSTS_KEEP);
 	struct error err = {0};
 
 	(void)state;
@@ -36,7 +36,7 @@ static void a_literal_address_resolves_to_itself(void **state)
 static void localhost_resolves(void **state)
 {
 	static const char *const names[] = {"localhost"};
-	struct hosts *h = hosts__open(names, 1, false);
+	struct hosts *h = hosts__open(names, 1, HOSTS_KEEP);
 	struct error err = {0};
 	struct chaos_addr *v = NULL;
 	bool found = false;
@@ -58,7 +58,7 @@ static void localhost_resolves(void **state)
 static void the_first_lookup_is_reported_once(void **state)
 {
 	static const char *const names[] = {"192.0.2.7"};
-	struct hosts *h = hosts__open(names, 1, false);
+	struct hosts *h = hosts__open(names, 1, HOSTS_KEEP);
 
 	(void)state;
 	assert_true(hosts__have_changed(h));
