@@ -290,6 +290,32 @@ static void a_frozen_server_claims_nothing(void **state)
 	}
 }
 
+/* n1 is the leader before and after 0.8 s without a valid sample, in which n2 is. */
+static void a_claim_does_not_span_a_short_death(void **state)
+{
+	(void)state;
+	for (int refused = 0; refused < 2; refused++) {
+		_cleanup_json_ json_t *s = NULL;
+		struct ev_record e;
+
+		ev__run(&e, (struct ev_run){.faults = "", .workloads = ""});
+		ev__roles(&e, "n1", 0, 1000, 1, -1);
+		for (int ms = 1000; refused && ms < 1800; ms += 20)
+			ev__line(&e,
+				 "{\"t_ns\":%d" MS_JSON ",\"type\":\"role\",\"resource\":\"db\","
+				 "\"node\":\"n1\",\"send_ns\":%d" MS_JSON ",\"recv_ns\":%d" MS_JSON
+				 ",\"role\":\"error\",\"claim\":false,\"cause\":\"connection\","
+				 "\"error\":\"Connection refused\"}",
+				 ms + 1, ms, ms + 1);
+		ev__roles(&e, "n1", 1800, 3000, 1, -1);
+		ev__roles(&e, "n2", 0, 1200, 0, -1);
+		ev__roles(&e, "n2", 1200, 1600, 1, -1);
+		ev__roles(&e, "n2", 1600, 3000, 0, -1);
+		s = ev__complete(&e, 3000);
+		assert_string_at(s, "split_brain.level", refused ? "L0" : "L1");
+	}
+}
+
 /* n1 is dead from +1 s to +4 s. One irregularity must not make all of that time unknown. */
 static void a_dead_node_stays_unresponsive(void **state)
 {
@@ -751,6 +777,7 @@ int main(void)
 		cmocka_unit_test(a_split_brain_ends_with_the_run),
 		cmocka_unit_test(a_short_gap_is_a_bound),
 		cmocka_unit_test(a_frozen_server_claims_nothing),
+		cmocka_unit_test(a_claim_does_not_span_a_short_death),
 		cmocka_unit_test(a_dead_node_stays_unresponsive),
 		cmocka_unit_test(a_follower_of_one_epoch_did_not_lead),
 		cmocka_unit_test(no_epochs_no_same_epoch),

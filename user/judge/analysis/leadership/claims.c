@@ -9,8 +9,8 @@
  * A sample with a different epoch ends a claim and starts the next one; the boundary lies between
  * the two samples. A failed sample carries no information. More than 5 intervals plus 50 ms without
  * a valid sample (the recorder's threshold) is a sampling gap. In a gap any claim is possible and
- * none is certain, unless the gap is short and the node claims both before and after it. The
- * exceptions are:
+ * none is certain, unless the gap is short, the node claims both before and after it, and it was not
+ * down. The exceptions are:
  *
  * - The time before a node's first response is not a gap if that response arrives within 10 s and
  *   before the first fault, because the system was still starting.
@@ -360,6 +360,35 @@ static bool follows_closely(const struct claims *c, const struct history_role *l
 	       (s == last + 1 || ns <= GAP_TOLERATED_NS);
 }
 
+static bool has_process_fault(const struct history *h, int node, int64_t t_ns)
+{
+	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++) {
+		if (f->command || !windows__overlap(&f->actual, (struct window){t_ns, t_ns + 1}))
+			continue;
+		for (size_t i = 0; i < f->processes_of.n; i++)
+			if (f->processes_of.v[i] == node ||
+			    f->processes_of.v[i] == h->endpoint_of[node])
+				return true;
+	}
+	return false;
+}
+
+/*
+ * Returns whether the server was down between the valid samples @last and @s, however briefly. A
+ * single connection error may also mean that it has closed an idle connection.
+ */
+static bool was_down(const struct history *h, const struct history_role *last,
+		     const struct history_role *s)
+{
+	size_t n = 0;
+
+	for (const struct history_role *x = last + 1; x < s; x++)
+		if (x->cause == CAUSE_CONNECTION &&
+		    (n++ || has_process_fault(h, x->node, x->recv_ns)))
+			return true;
+	return false;
+}
+
 /* Scans the samples of one node, in order. They should cover run time 0 to t->end_ns. */
 static void scan_samples(struct claim_builder *b, const struct history_role *s, size_t n,
 			 const struct timing *t)
@@ -372,20 +401,22 @@ static void scan_samples(struct claim_builder *b, const struct history_role *s, 
 	int64_t known_ns = 0; /* the last valid sample is true from this time on */
 
 	for (size_t i = 0; i < n; i++) {
-		bool gap;
+		bool gap, down;
 
 		if (s[i].role == ROLE_ERROR)
 			continue;
 		b->c->sampled = true;
 		gap = last ? s[i].recv_ns - known_ns > limit
 			   : s[i].recv_ns > limit && s[i].recv_ns > startup_deadline(t);
+		down = open && was_down(b->h, last, &s[i]);
 		unresponsive =
-			gap && last &&
+			(gap || down) && last &&
 			add_unresponsive(b, last, &s[i], (struct window){known_ns, s[i].recv_ns},
 					 s[i].send_ns, &silence);
 		if (gap && !unresponsive && !stayed_follower(last, &s[i], t))
 			add_gap(b, s[i].node, known_ns, s[i].recv_ns, false);
 		gap &= !last || s[i].recv_ns - known_ns > b->c->tolerated_ns;
+		gap |= down;
 		/* A different host means a different pod, and a different clock. */
 		gap |= last && last->host != s[i].host;
 		if (open && s[i].claim && !gap && same_epoch(open->epoch, s[i].epoch)) {
