@@ -282,6 +282,29 @@ static void test_nats_stream(void **state)
 	assert_int_equal(s.role, PROBE_ERROR);
 }
 
+static void test_nats_start(void **state)
+{
+	static const struct {
+		int replicas;
+		const char *others;
+		bool claim;
+	} cases[] = {{1, "", true}, {3, "", false}, {3, "{},{}", true}};
+
+	(void)state;
+	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+		struct nats_raft_group raft;
+		struct sample s = {0};
+		char jsz[256];
+
+		snprintf(
+			jsz, sizeof(jsz),
+			"{\"account_details\":[{\"stream_detail\":[{\"name\":\"o\",\"config\":{\"num_replicas\":%d},\"cluster\":{\"leader\":\"s1\",\"replicas\":[%s]}}]}]}",
+			cases[i].replicas, cases[i].others);
+		nats__stream_role(jsz, NULL, "o", "s1", &s, &raft);
+		assert_int_equal(s.role, cases[i].claim ? PROBE_LEADER : PROBE_CANDIDATE);
+	}
+}
+
 static void test_nats_accounts(void **state)
 {
 	static const char jsz[] =
@@ -605,6 +628,7 @@ int main(void)
 		cmocka_unit_test(test_rabbitmq),
 		cmocka_unit_test(test_nats),
 		cmocka_unit_test(test_nats_stream),
+		cmocka_unit_test(test_nats_start),
 		cmocka_unit_test(test_nats_accounts),
 		cmocka_unit_test(test_vault),
 		cmocka_unit_test(test_consul),

@@ -115,6 +115,21 @@ static const json_t *find_account(const json_t *accounts, const char *name, stru
 	return NULL;
 }
 
+/*
+ * Returns NULL while a server that is starting has not joined the Raft group of a replicated stream.
+ * Until then it names itself as the leader, without other replicas.
+ */
+static const json_t *stream_cluster(const json_t *stream, const char *self)
+{
+	const json_t *cluster = json_object_get(stream, "cluster");
+	const json_t *n = json_object_get(json_object_get(stream, "config"), "num_replicas");
+
+	if (json_number_value(n) > 1 && !strcmp(json__text(cluster, "leader", ""), self) &&
+	    !json_array_size(json_object_get(cluster, "replicas")))
+		return NULL;
+	return cluster;
+}
+
 void nats__stream_role(const char *jsz, const char *account, const char *name, const char *self,
 		       struct sample *s, struct nats_raft_group *ret)
 {
@@ -131,7 +146,7 @@ void nats__stream_role(const char *jsz, const char *account, const char *name, c
 	json_array_foreach(json_object_get(details, "stream_detail"), i, stream) {
 		if (strcmp(json__text(stream, "name", ""), name) != 0)
 			continue;
-		set_role(json_object_get(stream, "cluster"), self, s);
+		set_role(stream_cluster(stream, self), self, s);
 		copy_name(json__text(details, "id", ""), ret->account);
 		if (s->role != PROBE_ERROR)
 			copy_name(json__text(stream, "stream_raft_group", ""), ret->name);
@@ -196,7 +211,8 @@ static void nats_query(void *state, int64_t deadline_ns, struct sample *s)
 	const bool of_stream = p->role.config->topic;
 	_cleanup_free_ char *jsz = NULL;
 
-	if (!http_probe__get(p, of_stream ? "/jsz?streams=1&raft=1" : "/jsz", NULL, deadline_ns, s))
+	if (!http_probe__get(p, of_stream ? "/jsz?streams=1&raft=1&config=1" : "/jsz", NULL,
+			     deadline_ns, s))
 		return;
 	jsz = xstrdup(p->http.body);
 	if (!update_name(n, jsz, deadline_ns, s))
