@@ -366,6 +366,8 @@ static void find_failovers(const struct history *h, const struct timing *t, cons
 		}
 		if (v.stepdown_ns == HISTORY_NONE && v.elect_ns == HISTORY_NONE)
 			continue;
+		/* The partition may be a fault that began later. */
+		v.partition &= !d[i].joined_ns;
 		*ARRAY_ADD(ret->v, ret->n) = v;
 		longest_time__add(&stepdown, &d[i], v.stepdown_ns);
 		longest_time__add(&elect, &d[i], v.elect_ns);

@@ -15,7 +15,7 @@
 /* The failover after the start of one fault. Times may be HISTORY_NONE or HISTORY_NEVER. */
 struct failover {
 	int64_t at_ns, heal_ns;	       /* when the fault began and ended */
-	bool partition;		       /* the fault was a partition */
+	bool partition;		       /* the fault was a partition, and no other one followed */
 	int old, elected;	       /* the leader at the start and the next leader, or -1 */
 	bool old_throughout;	       /* @old claimed without a gap until the end of the run */
 	int64_t stepdown_ns, elect_ns; /* measured from the start */
