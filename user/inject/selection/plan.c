@@ -500,7 +500,9 @@ static const char *find_indistinguishable(const struct plan *p, size_t i,
 	return NULL;
 }
 
-/* True if @x and @m are on the named side of a fault with everyone else, and so spare each other. */
+/*
+ * True if @x and @m are on the named side of a fault with everyone else, and so spare each other.
+ */
 static bool spare_each_other(const struct edges *edges, const struct selection_member *m,
 			     const struct selection_member *x)
 {
@@ -511,8 +513,8 @@ static bool spare_each_other(const struct edges *edges, const struct selection_m
 }
 
 /*
- * True if fault @i spares the packets between @m and all of @machine, although it has only a part of
- * that. The machine of @m cannot tell the part from the rest.
+ * True if fault @i spares the packets between @m and all of @machine, although it has only a part
+ * of that. The machine of @m cannot tell the part from the rest.
  */
 static bool spares_machine(const struct plan *p, size_t i, const struct selection_member *m,
 			   const char *machine)

@@ -116,8 +116,8 @@ static const json_t *find_account(const json_t *accounts, const char *name, stru
 }
 
 /*
- * Returns NULL while a server that is starting has not joined the Raft group of a replicated stream.
- * Until then it names itself as the leader, without other replicas.
+ * Returns NULL while a server that is starting has not joined the Raft group of a replicated
+ * stream. Until then it names itself as the leader, without other replicas.
  */
 static const json_t *stream_cluster(const json_t *stream, const char *self)
 {

@@ -1594,7 +1594,9 @@ static bool replies_to_sockets(const struct compiler *c, uint32_t src, uint32_t 
 	       !c->groups[dst].of_address && location__is_local(compiler__group_location(c, src));
 }
 
-/* Only in a cluster do other hosts compile the same edges, and only whole pods look alike to all. */
+/*
+ * Only in a cluster do other hosts compile the same edges, and only whole pods look alike to all.
+ */
 static bool has_only_whole_pods(const struct compiler *c)
 {
 	return c->plan->dynamic && !c->plan->by_socket;

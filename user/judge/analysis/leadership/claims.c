@@ -9,8 +9,8 @@
  * A sample with a different epoch ends a claim and starts the next one; the boundary lies between
  * the two samples. A failed sample carries no information. More than 5 intervals plus 50 ms without
  * a valid sample (the recorder's threshold) is a sampling gap. In a gap any claim is possible and
- * none is certain, unless the gap is short, the node claims both before and after it, and it was not
- * down. The exceptions are:
+ * none is certain, unless the gap is short, the node claims both before and after it, and it was
+ * not down. The exceptions are:
  *
  * - The time before a node's first response is not a gap if that response arrives within 10 s and
  *   before the first fault, because the system was still starting.

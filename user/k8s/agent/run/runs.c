@@ -693,8 +693,8 @@ static void add_run_to_scope(const struct agent_run *r, struct watch_scope *w)
 }
 
 /*
- * Returns the pod cache, or NULL if it lacks pods that @r may select. The watch is widened for a new
- * run, but the old cache serves the others until the new one is complete.
+ * Returns the pod cache, or NULL if it lacks pods that @r may select. The watch is widened for a
+ * new run, but the old cache serves the others until the new one is complete.
  */
 static const struct pods *pods_for(const struct agent_run *r)
 {
