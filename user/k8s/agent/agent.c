@@ -64,7 +64,7 @@ struct agent {
 	struct metrics *metrics;
 	struct http_server *http; /* NULL without --listen */
 	struct metrics_auth *auth;
-	struct informer kinds[RUN_KINDS], schedules_of[SCHEDULE_KINDS], pod, node, namespace;
+	struct informer kinds[RUN_KINDS], schedules_of[SCHEDULE_KINDS], node, namespace;
 	struct informer admission[ACCESS_ADMISSION_KINDS]; /* only once something relies on it */
 	struct informer account; /* the agents' ServiceAccount; only in a cluster */
 	bool account_known;
@@ -73,7 +73,12 @@ struct agent {
 	json_t *grants; /* of all namespaces, for access.h */
 	bool grants_known, needs_admission;
 	bool uninstalled; /* the namespace of the agents is being deleted */
-	/* A new watch fills @next_pods, which replaces @pods when its list is complete. */
+	/*
+	 * A new watch fills @next_pods, which replaces @pods when its list is complete. Until then,
+	 * the other one keeps @pods up to date.
+	 */
+	struct informer pod[2];
+	bool newest; /* index into @pod */
 	struct pods *pods, *next_pods;
 	struct watch_scope scope; /* of the current watches of pods and nodes */
 	int64_t pods_changed_ns;  /* 0 if there are no pending changes */
@@ -356,28 +361,32 @@ static void pods_changed(struct agent *a)
 		a->pods_changed_ns = clock__now();
 }
 
-/* The cache to update, which is the new one while a new watch is still listing. */
-static struct pods *updated_cache(struct agent *a)
+static void unwatch(struct informer *s)
 {
-	return a->next_pods ? a->next_pods : a->pods;
+	kube_watch__stop(s->watch);
+	s->watch = NULL;
+}
+
+static struct pods *cache_of(const struct informer *s)
+{
+	const struct agent *a = s->a;
+
+	return a->next_pods && s != &a->pod[!a->newest] ? a->next_pods : a->pods;
 }
 
 /* Switch to the new cache once the pods have been listed, and the nodes if they are needed. */
 static void swap_cache(struct agent *a)
 {
-	struct watch_scope scope = a->scope;
-
-	if (a->o->ns)
-		scope.ns[0] = '\0';
-	if (!kube_watch__synced(a->pod.watch) ||
+	if (!kube_watch__synced(a->pod[a->newest].watch) ||
 	    (a->scope.nodes && !kube_watch__synced(a->node.watch)))
 		return;
 	if (a->next_pods) {
+		unwatch(&a->pod[!a->newest]);
 		runs__set_pods(a->runs, NULL);
 		pods__free(a->pods);
 		a->pods = TAKE_PTR(a->next_pods);
-		runs__set_pods_scope(a->runs, &scope);
 	}
+	runs__set_pods_scope(a->runs, &a->scope);
 	pods_changed(a);
 }
 
@@ -401,9 +410,9 @@ static void on_pod_or_node(void *arg, enum kube_event ev, const json_t *obj, con
 	track_connection(s, ev, message);
 	report_pods_error(s, ev);
 	if (ev == KUBE_UPDATED)
-		r = (node ? pods__put_node : pods__put)(updated_cache(s->a), obj);
+		r = (node ? pods__put_node : pods__put)(cache_of(s), obj);
 	else if (ev == KUBE_DELETED)
-		r = (node ? pods__remove_node : pods__remove)(updated_cache(s->a), obj);
+		r = (node ? pods__remove_node : pods__remove)(cache_of(s), obj);
 	else if (ev == KUBE_SYNCED)
 		swap_cache(s->a);
 	if (r == -E2BIG)
@@ -412,7 +421,7 @@ static void on_pod_or_node(void *arg, enum kube_event ev, const json_t *obj, con
 			kube__meta(obj, "namespace"), kube__meta(obj, "name"));
 	else if (r < 0)
 		log_warn("the API server has sent an invalid object of %s", s->resource);
-	else if (r && !s->a->next_pods)
+	else if (r && cache_of(s) == s->a->pods)
 		pods_changed(s->a);
 }
 
@@ -570,42 +579,61 @@ static int watch_admission(struct agent *a)
 	return 0;
 }
 
-static void unwatch(struct informer *s)
+static void drop_pod_watches(struct agent *a)
 {
-	kube_watch__stop(s->watch);
-	s->watch = NULL;
+	unwatch(&a->pod[0]);
+	unwatch(&a->pod[1]);
+	unwatch(&a->node);
+	runs__set_pods(a->runs, NULL);
+	pods__free(TAKE_PTR(a->pods));
+	pods__free(TAKE_PTR(a->next_pods));
+	a->pods_changed_ns = 0;
+	a->scope = (struct watch_scope){0};
 }
 
-/* Watch pods only while a run needs them, and only in the namespace that it needs. */
-static int update_pod_watches(struct agent *a)
+/* Starts to list the pods of the namespace @ns, or of all if it is "". */
+static int list_pods(struct agent *a, const char *ns)
 {
-	struct watch_scope w = runs__watch_scope(a->runs);
-	const char *ns = a->o->ns ? a->o->ns : w.ns[0] ? w.ns : NULL;
-	int r;
-
-	a->needs_admission |= w.admission || schedules__need_admission(a->schedules);
-	if (w.pods == a->scope.pods &&
-	    (!w.pods || (w.nodes == a->scope.nodes && (a->o->ns || !strcmp(w.ns, a->scope.ns)))))
-		return 0;
-	unwatch(&a->pod);
+	if (a->next_pods)
+		unwatch(&a->pod[a->newest]);
+	else
+		a->newest = !a->newest;
 	unwatch(&a->node);
 	pods__free(a->next_pods);
-	a->next_pods = NULL;
-	a->scope = w;
-	if (!w.pods) {
-		runs__set_pods(a->runs, NULL);
-		pods__free(a->pods);
-		a->pods = NULL;
-		a->pods_changed_ns = 0;
-		return 0;
-	}
 	a->next_pods = pods__new();
 	/* The permissions apply only once all namespaces have been listed. */
 	pods__set_grants(a->next_pods, a->grants_known ? a->grants : NULL);
-	r = watch(a, &a->pod, "v1", "pods", ns, on_pod_or_node);
-	if (r)
+	a->scope.pods = true;
+	snprintf(a->scope.ns, sizeof(a->scope.ns), "%s", ns);
+	return watch(a, &a->pod[a->newest], "v1", "pods",
+		     a->o->ns
+			     ?: *ns ? ns
+				    : NULL,
+		     on_pod_or_node);
+}
+
+/*
+ * Watches pods only while a run needs them, at first only in its namespace. The scope never
+ * shrinks meanwhile, or a tenant could make the agent list all pods again and again.
+ */
+static int update_pod_watches(struct agent *a)
+{
+	const struct watch_scope w = runs__watch_scope(a->runs);
+	int r = 0;
+
+	a->needs_admission |= w.admission || schedules__need_admission(a->schedules);
+	if (!w.pods && a->scope.pods)
+		drop_pod_watches(a);
+	if (!w.pods)
+		return 0;
+	if (!a->scope.pods)
+		r = list_pods(a, a->o->ns ? "" : w.ns);
+	else if (*a->scope.ns && strcmp(w.ns, a->scope.ns) != 0)
+		r = list_pods(a, "");
+	a->scope.nodes |= w.nodes;
+	if (r || !a->scope.nodes || a->node.watch)
 		return r;
-	return w.nodes ? watch(a, &a->node, "v1", "nodes", NULL, on_pod_or_node) : 0;
+	return watch(a, &a->node, "v1", "nodes", NULL, on_pod_or_node);
 }
 
 /* Pass batched changes of pods to the runs. Returns when the next batch is due, or INT64_MAX. */

@@ -1180,8 +1180,11 @@ static void abort_without_checks(struct agent_run *r)
 		status_writer__stop(
 			r->status, "Aborted",
 			"the pod that sends the StatusChecks is gone, and no other can replace it");
-	else if (silent || status__is_missing(status) || !strcmp(phase, "Failed") ||
-		 !strcmp(phase, "Refused"))
+	else if (!strcmp(phase, "Failed"))
+		status_writer__stop(
+			r->status, "Aborted",
+			"the run has failed on the node that sends the StatusChecks; see status.nodes");
+	else if (silent || status__is_missing(status) || !strcmp(phase, "Refused"))
 		status_writer__stop(
 			r->status, "Aborted",
 			"the node that sends the StatusChecks takes no part in the run");
