@@ -708,7 +708,7 @@ int load__settle(struct load *const *loads, size_t n, int64_t settle_ns, const _
 /* A register or counter that starts with a value, at most @max, would seem to have invented it. */
 static bool has_old_values(const struct load *l, int64_t max)
 {
-	if (!l->cfg.custom || l->cfg.shared_run_id)
+	if (!l->cfg.custom)
 		return false;
 	return l->object == OBJECT_COUNTER
 		       ? max > 0
