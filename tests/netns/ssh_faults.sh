@@ -496,6 +496,16 @@ run invariant <<-'END'
 END
 expect "an invariant waits for the commands of other machines" invariant '.invariants[0].verdict' '"pass"'
 
+run drains <<-'END'
+	duration: 1s
+	endpoints: {a: ssh:m1, b: ssh:m2}
+	faults: [{name: drain, at: 0s, to: a, command: {run: 'setsid -f sh -c "sleep 8; redis-cli set drained 1" >/dev/null 2>&1', sh: true}}]
+	invariants:
+	  - {name: drains, endpoints: [a], command: redis-cli exists drained, expect: 1, within: 60s, timeout: 20s}
+	  - {name: books, endpoints: [b], command: redis-cli -h 10.77.0.1 exists drained, expect: 1, timeout: 20s}
+END
+expect "and for the invariants of other machines" drains '[.invariants[].verdict]' '["pass","pass"]'
+
 run own_address <<-'END'
 	duration: 200ms
 	endpoints: {a: ssh:m1}
@@ -543,6 +553,13 @@ run stale <<-'END'
 	observe: {workloads: [{name: own, system: own, check: set, endpoints: [a], reads: 0, timeout: 10s}]}
 END
 like "the values of an earlier run are refused" 'already has values' "$out"
+run stale-counter <<-'END'
+	duration: 1s
+	endpoints: {a: ssh:m1}
+	systems: [{name: own, workload: {counter: {inc: {command: echo 8, ok: '([0-9]+)'}, read: {command: echo 7, ok: '([0-9]+)'}}}}]
+	observe: {workloads: [{name: own, system: own, check: counter, endpoints: [a], timeout: 10s}]}
+END
+like "also those of a counter" 'already have values' "$out"
 
 on m1 redis-cli config set repl-diskless-sync-delay 0 >/dev/null
 on m2 redis-cli replicaof 10.77.0.1 6379 >/dev/null

@@ -243,30 +243,53 @@ void observer__stop_clients(struct observer *o)
 	workload_set__stop_load(o->workloads);
 }
 
+/* Returns false after failing the run. */
+static bool await_machines(struct observer *o, enum final_stage stage)
+{
+	struct error err = {0};
+
+	if (!o->cfg.await_machines ||
+	    !o->cfg.await_machines(o->cfg.exchange_arg, stage, o->cfg.cancel, &err))
+		return true;
+	journal__end(o->cfg.journal, RUN_FAILED, "%s", err.msg);
+	return false;
+}
+
+/* An invariant is final only when the data and the other invariants have settled everywhere. */
+static bool settle_invariants(struct observer *o, int64_t stopped_ns)
+{
+	struct journal *j = o->cfg.journal;
+	bool ok;
+
+	if (!await_machines(o, FINAL_DATA_READ))
+		return false;
+	journal__log(j, journal__now(j), "evaluating the invariants until they have settled");
+	probe_set__start_settling(o->probes, stopped_ns);
+	probe_set__await_settled(o->probes);
+	ok = await_machines(o, FINAL_INVARIANTS_SETTLED);
+	if (ok && o->cfg.await_machines)
+		probe_set__await_settled(o->probes);
+	probe_set__stop(o->probes, false);
+	return ok;
+}
+
 bool observer__read_final(struct observer *o)
 {
 	struct journal *j = o->cfg.journal;
 	const bool commands = command_set__finish(o->commands);
 	const bool data = workload_set__stores_data(o->workloads);
-	struct error err = {0};
 	int64_t stopped_ns;
 
 	/* The clients of other machines may still change the state of the system. */
-	if (o->cfg.await_clients &&
-	    o->cfg.await_clients(o->cfg.exchange_arg, o->cfg.cancel, &err)) {
-		journal__end(j, RUN_FAILED, "%s", err.msg);
+	if (!await_machines(o, FINAL_CLIENTS_STOPPED))
 		return false;
-	}
 	stopped_ns = clock__now();
 	if (data && !*o->cfg.cancel) {
 		journal__log(j, journal__now(j), "reading the final data of the servers");
 		workload_set__read_final(o->workloads);
 	}
-	if (o->cfg.e->n_invariants && !*o->cfg.cancel) {
-		journal__log(j, journal__now(j),
-			     "evaluating the invariants until they have settled");
-		probe_set__settle(o->probes, stopped_ns);
-	}
+	if (o->cfg.e->n_invariants && !*o->cfg.cancel && !settle_invariants(o, stopped_ns))
+		return false;
 	return commands || data || o->cfg.e->n_invariants;
 }
 

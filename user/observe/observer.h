@@ -13,6 +13,13 @@
 #include "inject/injector.h"
 #include "record/journal.h"
 
+/* The stages of the final phase, each of which all machines of a run complete before the next. */
+enum final_stage {
+	FINAL_CLIENTS_STOPPED = 1, /* and the commands */
+	FINAL_DATA_READ,
+	FINAL_INVARIANTS_SETTLED,
+};
+
 /* All pointers are borrowed for the lifetime of the observer. */
 struct observer_config {
 	const struct experiment *e;
@@ -28,7 +35,8 @@ struct observer_config {
 	bool (*lock_reads)(void *arg, const _Atomic int *stop);
 	void (*unlock_reads)(void *arg);
 	/* As in struct run_coordinator (run/run.h); may be NULL. */
-	int (*await_clients)(void *arg, const _Atomic int *cancel, struct error *err);
+	int (*await_machines)(void *arg, enum final_stage stage, const _Atomic int *cancel,
+			      struct error *err);
 	void *exchange_arg;	   /* of all four */
 	const _Atomic int *signal; /* nonzero once a signal has asked chaos to stop; may be NULL */
 	const _Atomic int *cancel; /* nonzero once long waits should end */

@@ -383,21 +383,24 @@ static bool is_settling(const struct probe_set *ps, const struct instance_probe 
 	       clock__now() < since_ns + probe_spec__settle_ns(ps->cfg->e, pr->spec);
 }
 
-void probe_set__settle(struct probe_set *ps, int64_t stopped_ns)
+void probe_set__start_settling(struct probe_set *ps, int64_t stopped_ns)
 {
-	const int64_t since_ns = clock__now();
-
 	/* Other probes have done their job, and must not fail while the run waits. */
 	probe_set__stop(ps, false);
 	ps->stopped_ns = stopped_ns;
 	probe_set__update(ps);
+}
+
+void probe_set__await_settled(const struct probe_set *ps)
+{
+	const int64_t since_ns = clock__now();
+
 	/* One that has settled may change again while another waits, so all must have at once. */
 	for (size_t i = 0; i < ps->n_probes;)
 		if (is_settling(ps, ps->probes[i++], since_ns)) {
 			poll(NULL, 0, RESPONSE_POLL_MS);
 			i = 0;
 		}
-	probe_set__stop(ps, false);
 }
 
 /* Sessions are treated specially because their program may be slow to start. */

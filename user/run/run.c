@@ -183,7 +183,7 @@ static int create_injector_and_observer(struct run *run, struct error *err)
 		.exchange_reads = coordinator ? coordinator->exchange_reads : NULL,
 		.lock_reads = coordinator ? coordinator->lock_reads : NULL,
 		.unlock_reads = coordinator ? coordinator->unlock_reads : NULL,
-		.await_clients = coordinator ? coordinator->await_clients : NULL,
+		.await_machines = coordinator ? coordinator->await_machines : NULL,
 		.exchange_arg = coordinator ? coordinator->arg : NULL,
 		.signal = run->opts->stop,
 		.cancel = control__cancel_flag(run->control),

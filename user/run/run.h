@@ -9,6 +9,7 @@
 
 #include "inject/injector.h"
 #include "lib/error.h"
+#include "observe/observer.h"
 #include "run/directory.h"
 #include "run/privileges.h"
 #include "spec/experiment/experiment.h"
@@ -83,10 +84,11 @@ struct run_coordinator {
 	bool (*lock_reads)(void *arg, const _Atomic int *stop);
 	void (*unlock_reads)(void *arg);
 	/*
-	 * Reports that the clients and commands of this machine have stopped, and waits until those of
-	 * all machines have, or *@cancel is nonzero. Fails if the coordinator is gone.
+	 * Reports that this machine has completed @stage, and waits until all machines have, or
+	 * *@cancel is nonzero. Fails if the coordinator is gone.
 	 */
-	int (*await_clients)(void *arg, const _Atomic int *cancel, struct error *err);
+	int (*await_machines)(void *arg, enum final_stage stage, const _Atomic int *cancel,
+			      struct error *err);
 	void *arg;
 };
 

@@ -11,9 +11,9 @@
  *   ping                             pong {monotonic_ns, realtime_ns}
  *   start {...}                      status, log, record {data}
  *                                    recorded {monotonic_ns}  the record has been sent up to then
- *   view {idle, reads, lock, ...}                             also the coordinator's heartbeat
+ *   view {final, reads, lock, ...}                            also the coordinator's heartbeat
  *   moved {endpoints}                addresses {addresses}    when those of a machine change
- *                                    idle                     its clients have stopped
+ *                                    final {stage}            it has completed an enum final_stage
  *                                    lock {ticket}, unlock    around the final read of a queue
  *                                    read {workload, result}  of the final reads
  *                                    output {workload, data}  of a command, before "ended"

@@ -67,7 +67,7 @@ struct machine {
 	int record_fd;
 	bool has_record, complete;
 	int64_t recorded_ns; /* its record has arrived up to this time of our CLOCK_MONOTONIC */
-	bool idle;	     /* its clients and commands have stopped */
+	int64_t final_stage; /* the last enum final_stage that it has completed, or 0 */
 	int64_t ticket, ticket_ns; /* its request for the lock, or 0; and when that arrived */
 
 	struct clock_offset before, after; /* measured before and after the run */
@@ -320,7 +320,8 @@ static void on_ended(struct coordinator *c, struct machine *m, json_t *message)
 
 	m->complete = m->stage == MACHINE_RUNNING;
 	m->stage = MACHINE_ENDED;
-	m->idle = c->views_dirty = true;
+	m->final_stage = FINAL_INVARIANTS_SETTLED;
+	c->views_dirty = true;
 	json_object_set(c->endings, m->name, message);
 	if (status == EXIT_PASS && !early)
 		return;
@@ -364,8 +365,9 @@ static int on_message(struct coordinator *c, struct machine *m, json_t *message,
 		on_read(c, m, message);
 	} else if (message__is(message, "addresses") && m->stage == MACHINE_RUNNING) {
 		on_addresses(c, m, message);
-	} else if (message__is(message, "idle")) {
-		m->idle = c->views_dirty = true;
+	} else if (message__is(message, "final")) {
+		m->final_stage = json__integer(message, "stage", 0);
+		c->views_dirty = true;
 	} else if (message__is(message, "lock") || message__is(message, "unlock")) {
 		m->ticket = json__integer(message, "ticket", 0);
 		m->ticket_ns = clock__now();
@@ -412,12 +414,13 @@ static void serve_machine(struct coordinator *c, struct machine *m)
 
 /* ---- the event loop ---- */
 
-static bool are_all_idle(const struct coordinator *c)
+static int64_t common_final_stage(const struct coordinator *c)
 {
+	int64_t stage = FINAL_INVARIANTS_SETTLED;
+
 	for_each_machine(c, m)
-		if (!m->idle)
-			return false;
-	return true;
+		stage = m->final_stage < stage ? m->final_stage : stage;
+	return stage;
 }
 
 /* The machines get the lock for their final reads in the order of their requests. */
@@ -444,7 +447,7 @@ static json_t *view_of(const struct coordinator *c, const struct machine *m)
 	/* A machine that has not reported yet may be running any action. */
 	if (json_object_size(c->reports) < c->n)
 		json_object_del(view, "actions");
-	json_object_set_new(view, "idle", json_boolean(are_all_idle(c)));
+	json_object_set_new(view, "final", json_integer(common_final_stage(c)));
 	if (m == lock_holder(c))
 		json_object_set_new(view, "lock", json_integer(m->ticket));
 	return view;

@@ -124,15 +124,16 @@ static void unlock_reads(void *arg)
 	channel__flush(p->agent);
 }
 
-static int await_clients(void *arg, const _Atomic int *cancel, struct error *err)
+static int await_machines(void *arg, enum final_stage stage, const _Atomic int *cancel,
+			  struct error *err)
 {
 	struct machine_part *p = arg;
 
-	channel__send(p->agent, "idle", NULL);
+	channel__send(p->agent, "final", json_pack("{s:i}", "stage", stage));
 	for (;;) {
 		const int r = receive_views(p, LEASE_S * NS_PER_S, err);
 
-		if (r || *cancel || json_is_true(json_object_get(p->view, "idle")))
+		if (r || *cancel || json__integer(p->view, "final", 0) >= stage)
 			return r;
 		channel__flush(p->agent);
 		poll(NULL, 0, IDLE_POLL_MS);
@@ -160,7 +161,7 @@ void part__run(const struct experiment *e, const struct run_options *opts, uint6
 							  .exchange_reads = exchange_reads,
 							  .lock_reads = lock_reads,
 							  .unlock_reads = unlock_reads,
-							  .await_clients = await_clients,
+							  .await_machines = await_machines,
 							  .arg = &p};
 	status = run__execute(e, &part_opts, &res, &err);
 	channel__send(p.agent, "ended",
