@@ -1087,7 +1087,7 @@ spec:
       message: "spec.observe.workloads: this `system` does not have this `check`; see `chaos help system`"
     - expression: "variables.t50.all(self, has(self.consumes) ? variables.workloads.exists(w, w.name == self.consumes && w.?check.orValue('') == 'log') : self[?'check'].orValue(dyn('none')) != 'log' || variables.workloads.exists(w, w.?consumes.orValue('') == self.name))"
       message: "spec.observe.workloads: a workload with `check: log` needs another that `consumes` it, and only such a workload can be consumed"
-    - expression: "variables.t50.all(self, variables.workloads.filter(w, w.name == self.consumes).all(w, self.all(k, k in ('name consumes endpoints target clients at timeout ordered ' + variables.consumer_keys[w.system]).split(' '))))"
+    - expression: "variables.t50.all(self, variables.workloads.filter(w, w.name == self.consumes).all(w, self.all(k, k in ('name consumes endpoints target port clients at timeout ordered ' + variables.consumer_keys[w.system]).split(' '))))"
       message: "spec.observe.workloads: a key does not apply to consumers of this system; see `chaos help system`"
     - expression: "variables.t50.all(self, !['group', 'commit_interval'].exists(k, k in self) || (has(self.consumes)))"
       message: "spec.observe.workloads: `group` and `commit_interval` only apply to a workload with `consumes`"

@@ -30,7 +30,7 @@
 #define STORE_CLIENTS 32
 
 /* The keys that all consumers have. */
-#define CONSUMER_KEYS "name consumes endpoints target clients at timeout ordered"
+#define CONSUMER_KEYS "name consumes endpoints target port clients at timeout ordered"
 /* The keys that a system has only if its driver lists them. */
 #define DRIVER_KEYS \
 	"user password database queue_type heartbeat topic partitions replicas topic_config client_config deduplicate acks isolation consistency lock_delay health_checks session_timeout"
@@ -626,7 +626,7 @@ static void check_consumers(struct reader *r, const struct yaml_node *n, struct 
 	if (!w->target && log->target)
 		w->target = xstrdup(log->target);
 	if (!w->target || (log->target && !strcmp(w->target, log->target)))
-		w->port = log->port;
+		w->port = w->port ?: log->port;
 	if (!yaml__get(n, "timeout"))
 		w->timeout_ns = log->timeout_ns;
 	if (!yaml__get(n, "ordered"))

@@ -89,6 +89,14 @@ bool nats__suits_check(const struct store_spec *spec, const char *stream, struct
 	const char *key;
 	json_t *value;
 
+	for (size_t i = 0; spec->topic->replicas && i < spec->topic->n_config; i++)
+		if (!strcmp(spec->topic->config[i].name, "num_replicas")) {
+			response__error(
+				resp, OUTCOME_FAIL,
+				"`replicas` sets num_replicas; remove that key from `topic_config`");
+			resp->non_retryable = true;
+			return false;
+		}
 	if (json_object_get(given, "subjects") &&
 	    !captures_all(json_object_get(given, "subjects"), stream)) {
 		response__error(resp, OUTCOME_FAIL,

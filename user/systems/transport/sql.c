@@ -111,16 +111,17 @@ void sql__statement(enum sql_dialect dialect, const char *workload, const struct
 
 void sql__add_row(const char *text, struct sql_result *res, struct response *resp)
 {
+	const bool minus = res->is_signed && text && *text == '-';
 	int64_t v;
 
 	if (res->rows && res->rows->n > ROWS_MAX_BYTES)
 		return response__errno(resp, -EMSGSIZE, true);
 	if (res->rows)
 		text__add(res->rows, "%s\n", text ?: "");
-	if (!text || !value__parse(text, strlen(text), &v))
+	if (!text || !value__parse(text + minus, strlen(text + minus), &v))
 		return;
 	resp->found = true;
-	resp->value = v;
+	resp->value = minus ? -v : v;
 	if (res->all && values__add(res->all, v))
 		response__errno(resp, -EMSGSIZE, true);
 }
@@ -399,7 +400,7 @@ static void delete_first(struct sql_store *s, const char *select, struct sql_res
 void sql__execute(void *store, const struct request *rq, struct response *resp)
 {
 	struct sql_store *s = store;
-	struct sql_result res = {0};
+	struct sql_result res = {.is_signed = rq->object == OBJECT_BANK};
 	char sql[SQL_TEXT];
 
 	if (rq->action == ACTION_TRANSFER)
