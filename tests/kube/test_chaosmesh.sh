@@ -95,6 +95,30 @@ row "some HTTP requests are aborted" HTTPChaos "target: Request, port: 8080, pat
 row "DNS lookups of matching names fail" DNSChaos "action: error, patterns: ['kubernetes.*'], mode: all, $web" \
 	'[ "$(dns_rcode kubernetes.default.svc.cluster.local)" = SERVFAIL ] && [ "$(dns_rcode db.example.org)" != SERVFAIL ]'
 
+pod live n1 app=live | sed '$a\      livenessProbe: {httpGet: {port: 8080, path: /bin/sh}, periodSeconds: 1, failureThreshold: 2}\
+      readinessProbe: {tcpSocket: {port: 8080}, periodSeconds: 1, failureThreshold: 1}' | kn apply -f - >/dev/null
+pods_run live
+live_status()
+{
+	kn get pod live -o jsonpath="{.status.containerStatuses[0].$1}"
+}
+is_paused_again()
+{
+	local p
+
+	[ "$(live_status restartCount)" -gt 0 ] && [ "$(live_status started)" = true ] || return
+	for p in $(procs_of "$(kn get pod live -o jsonpath='{.metadata.uid}')"); do
+		! grep -q '(httpd) t' "/proc/$p/stat" || return 0
+	done
+	return 1
+}
+is "a pod with a liveness probe is stable" 0 "$(sleep 4; live_status restartCount)"
+apply PodChaos "action: pod-failure, mode: all, selector: {labelSelectors: {app: live}}"
+check "pod-failure: a container that the kubelet has restarted is paused again" wait_until 60 is_paused_again
+is "and is not Ready" false "$(live_status ready)"
+kn delete podchaos row >/dev/null
+kn delete pod live --wait=false >/dev/null
+
 # One-shot actions.
 restarts()
 {

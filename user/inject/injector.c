@@ -301,8 +301,9 @@ int64_t injector__next_tick(const struct injector *inj, int64_t now)
 	return timeline__next(inj->timeline, now);
 }
 
-void injector__scan_dnat(struct injector *inj)
+void injector__follow_changes(struct injector *inj)
 {
+	timeline__follow_pods(inj->timeline);
 	if (dnat__scan(&inj->ctx.plan->dp, &inj->next_dnat_scan_ns))
 		inject_context__resync(&inj->ctx, true);
 }

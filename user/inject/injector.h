@@ -129,8 +129,8 @@ void injector__set_view(struct injector *inj, const json_t *view);
 void injector__tick(struct injector *inj, int64_t now);
 /* The run time at which injector__tick() is due, or INT64_MAX. */
 int64_t injector__next_tick(const struct injector *inj, int64_t now);
-/* Scans for DNAT translations if that is due (dnat.h). Call it several times a second. */
-void injector__scan_dnat(struct injector *inj);
+/* Follows new containers and DNAT translations (dnat.h). Call it several times a second. */
+void injector__follow_changes(struct injector *inj);
 
 /* ---- queries; JSON results are new references ---- */
 

@@ -545,7 +545,7 @@ static void tick(struct run *run, int64_t now)
 		lab_events__rotate_logs(run->lab, run->journal);
 	}
 	log_collector__check_access(run->logs, members_file(run));
-	injector__scan_dnat(run->injector);
+	injector__follow_changes(run->injector);
 	if (ui->tick) {
 		json_auto_t *status = run_status__json(run->status, now);
 

@@ -14,11 +14,13 @@
 struct process_fault_state {
 	const struct fault *f;
 	bool active;
-	bool failed;		     /* processes outside the lab could not be paused or killed */
-	int64_t start_ns;	     /* run time */
-	struct ptrace_stop *stopped; /* paused processes outside the lab, or NULL */
-	uint64_t syncs;		     /* calls that it failed or delayed in earlier occurrences */
-	uint64_t syncs_at_start;     /* count_syncs() at the start of this occurrence */
+	bool failed;		    /* processes outside the lab could not be paused or killed */
+	int64_t start_ns;	    /* run time */
+	struct ptrace_stop **stops; /* of the paused processes outside the lab */
+	size_t n_stops;
+	json_t *containers;	 /* the IDs of those of its pods that a pause has seen, as keys */
+	uint64_t syncs;		 /* calls that it failed or delayed in earlier occurrences */
+	uint64_t syncs_at_start; /* count_syncs() at the start of this occurrence */
 };
 
 struct process_faults {
@@ -30,10 +32,11 @@ struct process_faults {
 struct process_list {
 	pid_t *v;
 	size_t n;
-	int n_pods;	    /* pods that the agent deletes */
-	int error;	    /* of a process that could not be killed */
-	const char *missed; /* an endpoint that has no process, or NULL */
-	bool spares_ssh;    /* such a process may carry a control connection, as on a jump host */
+	int n_pods;	     /* pods that the agent deletes */
+	int error;	     /* of a process that could not be killed */
+	const char *missed;  /* an endpoint that has no process, or NULL */
+	const json_t *known; /* IDs of containers to leave out, as keys, or NULL */
+	bool spares_ssh;     /* such a process may carry a control connection, as on a jump host */
 };
 
 static bool has_type(const struct fault *f, enum process_fault_type type)
@@ -94,7 +97,8 @@ static void add_matches(const struct snapshot *s, const struct selection_member 
 
 /* Returns true if @c is a container of @pod that both @f and the selector @t select. */
 static bool selects_container(const struct member_pod *pod, const struct discover_container *c,
-			      const struct fault *f, const struct selector_query *t)
+			      const struct fault *f, const struct selector_query *t,
+			      const json_t *known)
 {
 	const json_t *id;
 	const char *name;
@@ -102,7 +106,8 @@ static bool selects_container(const struct member_pod *pod, const struct discove
 	json_object_foreach((json_t *)pod->containers, name, id)
 		if (json_is_string(id) && c &&
 		    !strncmp(c->id, json_string_value(id), json_string_length(id)))
-			return (!f->process.container || !strcmp(f->process.container, name)) &&
+			return !json_object_get(known, json_string_value(id)) &&
+			       (!f->process.container || !strcmp(f->process.container, name)) &&
 			       (!t->container || !strcmp(t->container, name));
 	return false;
 }
@@ -117,7 +122,7 @@ static void add_pod(const struct snapshot *s, const struct member_pod *pod, cons
 
 		if (in != DISCOVER_NONE && !strcmp(s->pods[in].uid, pod->uid) &&
 		    (!t->comm || !strcmp(p->comm, t->comm)) &&
-		    selects_container(pod, process__container(s, p), f, t))
+		    selects_container(pod, process__container(s, p), f, t, ret->known))
 			add_process(s, p, f, ret);
 	}
 }
@@ -182,6 +187,64 @@ static int find_outside_lab(struct process_faults *pf, const struct fault *f,
 			ret->missed = sel->e->endpoints[x->endpoint].name;
 	}
 	return 0;
+}
+
+/* Returns the IDs of the containers that the pods of @f have on this node, as keys. */
+static json_t *list_containers(const struct process_faults *pf, const struct fault *f)
+{
+	const struct selection *sel = pf->ctx->plan->selection;
+	json_t *ids = json_object(), *id;
+	const char *name;
+
+	for (size_t i = 0; selection__lists_pods(sel) && i < sel->members->n_pods; i++) {
+		const struct member_pod *pod = &sel->members->pods[i];
+
+		if (!pod->here || !names__contain(f->to.names, f->to.n,
+						  pf->ctx->e->endpoints[pod->endpoint].name))
+			continue;
+		json_object_foreach((json_t *)pod->containers, name, id)
+			if (json_is_string(id))
+				json_object_set_new(ids, json_string_value(id), json_true());
+	}
+	return ids;
+}
+
+/* Returns how many of the processes @v were paused, or -errno if none was. */
+static int pause_processes(struct process_fault_state *fs, const struct process_list *v)
+{
+	struct ptrace_stop *stop;
+	const int n = ptrace_stop__begin(v->v, v->n, &stop);
+
+	if (n > 0)
+		*ARRAY_ADD(fs->stops, fs->n_stops) = stop;
+	return n;
+}
+
+static void pause_new_containers(struct process_faults *pf, struct process_fault_state *fs)
+{
+	struct process_list found = {.known = fs->containers};
+	json_auto_t *all = list_containers(pf, fs->f);
+	int r;
+
+	json_object_update(all, fs->containers);
+	if (json_object_size(all) == json_object_size(fs->containers))
+		return;
+	r = find_outside_lab(pf, fs->f, &found);
+	if (!r && found.n)
+		r = pause_processes(fs, &found);
+	free(found.v);
+	json_object_update(fs->containers, all);
+	if (r < 0 && r != -ESRCH)
+		journal__impair_now(pf->ctx->journal, IMPAIRMENT_FAULT_FAILED, fs->f->name,
+				    "%s: a new container was not paused: %s", fs->f->name,
+				    strerror(-r));
+}
+
+void process_faults__follow_pods(struct process_faults *pf)
+{
+	for (struct process_fault_state *fs = pf->faults; fs->f; fs++)
+		if (fs->containers)
+			pause_new_containers(pf, fs);
 }
 
 /* Returns true if @f selects pods of a cluster, and no node has one. */
@@ -320,11 +383,11 @@ unsigned int process_faults__begin(struct process_faults *pf, size_t fault, int6
 		return pf->ctx->hooks.start_commands(pf->ctx->hooks.arg, f);
 	fs->syncs_at_start = count_syncs(pf, f);
 	n = for_each_node(pf, fs, apply_to_node);
+	if (has_type(f, FAULT_PAUSE) && selection__lists_pods(pf->ctx->plan->selection))
+		fs->containers = list_containers(pf, f);
 	r = find_outside_lab(pf, f, &outside);
 	if (!r && outside.n)
-		r = has_type(f, FAULT_PAUSE)
-			    ? ptrace_stop__begin(outside.v, outside.n, &fs->stopped)
-			    : (int)outside.n;
+		r = has_type(f, FAULT_PAUSE) ? pause_processes(fs, &outside) : (int)outside.n;
 	for (size_t i = 0; i < outside.n && has_type(f, FAULT_KILL); i++)
 		server_exits__attribute(pf->ctx->exits, outside.v[i], f->name);
 	free(outside.v);
@@ -475,8 +538,10 @@ void process_faults__end(struct process_faults *pf, size_t fault)
 		pf->ctx->hooks.finish_commands(pf->ctx->hooks.arg, fs->f);
 		return;
 	}
-	ptrace_stop__end(fs->stopped);
-	fs->stopped = NULL;
+	while (fs->n_stops)
+		ptrace_stop__end(fs->stops[--fs->n_stops]);
+	free(TAKE_PTR(fs->stops));
+	json_decref(TAKE_PTR(fs->containers));
 	for_each_node(pf, fs, revert_on_node);
 	fs->syncs += count_syncs(pf, fs->f) - fs->syncs_at_start;
 	/*

@@ -89,6 +89,11 @@ const struct fault_state *timeline__faults(const struct timeline *tl)
 	return tl->faults;
 }
 
+void timeline__follow_pods(struct timeline *tl)
+{
+	process_faults__follow_pods(tl->processes);
+}
+
 json_t *timeline__pods_to_delete(const struct timeline *tl)
 {
 	return process_faults__pods_to_delete(tl->processes);

@@ -68,7 +68,11 @@ static int copy_string(const json_t *meta, const char *key, char **ret, struct e
 
 bool object__faults_node_traffic(const json_t *obj)
 {
-	return !strcmp(kube__annotation(obj, NODE_TRAFFIC) ?: "", "fault");
+	/* A failed pod must fail the kubelet's probes, or it would stay in its Service. */
+	return kube__annotation(obj, NODE_TRAFFIC)
+		       ? !strcmp(kube__annotation(obj, NODE_TRAFFIC), "fault")
+		       : !strcmp(json__text(json_object_get(obj, "spec"), "action", ""),
+				 "pod-failure");
 }
 
 static int read_metadata(const json_t *obj, struct cluster_object *o, struct error *err)

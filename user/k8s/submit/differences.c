@@ -26,7 +26,7 @@ static void add_differences(json_t *set, const char *kind, const json_t *spec)
 
 	if (!strcmp(action, "pod-failure"))
 		add(set,
-		    "pod-failure pauses the processes and refuses connections; it does not restart the containers");
+		    "pod-failure pauses the processes and refuses connections; only the kubelet restarts the containers, if a liveness probe fails");
 	if (!strcmp(kind, "DNSChaos") && !strcmp(action, "random"))
 		add(set, "the action random always responds with 192.0.2.1");
 	if (!strcmp(action, "bandwidth") &&
