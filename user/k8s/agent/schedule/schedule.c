@@ -25,6 +25,9 @@
 #include <inttypes.h>
 #include <string.h>
 
+/* With this many unfinished objects in a namespace, its schedules no longer overlap themselves. */
+enum { UNFINISHED_MAX = 32 };
+
 struct agent_schedule {
 	struct schedules *all;
 	struct agent_schedule *next;
@@ -197,6 +200,7 @@ struct owned_objects {
 	json_t *oldest;	       /* the oldest finished object */
 	bool paused;	       /* the schedule is, and so its objects should be */
 	const json_t *differs; /* an active object whose status says otherwise */
+	size_t in_namespace, unfinished_in_namespace; /* whoever owns them */
 };
 
 /* Anyone can name any UID as an owner, so as in Kubernetes it counts only in the same namespace. */
@@ -226,17 +230,22 @@ static void count_owned(void *arg, const json_t *obj, const json_t *live)
 {
 	const char *name = kube__meta(obj, "name"), *dash = name ? strrchr(name, '-') : NULL,
 		   *phase = json_string_value(kube__status(obj, "phase"));
+	const bool finished = status__is_final(phase) || (phase && !strcmp(phase, "Refused"));
 	struct owned_objects *m = arg;
 	int64_t at_s;
 
 	(void)live;
+	if (!strcmp(kube__meta(obj, "namespace") ?: "", m->ns)) {
+		m->in_namespace++;
+		m->unfinished_in_namespace += !finished;
+	}
 	if (!dash || !owned_by(obj, m->ns, m->uid))
 		return;
 	at_s = strtoll(dash + 1, NULL, 10);
 	/* Anyone can create an object with this owner, and no agent names one after the future. */
 	if (at_s > m->last_s && at_s < m->real_ns / NS_PER_S + CLOCK_AHEAD_MAX_S)
 		m->last_s = at_s;
-	if (!status__is_final(phase) && !(phase && !strcmp(phase, "Refused"))) {
+	if (!finished) {
 		m->active++;
 		m->blocking += !has_killed(obj, m->real_ns);
 		if (json_is_true(kube__status(obj, "schedulePaused")) != m->paused)
@@ -548,6 +557,11 @@ static bool must_defer(const struct agent_schedule *x, const struct owned_object
 	/* A deferred object may be created just before the next time, and not be in the cache yet. */
 	const bool unseen = m->last_s < x->creating_s && now_ns(x->all) < x->created_ns + NS_PER_S;
 
+	/* An object over the limit would be ignored, and so never be counted or deleted. */
+	if (m->in_namespace + RETAIN_SCHEDULES_MAX >= RETAIN_RUNS_MAX)
+		return true;
+	if (m->unfinished_in_namespace >= UNFINISHED_MAX)
+		return m->active || unseen;
 	return (m->blocking || unseen) &&
 	       strcmp(json__text(spec, "concurrencyPolicy", ""), "Allow") != 0;
 }

@@ -265,6 +265,20 @@ static void policy_allow_permits_concurrent_runs(void **state)
 	assert_non_null(strstr(w->requests, "POST"));
 }
 
+static void objects_that_never_start_do_not_pile_up(void **state)
+{
+	struct world *w = *state;
+
+	for (int i = 0; i < 32; i++)
+		put_created(w, DAY + 20 - i, "Pending");
+	put(w, schedule("'concurrencyPolicy':'Allow',"));
+	advance(w, 40);
+	assert_null(strstr(w->requests, "POST"));
+	put_created(w, DAY + 20, "Finished");
+	advance(w, 1);
+	assert_non_null(strstr(w->requests, "POST"));
+}
+
 static void a_time_that_is_too_long_ago_is_missed(void **state)
 {
 	struct world *w = *state;
@@ -515,6 +529,7 @@ UNIT_TESTS(TEST(a_task_needs_a_policy_that_is_older_than_the_schedule),
 	   TEST(the_last_time_is_found_however_long_ago), TEST(one_object_is_created_at_each_time),
 	   TEST(a_time_is_deferred_while_a_run_is_active), TEST(a_kill_does_not_defer_the_next),
 	   TEST(a_skipped_time_is_reported), TEST(policy_allow_permits_concurrent_runs),
+	   TEST(objects_that_never_start_do_not_pile_up),
 	   TEST(a_time_that_is_too_long_ago_is_missed),
 	   TEST(an_adopted_schedule_waits_for_its_next_time),
 	   TEST(a_schedule_that_chaos_mesh_stored_is_ignored),
