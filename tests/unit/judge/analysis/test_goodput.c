@@ -463,9 +463,37 @@ static void latencies_are_order_statistics(void **state)
 	assert_number(s, "latency.intended_ms.max", 1005);
 }
 
+/* An action at the start leaves no baseline. After the second one, writes stall for 6 s. */
+static void an_early_action_does_not_hide_a_stall(void **state)
+{
+#define ACTION(name, ms)                                                                    \
+	"{\"name\":\"" name "\",\"parts\":[\"command\"],\"windows\":[[" ms ",22000" MS_JSON \
+	"]],\"edges\":[],\"sides\":[],\"processes_of\":[\"n1\"]}"
+	_cleanup_json_ json_t *s = NULL;
+	struct ev_record e;
+
+	(void)state;
+	ev__run(&e,
+		(struct ev_run){
+			.faults = ACTION("load", "0") "," ACTION("block", "6000" MS_JSON),
+			.resources = "",
+			.workloads =
+				"{\"name\":\"set\",\"system\":\"redis\",\"check\":\"set\",\"nodes\":[\"n1\"],\"rate_per_s\":10,\"timeout_ns\":8000" MS_JSON
+				"}"});
+	ev__armed(&e, "load", 0);
+	ev__cleared(&e, "load", 50, 1);
+	ev__armed(&e, "block", 6000);
+	ev__cleared(&e, "block", 6050, 1);
+	for (int64_t ms = 0; ms < 22000; ms += 100)
+		ev__add(&e, "n1", ms, ms, ms > 6000 && ms < 12000 ? 12000 : ms + 1, "ok");
+	s = ev__complete(&e, 22000);
+	assert_true(json_number_value(at(s, "recovery.time_s")) > 5);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(an_early_action_does_not_hide_a_stall),
 		cmocka_unit_test(recovery),
 		cmocka_unit_test(a_later_fault_excuses_only_the_last_writes),
 		cmocka_unit_test(names_the_fault_that_ended_the_service),

@@ -421,8 +421,7 @@ static int64_t baseline_end(const struct history *h, const struct timing *t,
 
 	if (!t->faults.n)
 		return t->end_ns;
-	for (const struct history_fault *f = h->faults; w->closed && f < h->faults + h->n_faults;
-	     f++)
+	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++)
 		if (f->actual.n && f->actual.v[0].start_ns > from_ns &&
 		    f->actual.v[0].start_ns < next_ns)
 			next_ns = f->actual.v[0].start_ns;
