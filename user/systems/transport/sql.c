@@ -306,6 +306,7 @@ static bool try_transfer(struct sql_store *s, const char *name, const struct req
 	int64_t balances[2];
 	bool missing = false;
 
+	res->is_signed = true;
 	step(s, res, resp, "START TRANSACTION");
 	s->in_transaction = true;
 	for (size_t i = 0; i < 2; i++) {

@@ -17,7 +17,7 @@
 struct sql_result {
 	bool no_table;	      /* a table does not exist, so the statement certainly did nothing */
 	bool aborted;	      /* by a deadlock or a serialization failure */
-	bool is_signed;	      /* a value may be negative, as the total of a broken bank */
+	bool is_signed;	      /* a value may be negative, as in a broken bank */
 	int64_t changed;      /* number of changed rows */
 	unsigned int columns; /* of its rows */
 	struct values *all;   /* collects the values of all rows; NULL = not needed */
