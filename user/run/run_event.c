@@ -112,6 +112,8 @@ static json_t *fault_json(const struct plan *plan, const struct dataplane *dp, s
 		json_object_set_new(o, "by_role", json_true());
 	if (fault__is_process(f))
 		json_object_set_new(o, "processes_of", names_json(f->to.names, f->to.n));
+	if (fault__is_process(f) && (f->process.name || f->process.container))
+		fields__string(o, "process", f->process.name ?: f->process.container);
 	return o;
 }
 

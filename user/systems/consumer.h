@@ -33,7 +33,8 @@ struct log_message {
 /* What one poll has returned. The driver may commit or acknowledge it from the next poll on. */
 struct poll_result {
 	bool assigned; /* the group has assigned partitions to the consumer, before the messages */
-	bool drained;  /* the server says that all messages were delivered and acknowledged */
+	bool reset; /* the client library has gone back to an earlier offset, before the messages */
+	bool drained; /* the server says that all messages were delivered and acknowledged */
 	struct log_message messages[POLL_MESSAGES]; /* without those that no workload wrote */
 	size_t n;
 };

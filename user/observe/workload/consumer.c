@@ -83,6 +83,8 @@ static void record_poll(const struct consumer_thread *t, struct load_subscriptio
 
 	if (polled->assigned)
 		record(t, "assigned", now, json_object());
+	if (polled->reset)
+		record(t, "reset", now, json_object());
 	for (const struct log_message *m = polled->messages; m < polled->messages + polled->n;
 	     m++) {
 		json_t *o;

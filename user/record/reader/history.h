@@ -121,8 +121,10 @@ struct history_fault {
 	struct history_nodes *sides; /* of a partition */
 	size_t n_sides;
 	struct history_nodes processes_of; /* nodes whose processes the fault affects */
-	const char *waits_for;		   /* description of the event that triggers it, or NULL */
-	const char *match;		   /* description of the packets that it affects, or NULL */
+	const char
+		*process; /* the only processes or container of theirs that it affects, or NULL */
+	const char *waits_for;	/* description of the event that triggers it, or NULL */
+	const char *match;	/* description of the packets that it affects, or NULL */
 	const char *written_as; /* the fault in the experiment file that it is part of, or NULL */
 	struct windows actual;	/* as recorded; the last one may end with the record */
 	struct windows certain; /* the parts of @actual in which all hosts had it armed */
@@ -346,6 +348,7 @@ enum consumer_event {
 	CONSUMER_RECEIVED,
 	CONSUMER_FAILED,
 	CONSUMER_STOPPED,
+	CONSUMER_RESET,
 };
 
 /* Sorted by time. */

@@ -282,6 +282,7 @@ static void parse_fault_plan(struct event_parser *ep, struct history *h, const j
 	f->partition = event__bool(ep, o, "total_loss");
 	f->filtered = event__bool(ep, o, "filtered");
 	f->match = event__string(ep, o, "match");
+	f->process = event__string(ep, o, "process");
 	f->written_as = event__string(ep, o, "written_as");
 	parse_node_list(ep, event__json(ep, o, "processes_of"), &f->processes_of);
 	for (size_t p = 0; p < f->types.n && !ep->err->code; p++) {

@@ -21,7 +21,8 @@ struct kafka_consumer {
 	char topic[KAFKA_TOPIC_SIZE];
 	rd_kafka_t *rk; /* NULL = none */
 	bool subscribed;
-	bool skipped[PARTITIONS_MAX]; /* the messages from before the run */
+	bool skipped[PARTITIONS_MAX];	      /* the messages from before the run */
+	int64_t next_offsets[PARTITIONS_MAX]; /* after the last messages of this assignment */
 	/* The callbacks set these during a poll. */
 	bool assigned;
 	char why[KAFKA_MESSAGE_SIZE];
@@ -43,6 +44,7 @@ static void on_rebalance(rd_kafka_t *rk, rd_kafka_resp_err_t event,
 
 	rd.rd_kafka_assign(rk, assigns ? partitions : NULL);
 	c->assigned |= assigns;
+	memset(c->next_offsets, 0, sizeof(c->next_offsets));
 }
 
 static int configure(struct kafka_consumer *c, rd_kafka_conf_t *conf)
@@ -162,6 +164,9 @@ static void poll_message(struct kafka_consumer *c, struct poll_result *ret)
 	} else if (m->partition >= 0 && m->partition < PARTITIONS_MAX && m->offset >= 0 &&
 		   m->offset <= VALUE_MAX) {
 		ret->n = kafka__value(&c->store.spec, m, &to->value);
+		/* The client chooses the offsets, and starts over if a broker rejects one. */
+		ret->reset = m->offset < c->next_offsets[m->partition];
+		c->next_offsets[m->partition] = m->offset + 1;
 		skip_old_messages(c, m);
 	}
 	rd.rd_kafka_message_destroy(m);

@@ -360,6 +360,22 @@ static void duplicates_after_a_rebalance_are_reported(void **state)
 	}
 }
 
+static void duplicates_after_a_reset_are_in_order(void **state)
+{
+	_cleanup_json_ json_t *s = NULL;
+	struct ev_record e;
+
+	(void)state;
+	start(&e, GROUP, NULL);
+	receive(&e, 0, 1, 9, 0);
+	event(&e, 0, 15000, "reset", "");
+	receive(&e, 0, 1, MESSAGES, 15000);
+	s = finish(&e, "[1,59]", false);
+	assert_number(s, "consumers.0.duplicates", 9);
+	assert_number(s, "consumers.0.rebalances", 0);
+	assert_string_at(s, "verdict", "pass");
+}
+
 /* Message 60 is acknowledged before message 59 is sent, and arrives after it. */
 static void a_retried_message_may_come_late(void **state)
 {
@@ -464,6 +480,7 @@ int main(void)
 		cmocka_unit_test(a_skipped_message_fails_the_run),
 		cmocka_unit_test(hidden_messages_wait),
 		cmocka_unit_test(duplicates_after_a_rebalance_are_reported),
+		cmocka_unit_test(duplicates_after_a_reset_are_in_order),
 		cmocka_unit_test(a_retried_message_may_come_late),
 		cmocka_unit_test(each_subscription_needs_all_messages),
 		cmocka_unit_test(a_consumed_message_must_stay),

@@ -290,6 +290,16 @@ static void a_frozen_server_claims_nothing(void **state)
 	}
 }
 
+static void refused_probe(struct ev_record *e, int ms)
+{
+	ev__line(e,
+		 "{\"t_ns\":%d" MS_JSON ",\"type\":\"role\",\"resource\":\"db\","
+		 "\"node\":\"n1\",\"send_ns\":%d" MS_JSON ",\"recv_ns\":%d" MS_JSON
+		 ",\"role\":\"error\",\"claim\":false,\"cause\":\"connection\","
+		 "\"error\":\"Connection refused\"}",
+		 ms + 1, ms, ms + 1);
+}
+
 /* n1 is the leader before and after 0.8 s without a valid sample, in which n2 is. */
 static void a_claim_does_not_span_a_short_death(void **state)
 {
@@ -301,18 +311,75 @@ static void a_claim_does_not_span_a_short_death(void **state)
 		ev__run(&e, (struct ev_run){.faults = "", .workloads = ""});
 		ev__roles(&e, "n1", 0, 1000, 1, -1);
 		for (int ms = 1000; refused && ms < 1800; ms += 20)
-			ev__line(&e,
-				 "{\"t_ns\":%d" MS_JSON ",\"type\":\"role\",\"resource\":\"db\","
-				 "\"node\":\"n1\",\"send_ns\":%d" MS_JSON ",\"recv_ns\":%d" MS_JSON
-				 ",\"role\":\"error\",\"claim\":false,\"cause\":\"connection\","
-				 "\"error\":\"Connection refused\"}",
-				 ms + 1, ms, ms + 1);
+			refused_probe(&e, ms);
 		ev__roles(&e, "n1", 1800, 3000, 1, -1);
 		ev__roles(&e, "n2", 0, 1200, 0, -1);
 		ev__roles(&e, "n2", 1200, 1600, 1, -1);
 		ev__roles(&e, "n2", 1600, 3000, 0, -1);
 		s = ev__complete(&e, 3000);
 		assert_string_at(s, "split_brain.level", refused ? "L0" : "L1");
+	}
+}
+
+/* The probe of a described system may query another program than the server, and no client does. */
+static void a_killed_leader_steps_down_at_once(void **state)
+{
+	(void)state;
+	for (int whole = 0; whole < 2; whole++) {
+		_cleanup_free_ char *kill = xasprintf(
+			"{\"name\":\"k\",\"parts\":[\"kill\"],\"windows\":[[1000" MS_JSON
+			",4000" MS_JSON "]],\"edges\":[],\"sides\":[],\"processes_of\":[\"n1\"]%s}",
+			whole ? "" : ",\"process\":\"agent\"");
+		_cleanup_json_ json_t *s = NULL;
+		struct ev_record e;
+
+		ev__run(&e,
+			(struct ev_run){
+				.faults = kill,
+				.workloads = "",
+				.resources =
+					"{\"resource\":\"db\",\"system\":\"own\",\"nodes\":[\"n1\",\"n2\"],\"every_ns\":20" MS_JSON
+					"}",
+				.expect = "\"availability.t_stepdown <= 1s\""});
+		ev__roles(&e, "n1", 0, 1000, 1, -1);
+		ev__armed(&e, "k", 1000);
+		for (int ms = 1000; ms < 4000; ms += 20)
+			refused_probe(&e, ms);
+		ev__cleared(&e, "k", 4000, 1);
+		ev__roles(&e, "n1", 4000, 6000, 0, -1);
+		ev__roles(&e, "n2", 0, 1200, 0, -1);
+		ev__roles(&e, "n2", 1200, 6000, 1, -1);
+		s = ev__complete(&e, 6000);
+		assert_string_at(s, "verdict", whole ? "pass" : "unknown");
+	}
+}
+
+#define WRITER(node) \
+	"{\"name\":\"set\",\"system\":\"etcd\",\"check\":\"set\",\"nodes\":[\"" node "\"]}"
+
+/* n1 returns from a crash in its old epoch, beside n2 in a newer one. Clients write to only one. */
+static void a_returning_leader_is_the_older_one(void **state)
+{
+	(void)state;
+	for (int old = 0; old < 2; old++) {
+		_cleanup_json_ json_t *s = NULL;
+		struct ev_record e;
+
+		ev__run(&e, (struct ev_run){.faults = "",
+					    .workloads = old ? WRITER("n1") : WRITER("n2"),
+					    .more = ",\"allow\":[\"availability\",\"recovery\"]"});
+		ev__roles(&e, "n1", 0, 1000, 1, 5);
+		for (int ms = 1000; ms < 3000; ms += 20)
+			refused_probe(&e, ms);
+		ev__roles(&e, "n1", 3000, 6000, 1, 5);
+		ev__roles(&e, "n2", 0, 1200, 0, 5);
+		ev__roles(&e, "n2", 1200, 6000, 1, 6);
+		for (int k = 0; k < 29; k++)
+			ev__add(&e, old ? "n1" : "n2", k, 3100 + 100 * k, 3101 + 100 * k, "ok");
+		ev__phase(&e, 6000, "final");
+		ev__final(&e, old ? "n1" : "n2", 1, 6100, true, "[0,28]");
+		s = ev__complete(&e, 6200);
+		assert_int_equal(ev__has_finding(s, "no client wrote to"), old);
 	}
 }
 
@@ -777,6 +844,8 @@ int main(void)
 		cmocka_unit_test(a_split_brain_ends_with_the_run),
 		cmocka_unit_test(a_short_gap_is_a_bound),
 		cmocka_unit_test(a_frozen_server_claims_nothing),
+		cmocka_unit_test(a_killed_leader_steps_down_at_once),
+		cmocka_unit_test(a_returning_leader_is_the_older_one),
 		cmocka_unit_test(a_claim_does_not_span_a_short_death),
 		cmocka_unit_test(a_dead_node_stays_unresponsive),
 		cmocka_unit_test(a_follower_of_one_epoch_did_not_lead),

@@ -94,7 +94,7 @@ bool roles__during(const struct history *h, size_t r, int node, const struct his
  * A server that is paused or dead is unresponsive, and nobody can observe it acting as a leader.
  * This requires that all probes failed with a timeout or a connection error, and that no client got
  * a response. Some probes query a program other than the server, or an unknown one; in that case
- * clients must also have tried and failed.
+ * clients must also have tried and failed, or a fault must have killed the whole node.
  */
 
 /* The longest time that a client waits before it abandons an attempt. */
@@ -103,6 +103,24 @@ bool roles__during(const struct history *h, size_t r, int node, const struct his
 static bool got_no_response(const struct history_role *s)
 {
 	return cause__is_no_response(s->cause);
+}
+
+/* Returns a fault that ended processes of @node during @w, preferably all; or NULL. */
+static const struct history_fault *find_kill(const struct history *h, int node, struct window w)
+{
+	const struct history_fault *found = NULL;
+
+	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++) {
+		if (!f->types.n || !system__has("kill restart", f->types.v[0]) ||
+		    !windows__overlap(&f->actual, w))
+			continue;
+		for (size_t i = 0; i < f->processes_of.n; i++)
+			if ((f->processes_of.v[i] == node ||
+			     f->processes_of.v[i] == h->endpoint_of[node]) &&
+			    (!found || found->process))
+				found = f;
+	}
+	return found;
 }
 
 /*
@@ -114,7 +132,8 @@ static bool clients_agree(const struct history *h, size_t resource, int node, st
 			  int64_t *since_ns)
 {
 	const struct system *system = system__find(h->resources[resource].system);
-	bool tried = system && system->role.queries_server;
+	const struct history_fault *kill = find_kill(h, node, w);
+	bool tried = (system && system->role.queries_server) || (kill && !kill->process);
 
 	for (size_t i = LOWER_BOUND(h->n_ops, k, history__op(h, k).return_ns < w.start_ns);
 	     i < h->n_ops; i++) {
@@ -360,19 +379,6 @@ static bool follows_closely(const struct claims *c, const struct history_role *l
 	       (s == last + 1 || ns <= GAP_TOLERATED_NS);
 }
 
-static bool has_process_fault(const struct history *h, int node, int64_t t_ns)
-{
-	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++) {
-		if (f->command || !windows__overlap(&f->actual, (struct window){t_ns, t_ns + 1}))
-			continue;
-		for (size_t i = 0; i < f->processes_of.n; i++)
-			if (f->processes_of.v[i] == node ||
-			    f->processes_of.v[i] == h->endpoint_of[node])
-				return true;
-	}
-	return false;
-}
-
 /*
  * Returns whether the server was down between the valid samples @last and @s, however briefly. A
  * single connection error may also mean that it has closed an idle connection.
@@ -384,7 +390,7 @@ static bool was_down(const struct history *h, const struct history_role *last,
 
 	for (const struct history_role *x = last + 1; x < s; x++)
 		if (x->cause == CAUSE_CONNECTION &&
-		    (n++ || has_process_fault(h, x->node, x->recv_ns)))
+		    (n++ || find_kill(h, x->node, (struct window){x->send_ns, x->recv_ns + 1})))
 			return true;
 	return false;
 }

@@ -335,6 +335,13 @@ static void longest_time__add(struct longest_time *x, const struct disruption *d
 		x->certain_ns = max_ns(x->certain_ns, ns);
 }
 
+/* Returns whether @x ended at some time in a sampling gap. */
+static bool ends_unobserved(const struct claims *c, const struct claim *x)
+{
+	x = last_part(c, x);
+	return x->end != CLAIM_RECORD_ENDED && x->outer.end_ns - x->inner.end_ns > c->tolerated_ns;
+}
+
 static void find_failovers(const struct history *h, const struct timing *t, const struct claims *c,
 			   size_t r, struct failovers *ret)
 {
@@ -369,7 +376,10 @@ static void find_failovers(const struct history *h, const struct timing *t, cons
 		/* The partition may be a fault that began later. */
 		v.partition &= !d[i].joined_ns;
 		*ARRAY_ADD(ret->v, ret->n) = v;
-		longest_time__add(&stepdown, &d[i], v.stepdown_ns);
+		if (old && ends_unobserved(c, old))
+			stepdown.ns = max_ns(stepdown.ns, v.stepdown_ns);
+		else
+			longest_time__add(&stepdown, &d[i], v.stepdown_ns);
 		longest_time__add(&elect, &d[i], v.elect_ns);
 		ret->old_end_ns = max_ns(ret->old_end_ns, v.old_end_ns);
 	}

@@ -95,6 +95,26 @@ static void find_claimants(const struct span *s, size_t n, const struct windows 
 	p->n = m;
 }
 
+/*
+ * A leader that was unresponsive, and claims the same epoch afterwards, is still the older one. So
+ * this moves the start of each claimant back to the first part of its claim.
+ */
+static void join_claim_parts(const struct claims *c, struct claimants *p)
+{
+	for (struct claimant *x = p->v; x && x < p->v + p->n; x++) {
+		const struct claim *last = NULL, *first;
+
+		for (size_t i = 0; i < c->n; i++)
+			if (c->v[i].node == x->node && c->v[i].outer.start_ns <= x->since_ns)
+				last = &c->v[i];
+		for (first = last; first && first > c->v && first[-1].node == x->node &&
+				   first[-1].end == CLAIM_GAP;)
+			first--;
+		if (first != last)
+			x->since_ns = first->inner.start_ns;
+	}
+}
+
 /* Returns the claimant of overlap @k that served @o, or NULL if that is not known. */
 static struct claimant *served_by(struct claimants *p, size_t k, const struct history_op *o,
 				  const struct connectivity *c)
@@ -719,6 +739,7 @@ static void add_certain(struct split_builder *g, const struct clock_view *view,
 	int64_t error = 0;
 
 	find_claimants(spans, n, &w, &p);
+	join_claim_parts(g->c, &p);
 	for (size_t i = 0; i < w.n; i++)
 		*ARRAY_ADD(s->must.v, s->must.n) = w.v[i];
 	windows__merge(&s->must);

@@ -16,9 +16,9 @@
  *   unexpected  received, but never sent
  *   duplicates  received again. At-least-once delivery allows that
  *   reordered   the offset is not above the previous one that this consumer got from the partition
- *               since its last assignment, unless that very message is repeated; or the message is
- *               new and was sent only once, and the consumer already has a later one of the
- *               partition
+ *               since its last assignment or reset, unless that very message is repeated; or the
+ *               message is new and was sent only once, and the consumer already has a later one of
+ *               the partition
  *   stall       a time in which a message of a partition waited, and nothing new arrived from it,
  *               except during the start-up of the subscription. A message that a later one has
  *               overtaken only waits for its redelivery
@@ -215,6 +215,7 @@ static void apply(struct subscription *s, const struct history_consumer_event *e
 		s->active.end_ns = higher(e->t_ns, timing__host_end(s->log->h, e->host));
 	switch (e->kind) {
 	case CONSUMER_STARTED:
+	case CONSUMER_RESET:
 		c->assignment++;
 		break;
 	case CONSUMER_ASSIGNED:
