@@ -23,8 +23,13 @@ spec:
     - {name: demote, at: 6s, to: n1, command: "cp $tmp/n2 $tmp/n1"}
     - {name: never, at: 10s, for: 1s, every: 2s, partition: {isolate: {role: leader}}}
     - {name: chase, at: 11s, for: 1s, to: {role: leader, follow: true}, delay: 1ms}
+    - {name: both, at: 4500ms, for: 500ms, to: {role: follower}, pause: true}
   observe: {roles: [{resource: r, system: file, endpoints: [n1, n2, n3], every: 200ms}]}
-  expect: ["availability.leaderless >= 1s"]
+  expect:
+    - availability.leaderless >= 1s
+    - faults[some].occurrences == 1
+    - faults[never].occurrences == 1
+    - faults[both].occurrences == 1
 END
 "$CHAOS" run --out "$tmp/run" "$tmp/e.yaml" >"$tmp/out" 2>&1
 
@@ -36,6 +41,9 @@ Fault chase was skipped at +11.0 s, because none of its endpoints had the role."
 is "a fault that was always skipped makes the run unknown" unknown "$(jq -r .verdict "$tmp/run/summary.json")"
 is "and only such a fault is given as the reason" "chase never" \
 	"$(grep -oP 'fault .\K[\w-]*(?=. was never armed: none of its endpoints had the role)' "$tmp/run/summary.json" | sort -u | paste -sd ' ')"
-sed 's/name: \(some\|never\), //' "$tmp/e.yaml" >"$tmp/unnamed.yaml"
+like "an expectation names a fault on a role as the file does" "pass +faults.some..occurrences == 1" "$(cat "$tmp/out")"
+like "but not one that was never active" "fault .never. was never armed[^:]" "$(cat "$tmp/out")"
+like "nor one that had several targets" "fault .both. had several targets" "$(cat "$tmp/out")"
+sed '/faults\[/d; s/name: \(some\|never\), //' "$tmp/e.yaml" >"$tmp/unnamed.yaml"
 check "several faults on a role need no names" "$CHAOS" check "$tmp/unnamed.yaml"
 finish

@@ -115,14 +115,13 @@ static size_t matrix_name_length(const struct fault *f)
  * A fault on a role or on random endpoints, or a delay matrix, expands into several faults. `in
  * fault NAME` may name the whole group.
  */
-static void add_fault_group(const struct fault *f, json_t *seen, const char **faults,
+static void add_fault_group(const struct fault *f, size_t len, json_t *seen, const char **faults,
 			    struct expect_names *names)
 {
-	_cleanup_free_ char *name =
-		xstrndup(f->name, matrix_name_length(f) ?: fault__base_name_length(f));
+	_cleanup_free_ char *name = xstrndup(f->name, len);
 	json_t *kept;
 
-	if (!strcmp(name, f->name) || json_object_get(seen, name))
+	if (!len || !strcmp(name, f->name) || json_object_get(seen, name))
 		return;
 	kept = json_string_nocheck(name);
 	json_object_set_new_nocheck(seen, name, kept);
@@ -166,7 +165,12 @@ int expressions__check(const struct experiment *e, bool by_field, struct error *
 	for (size_t i = 0; i < e->n_faults; i++)
 		faults[i] = e->faults[i].name;
 	for (size_t i = 0; i < e->n_faults; i++)
-		add_fault_group(&e->faults[i], seen_groups, faults, &names);
+		add_fault_group(&e->faults[i], fault__base_name_length(&e->faults[i]), seen_groups,
+				faults, &names);
+	names.n_alternatives = names.n_fault_groups;
+	for (size_t i = 0; i < e->n_faults; i++)
+		add_fault_group(&e->faults[i], matrix_name_length(&e->faults[i]), seen_groups,
+				faults, &names);
 	for (size_t i = 0; i < e->n_probes; i++)
 		probes[i] = e->probes[i].resource;
 	for (size_t i = 0; i < e->n_roles; i++) {

@@ -691,7 +691,9 @@ static int check_index(enum metric_names names, const char *index, const struct 
 		       const char **ret_at, struct error *err)
 {
 	static const char *const metrics[] = {"attempts", "connections", "syn", "packets", "bytes"};
-	const struct name_list faults = {"fault", x->faults, x->n_faults},
+	/* A guard is evaluated before it is known which of the alternatives becomes active. */
+	const size_t n_faults = x->n_faults + (x->guard ? 0 : x->n_alternatives);
+	const struct name_list faults = {"fault", x->faults, n_faults},
 			       resources = {"resource", x->resources, x->n_resources},
 			       probes = {"probe", x->probes, x->n_probes},
 			       invariants = {"invariant", x->invariants, x->n_invariants},

@@ -62,8 +62,11 @@ char *expect__format(const struct expect *e, struct metric_value v);
 struct expect_names {
 	const char *const *faults, *const *resources, *const *workloads;
 	size_t n_faults, n_resources, n_workloads;
-	/* Further names in @faults, each for a group of faults. Only `in fault NAME` takes them. */
-	size_t n_fault_groups;
+	/*
+	 * Further names in @faults, each for a group of faults, which `in fault NAME` takes. The
+	 * first @n_alternatives of them stand for whichever fault of the group becomes active.
+	 */
+	size_t n_fault_groups, n_alternatives;
 	bool gets_faults;	   /* `chaos explore` adds faults, which have no names here */
 	const char *const *checks; /* of each workload: set, none ...; may be NULL */
 	/*

@@ -556,6 +556,8 @@ static bool fault(struct metric_at *at)
 
 	at->element = history__totals(at->a->h, at->i);
 	set_name(at, "name", f->name);
+	if (f->written_as)
+		set_name(at, "written_as", f->written_as);
 	json_object_set_new(at->json, "parts", json_names(&f->types));
 	return true;
 }

@@ -235,6 +235,36 @@ static const json_t *owned_element(const json_t *a, const struct metric_step *st
 	return NULL;
 }
 
+/*
+ * A fault on a role or on random endpoints is recorded as one fault for each possible target. Finds
+ * the one that was active for the fault that the experiment calls @index.
+ */
+static const json_t *active_alternative(const json_t *a, const char *index, struct error *why)
+{
+	const json_t *x, *active = NULL;
+	bool found = false;
+	size_t i;
+
+	json_array_foreach(a, i, x) {
+		if (!is_named(x, "written_as", index))
+			continue;
+		found = true;
+		if (!json__integer(x, "occurrences", 0))
+			continue;
+		if (active) {
+			err__set(
+				why, -ENOENT,
+				"fault `%.60s` had several targets: specify one, as in faults[%.60s]",
+				index, json__text(active, "name", ""));
+			return NULL;
+		}
+		active = x;
+	}
+	if (found && !active)
+		err__set(why, -ENOENT, "fault `%.60s` was never armed", index);
+	return active;
+}
+
 static const json_t *element(const json_t *a, const struct metric_step *step, const char *index,
 			     struct error *why)
 {
@@ -266,6 +296,9 @@ static const json_t *element(const json_t *a, const struct metric_step *step, co
 			if (is_named(x, step->key, index))
 				return x;
 		}
+		x = active_alternative(a, index, why);
+		if (x || (why && why->code))
+			return x;
 	}
 	x = parse_index(index, &i) ? json_array_get(a, i) : NULL;
 	if (!x)
