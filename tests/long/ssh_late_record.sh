@@ -3,6 +3,7 @@
 # timeout: 300
 #
 # The record of a consumer arrives 3 s after that of its producer. A guard does not take that for a lag.
+# Nor is a machine missing while it sends a large message.
 . "$(dirname "$0")/../lib/tap.sh"
 . "$(dirname "$0")/../lib/machines.sh"
 need_root
@@ -31,4 +32,14 @@ sleep 4
 set_delay 0.02
 wait $!
 is "the run is complete" complete "$(jq -r .status "$d/late/summary.json")" || diag "$(cat "$d/out")"
+
+# The output is one message, which takes longer than a machine may be silent.
+on m1 tc qdisc add dev eth0 root tbf rate 2mbit burst 16k latency 100ms
+experiment slow <<-'END'
+	duration: 3s
+	endpoints: {a: {ssh: m1}}
+	observe: {workloads: [{name: job, command: seq 400000, endpoints: [a]}]}
+END
+"${controller[@]}" "$CHAOS" run "$d/slow.yaml" --out "$d/slow" >"$d/out" 2>&1
+is "a machine on a slow link is not missing" 400000 "$(tail -qn 1 "$d"/slow/workloads/*job*)" || diag "$(cat "$d/out")"
 finish

@@ -437,6 +437,8 @@ static bool serve_coordinator(struct ssh_agent *a)
 		struct error err = {0};
 		int r = channel__receive(a->coordinator, &m);
 
+		if (channel__last_read(a->coordinator) > a->received_ns)
+			a->received_ns = channel__last_read(a->coordinator);
 		if (r <= 0)
 			return !r && clock__now() - a->received_ns < CONNECTION_TIMEOUT_NS;
 		r = on_request(a, m, &err);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "run/remote/channel.h"
 #include "lib/cleanup.h"
+#include "lib/clock.h"
 #include "lib/json.h"
 #include "lib/text.h"
 
@@ -16,6 +17,7 @@ struct stream_buffer {
 struct channel {
 	int in_fd, out_fd;
 	struct stream_buffer in, out;
+	int64_t read_ns;
 	bool broken; /* a write has failed; the reader learns of it by the end of the stream */
 };
 
@@ -119,6 +121,7 @@ int channel__line(struct channel *c, const char **ret)
 			return 0;
 		if (n <= 0)
 			return -EPIPE;
+		c->read_ns = clock__now();
 		buffer__compact(&c->in);
 		text__put(&c->in.t, chunk, (size_t)n);
 	}
@@ -141,6 +144,11 @@ int channel__receive(struct channel *c, json_t **ret)
 		return -EBADMSG;
 	*ret = TAKE_PTR(message);
 	return 1;
+}
+
+int64_t channel__last_read(const struct channel *c)
+{
+	return c->read_ns;
 }
 
 bool channel__poll_fds(const struct channel *c, struct pollfd ret[CHANNEL_FDS])

@@ -11,6 +11,7 @@
 #include <poll.h>
 #include <stdbool.h>
 #include <stddef.h>
+#include <stdint.h>
 
 enum {
 	CHANNEL_LINE_MAX = 8 << 20,
@@ -42,6 +43,11 @@ void channel__drain(struct channel *c, int timeout_ms);
 int channel__line(struct channel *c, const char **ret);
 /* The same for a message, which is a new reference. Also fails with -EBADMSG. */
 int channel__receive(struct channel *c, json_t **ret);
+/*
+ * When bytes last arrived (CLOCK_MONOTONIC), or 0. They show that the peer is alive, since a large
+ * message may take long on a slow link.
+ */
+int64_t channel__last_read(const struct channel *c);
 /* Fills in what poll() must wait for. Returns true if a line can be read without waiting. */
 bool channel__poll_fds(const struct channel *c, struct pollfd ret[CHANNEL_FDS]);
 

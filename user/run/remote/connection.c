@@ -463,6 +463,8 @@ int connection__receive(struct connection *c, json_t **ret, struct error *err)
 	upload(c);
 	channel__flush(c->channel);
 	r = channel__receive(c->channel, &message);
+	if (c->state == ESTABLISHED && channel__last_read(c->channel) > c->received_ns)
+		c->received_ns = channel__last_read(c->channel);
 	if (r == -EPIPE)
 		return explain_end(c, err);
 	if (r < 0)
