@@ -61,6 +61,7 @@ run "topic: plain"
 is "a topic has the defaults of the broker" "plain/file 2/server 1/server 1/server all/driver" \
 	"$(settings topic partitions replicas min.insync.replicas acks)"
 check "all its partitions are read" all_are_read
+is "a connection may take as long as an operation" 20000/driver "$(settings socket.connection.setup.timeout.ms)"
 
 own='partitions: 3, replicas: 1, topic_config: {retention.ms: 3600000, min.cleanable.dirty.ratio: 0.50}, acks: 1, isolation: read_committed'
 run "$own"

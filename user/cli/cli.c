@@ -400,7 +400,9 @@ static size_t count_netns(const struct dp_plan *dp)
 static int check_driver(const struct experiment *e, const struct workload *w, struct error *err)
 {
 	const struct system *s = system__find(w->system);
-	struct store_spec spec = {.topic = &w->topic, .session_timeout_ns = w->session_timeout_ns};
+	struct store_spec spec = {.topic = &w->topic,
+				  .timeout_ns = w->timeout_ns,
+				  .session_timeout_ns = w->session_timeout_ns};
 	struct pos pos = w->pos;
 	int r = system__load(w->system, err);
 
@@ -410,7 +412,7 @@ static int check_driver(const struct experiment *e, const struct workload *w, st
 			spec.consumer = &w->consumer;
 		}
 	if (!r && s && s->store && s->store->check_client)
-		r = s->store->check_client(&spec, w->timeout_ns, &pos, err);
+		r = s->store->check_client(&spec, &pos, err);
 	if (r < 0)
 		err__prefix(err, "%s:%d:%d: workload %s", e->file, pos.line, pos.col, w->name);
 	return r;

@@ -162,6 +162,7 @@ struct store_spec {
 	 * share. It is NULL for producers on several machines, which cannot keep it up to date.
 	 */
 	_Atomic int64_t *first_offsets;
+	int64_t timeout_ns;	    /* of an operation */
 	int64_t session_timeout_ns; /* 0: the default */
 	int64_t lease_ns;	    /* of a lock; 0: the default */
 	/* For a consumer; the members above @first_offsets are those of its log. */
@@ -205,11 +206,10 @@ struct store_ops {
 	enum library_id client_library; /* the one that load() loads */
 	/*
 	 * After load(), check the client_config of @spec with the library, without any I/O. @spec has
-	 * only its topic, consumer and session timeout. Returns -EINVAL with the position of the
-	 * property in @ret_pos. May be NULL.
+	 * only its topic, consumer and timeouts. Returns -EINVAL with the position of the property
+	 * in @ret_pos. May be NULL.
 	 */
-	int (*check_client)(const struct store_spec *spec, int64_t timeout_ns, struct pos *ret_pos,
-			    struct error *err);
+	int (*check_client)(const struct store_spec *spec, struct pos *ret_pos, struct error *err);
 	size_t size; /* of the driver's store */
 	/* Initialize the zeroed members after struct store, without any I/O. May be NULL. */
 	void (*open)(void *store);

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "observe/workload/state.h"
+#include "lib/compare.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -58,10 +59,13 @@ struct store_spec load__spec(const struct load *l, const struct load_worker *p, 
 	const unsigned int index = client < 0 ? load__first_client(l, p) : (unsigned int)client;
 
 	spec.first_offsets = l->first_offsets;
+	spec.timeout_ns = l->cfg.w.timeout_ns;
 	spec.session_timeout_ns = l->cfg.w.session_timeout_ns;
 	spec.lease_ns = l->cfg.w.lease_ns;
 	if (!l->cfg.log)
 		return spec;
+	/* A consumer is at least as patient as its producers. */
+	spec.timeout_ns = CLAMP(spec.timeout_ns, l->cfg.log->cfg.w.timeout_ns, INT64_MAX);
 	spec.consumer = &l->cfg.w.consumer;
 	spec.max_run_ns = l->cfg.max_run_ns;
 	/* Each run has a new name, so that it inherits no committed offsets. */

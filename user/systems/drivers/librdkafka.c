@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "systems/drivers/librdkafka.h"
 #include "lib/cleanup.h"
+#include "lib/compare.h"
 #include "systems/transport/sock.h"
 
 #include <inttypes.h>
@@ -24,23 +25,28 @@ static const struct kafka_setting timers[] = {
 	{"topic.metadata.refresh.fast.interval.ms", "100"},
 };
 
-/* The handshakes of TLS and SASL need several round trips, and a new JVM is slow at them. */
-static struct kafka_setting connect_timeout(const struct store_spec *spec)
+#define CONNECT_TIMEOUT "socket.connection.setup.timeout.ms"
+
+/*
+ * A connection may take as long as an operation, as with the other drivers. The handshakes of TLS
+ * and SASL need several round trips, and a new JVM is slow at them.
+ */
+static int64_t connect_timeout_ns(const struct store_spec *spec)
 {
-	return (struct kafka_setting){"socket.connection.setup.timeout.ms",
-				      tls__is_on(spec->tls) || spec->login->user ? "10000"
-										 : "1000"};
+	const int64_t least_s = tls__is_on(spec->tls) || spec->login->user ? 10 : 1;
+
+	return CLAMP(spec->timeout_ns, least_s * NS_PER_S, INT32_MAX * NS_PER_MS);
 }
 
 void kafka__report_client(const struct store_spec *spec, struct settings *ret)
 {
-	const struct kafka_setting connect = connect_timeout(spec);
 	const struct topic_options *t = spec->topic;
 
 	for (size_t i = 0; i < t->n_client_config; i++)
 		settings__add(ret, t->client_config[i].name, SETTING_FILE, "%s",
 			      t->client_config[i].value);
-	settings__add(ret, connect.key, SETTING_DRIVER, "%s", connect.value);
+	settings__add(ret, CONNECT_TIMEOUT, SETTING_DRIVER, "%lld",
+		      (long long)(connect_timeout_ns(spec) / NS_PER_MS));
 	for (size_t i = 0; i < ARRAY_SIZE(timers); i++)
 		settings__add(ret, timers[i].key, SETTING_DRIVER, "%s", timers[i].value);
 }
@@ -68,7 +74,6 @@ static int set_security(rd_kafka_conf_t *conf, const struct store_spec *spec, ch
 	char ca[TLS_PATH_SIZE], cert[TLS_PATH_SIZE];
 	const struct kafka_setting all[] = {
 		{"security.protocol", protocols[tls][l->user != NULL]},
-		connect_timeout(spec),
 		{"sasl.mechanisms", l->user ? l->sasl_mechanism ?: "PLAIN" : NULL},
 		{"sasl.username", l->user},
 		{"sasl.password", l->password},
@@ -121,6 +126,9 @@ int kafka__configure(rd_kafka_conf_t *conf, const struct store_spec *spec, char 
 	r = kafka__set(conf, timers, ARRAY_SIZE(timers), why);
 	if (r)
 		return r;
+	r = kafka__set_ms(conf, CONNECT_TIMEOUT, connect_timeout_ns(spec), why);
+	if (r)
+		return r;
 	return set_security(conf, spec, why);
 }
 
@@ -146,8 +154,7 @@ int kafka__set_given(rd_kafka_conf_t *conf, const struct topic_options *t, char 
 }
 
 /* The library compares properties with each other only when it creates a handle. */
-int kafka__check_client(const struct store_spec *spec, int64_t timeout_ns, struct pos *ret_pos,
-			struct error *err)
+int kafka__check_client(const struct store_spec *spec, struct pos *ret_pos, struct error *err)
 {
 	const struct topic_options *t = spec->topic;
 	char why[KAFKA_MESSAGE_SIZE];
@@ -160,7 +167,7 @@ int kafka__check_client(const struct store_spec *spec, int64_t timeout_ns, struc
 	conf = rd.rd_kafka_conf_new();
 	rd.rd_kafka_conf_set_log_cb(conf, log_nothing);
 	kafka__set(conf, timers, ARRAY_SIZE(timers), why);
-	kafka__set_ms(conf, "message.timeout.ms", timeout_ns, why);
+	kafka__set_ms(conf, "message.timeout.ms", spec->timeout_ns, why);
 	kafka__set_ms(conf, "session.timeout.ms", spec->session_timeout_ns, why);
 	while (i < t->n_client_config && !set_property(conf, &t->client_config[i], why))
 		i++;

@@ -98,8 +98,7 @@ int kafka__set_given(rd_kafka_conf_t *conf, const struct topic_options *t, char 
 /* Add `client_config` to @ret, and the other timers that affect how soon a client recovers. */
 void kafka__report_client(const struct store_spec *spec, struct settings *ret);
 /* See store_ops.check_client. */
-int kafka__check_client(const struct store_spec *spec, int64_t timeout_ns, struct pos *ret_pos,
-			struct error *err);
+int kafka__check_client(const struct store_spec *spec, struct pos *ret_pos, struct error *err);
 
 /* Milliseconds until @deadline_ns; at least 1, because 0 would not wait at all. */
 static inline int kafka__left_ms(int64_t deadline_ns)
