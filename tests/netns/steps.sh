@@ -11,8 +11,8 @@ tmp=$(mktemp -d "${TMPDIR:-/tmp}/steps-XXXXXX") || exit 1
 trap 'rm -rf "$tmp"' EXIT
 trap 'exit 1' HUP INT TERM
 
-# experiment NAME MORE: runs an experiment whose check `ready` (timeout 40 s) passes once a file exists. MORE is added
-# to its probe.
+# experiment NAME MORE [KEYS]: runs an experiment whose check `ready` passes once a file exists. MORE is added to its
+# probe, and KEYS to its step.
 experiment()
 {
 	cat >"$tmp/$1.yaml" <<-END
@@ -24,7 +24,7 @@ experiment()
 	  lab: {nodes: {a: {}, b: {}}}
 	  steps:
 	    - {name: all, run: serial}
-	    - {name: ready, in: all, run: check, for: 40s, must_pass: true}
+	    - {name: ready, in: all, run: check, must_pass: true${3-}}
 	    - {name: both, in: all, run: parallel}
 	    - {name: cut, in: both, run: wait, for: 2s}
 	    - {name: slow, in: both, run: wait, for: 1s}
@@ -62,7 +62,7 @@ is "each ends with its step" 10 "$(tenths passes "$(event cut cleared) - $(event
 is "the step after both waits for the longer one" 5 "$(tenths passes "$(event last armed) - $(event cut cleared)")"
 is "the run ends with the last step" 10 "$(tenths passes "$(event last cleared) - $(event cut cleared)")"
 
-experiment fails "successes: 1, failures: 3"
+experiment fails "successes: 1, failures: 3" ", for: 40s"
 is "a run whose check has failed" 3 $?
 is "has ended because of it" "aborted true" "$(jq -sr '"\(last.status) \(last.reason | test("ready"))"' "$tmp/fails/events.jsonl")"
 is "no fault has started" null "$(jq -s "$(event cut armed)" "$tmp/fails/events.jsonl")"

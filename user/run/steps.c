@@ -91,7 +91,9 @@ void step_tracker__tick(struct step_tracker *t, const struct members_file *membe
 			continue;
 		started = t->announced[i] = true;
 		journal__log(t->journal, now, "step %s", e->steps[i].name);
-		record_probe_ends(t, e->steps[i].name, t->times[i].deadline_ns);
+		/* Without a limit of its own, a check may last until the end of the run. */
+		if (t->times[i].deadline_ns != STEP_NO_DEADLINE)
+			record_probe_ends(t, e->steps[i].name, t->times[i].deadline_ns);
 	}
 	if (started)
 		observer__steps_started(observer);

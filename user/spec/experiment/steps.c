@@ -99,7 +99,7 @@ void steps__times(const struct experiment_step *v, size_t n, const json_t *resul
 	const struct step_timing x = {v, results, now, ret};
 
 	if (n)
-		time_step(&x, 0, 0, STEP_TIME_UNKNOWN / 4);
+		time_step(&x, 0, 0, STEP_NO_DEADLINE);
 }
 
 size_t steps__find(const struct experiment_step *v, size_t n, const char *name)

@@ -41,6 +41,8 @@ struct experiment_step {
 #define STEP_TASK_NS (3600 * 1000000000LL)
 
 #define STEP_TIME_UNKNOWN INT64_MAX
+/* The deadline of a step if neither it nor one that contains it has `for`. */
+#define STEP_NO_DEADLINE (INT64_MAX / 4)
 
 /* In ns since the start of the run. A skipped step has zero length. */
 struct step_time {
