@@ -226,6 +226,18 @@ def always_needs_a_response_during_each_fault(t, run):
 
 
 @prop
+def within_needs_results_after_its_time(t, run):
+    """The rule is true in time after the heal at 4 s, and then has no result for most of the run."""
+    if t.s['family'] != 'rules' or t.s['seed'] % 4 or not t.s['faults'] or not t.s['invariants']:
+        return
+    s = copy.deepcopy(t.s)
+    s.update(expect=[], allow=[], impairments=[], busy_host=None)
+    s['invariants'] = [{'name': 'within', 'within': 1, 'state': 'silent', 'from': 5, 'to': s['duration'] - 0.5, 'since': 4}]
+    if (found := chaos.run_virtual(s)[1].summary['invariants'][0])['verdict'] is not UNKNOWN:
+        yield f'{found}'
+
+
+@prop
 def the_next_fault_does_not_erase_the_time(t, run):
     """The rule is false from the heal at 4 s until the heal of a second fault, which begins at 8 s."""
     if t.s['family'] != 'rules' or t.s['seed'] % 2 or not t.s['faults'] or not t.s['invariants']:

@@ -608,5 +608,5 @@ defect('requests: clients that hang count only at their timeout', 'user/judge/an
        'o->scheduled_ns > FINAL_NS / 2', 'o->scheduled_ns > FINAL_NS * 9', family='comeback',
        caught_by='clients_that_hang_beyond_the_run_have_not_recovered')
 defect('requests: a run may end while they fail', 'user/judge/analysis/workload/requests.c',
-       'e->rate <= 0 && ends_failing(', 'e->rate < -1 && ends_failing(', family='comeback',
+       '(ends_failing(h, t, x, recovery) ||', '((0 && ends_failing(h, t, x, recovery)) ||', family='comeback',
        caught_by='a_run_that_ends_while_requests_fail_does_not_pass')

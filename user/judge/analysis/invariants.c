@@ -17,7 +17,8 @@
  *           half of that of the faults, and at most 1 s or half of each one. A query that hangs
  *           for over 1 s of a fault, until that has ended, has no result for it
  *   within  after each heal it was seen to be true in time. If the next fault comes first, the
- *           count continues at its heal
+ *           count continues at its heal. After that time, fewer evaluations in a row had no
+ *           result than the failure threshold
  *
  * Its time is the longest from a heal to the end of the first evaluation that found it true, and
  * that no wrong result followed. A query may block, so its start proves nothing about a true result.
@@ -104,6 +105,17 @@ static void check_faults_observed(const struct windows *faults, struct invariant
 				as_seconds(windows__length(faults)).v));
 }
 
+/* Counts @x in @missing, the evaluations in a row that had no result. */
+static void check_result(struct invariant *inv, const struct history_probe_result *x,
+			 int64_t *missing)
+{
+	*missing = x->error && !is_wrong(x) ? *missing + 1 : 0;
+	if (*missing == inv->probe->failures)
+		set_unknown(inv, xasprintf("invariant `%s` had no result from %s on: %.200s",
+					   inv->probe->name, as_time(x[1 - *missing].send_ns).v,
+					   x->error));
+}
+
 static void judge_always(const struct windows *faults, struct invariant *inv, struct evaluations e)
 {
 	bool saw_fault = !faults->n;
@@ -116,12 +128,7 @@ static void judge_always(const struct windows *faults, struct invariant *inv, st
 			     faults->v[k].start_ns <= x->t_ns;
 		if (is_wrong(x))
 			add_violation(inv, x);
-		missing = x->error && !is_wrong(x) ? missing + 1 : 0;
-		if (missing == inv->probe->failures)
-			set_unknown(inv,
-				    xasprintf("invariant `%s` had no result from %s on: %.200s",
-					      inv->probe->name, as_time(x[1 - missing].send_ns).v,
-					      x->error));
+		check_result(inv, x, &missing);
 	}
 	check_faults_observed(faults, inv, e);
 	if (!saw_fault)
@@ -152,10 +159,13 @@ static void judge_heal(const struct history *h, const struct timing *t, struct i
 	int64_t true_ns = HISTORY_NONE, since_ns = w.start_ns;
 	const struct history_probe_result *held = NULL; /* the latest result, if it was true */
 	int64_t false_ns = HISTORY_NONE;		/* for how long it was seen to be false */
+	int64_t missing = 0;
 
 	for (; *at < e.n && e.v[*at].t_ns < w.end_ns; ++*at) {
 		const struct history_probe_result *x = &e.v[*at];
 
+		if (true_ns != HISTORY_NONE && x->send_ns - w.start_ns > within_ns)
+			check_result(inv, x, &missing);
 		if (x->send_ns < w.start_ns || (x->error && !is_wrong(x)))
 			continue;
 		/* Data from before the heal may also be from before the fault. */

@@ -16,7 +16,7 @@ static void herd_kind(struct finding *f)
 		[HERD_CONNECTIONS] =
 			"Connection storm: new connections arrived faster than they were accepted",
 		[HERD_RETRIES] =
-			"Retry storm: clients retried failed requests and increased the load",
+			"Retry storm: clients increased the load while their requests failed",
 	};
 
 	if (x->kind == HERD_NONE)

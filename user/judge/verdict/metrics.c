@@ -1254,6 +1254,7 @@ const struct metric metric_table[] = {
 	 .at_most = OF(clients.stalled),
 	 .help = "Fraction of the fault-free time that a workload spent in repeated outages. "
 		 "An outage counts if it lasted at least 1 s and ten requests were due in it. "
+		 "The longest one is left out, and so is one that directly follows a fault. "
 		 "In a closed loop, a request must have failed in it, or the response before it must have taken 1 s too.",
 	 .needs = {&need_workloads},
 	 .optional = true,
@@ -1485,7 +1486,7 @@ const struct metric metric_table[] = {
 	 .if_absent =
 		 "every request was hit by a fault, or requests failed after a heal and the next fault or the end came within 5 to 10 s",
 	 .if_at_least =
-		 "requests were not sent because all clients were busy (see `max_clients`), or were still failing when the run ended; failures count only from 5 to 10 s after a heal, so a longer `duration` may decide it",
+		 "requests were not sent because all clients were busy (see `max_clients`), or were still failing when the run ended or the next faults began; failures count only from 5 to 10 s after a heal, so a longer `duration` or more time between the faults may decide it",
 	 .optional = true,
 	 .worse = WORSE_HIGHER,
 	 .why_no_phase = "it covers the time outside of the faults",

@@ -77,6 +77,8 @@ static const struct {
 	{.rule = "While no fault is active, the median service time of a workload is not both ten times and 100 ms above its baseline for more than 10 s."},
 	/* test: requests_against_their_baseline */
 	{.rule = "The error rate is at most 1 %, also before the first fault. Errors and timeouts during a fault and in the 5 to 10 s after it do not count."},
+	/* test: short_faults_do_not_explain_all_failures */
+	{.rule = "If requests fail until the next fault begins, in intervals that add up to more than 10 s, the run is unknown."},
 	/* test: only_a_replica_may_refuse */
 	{.rule = "A write that a read-only replica refuses is not an error while another node accepts writes. A custom system has no typed errors: there, a node that refuses all writes counts as a replica unless it claims leadership, accepted writes alongside another node in the baseline, or has no role probe and either refuses reads too or gives an error that `fail` does not match. With a role probe, such an error is no refusal either if `fail` matches those of another node, or several nodes accept writes."},
 	/* test: a_server_that_exits */
@@ -124,7 +126,7 @@ static const struct {
 	/* test: one_sample_is_proof */
 	{.rule = "A single sample proves a claim at that point in time."},
 	/* test: every_level */
-	{.rule = "Two nodes that certainly claim at the same time are a split brain of level L1. Stale reads from a leader, or from the side of the old one, make it L2, and writes on both sides L3. L3 with lost writes is L4, and with writes on both sides more than a second after the heal L5."},
+	{.rule = "Two nodes that certainly claim at the same time are a split brain of level L1. Stale reads from a leader, or from the side of the old one, make it L2, and writes on both sides L3. L3 is L4 if writes from that time were lost or the replicas diverged, and L5 if both sides still accept writes more than a second after the heal."},
 	{.heading = "Client histories"},
 	/* test: silent_before_the_start */
 	{.rule = "Run time starts when every server that is probed or used has responded once, or after 5 s. The findings name those that did not."},

@@ -574,6 +574,24 @@ static void slow_requests_are_no_metastable_failure(void **state)
 	assert_null_at(s, "herd.metastable");
 }
 
+/* The few attempts that get a response before their timeout show that the responses are errors. */
+static void errors_are_no_capacity(void **state)
+{
+	_cleanup_json_ json_t *s = NULL;
+	struct ev_record e;
+
+	(void)state;
+	start_with_partition(&e, NULL);
+	bins(&e, (struct herd_series){"n1", "n2", 80, 100, 300, tripled, .first_us = queueing_us,
+				      .bytes = tripled, .data = tripled, .responses = doubled,
+				      .rst = too_late, .first_bytes = doubled});
+	request(&e, 300, 0, 20000, 20000, 20200, "fail",
+		",\"cause\":\"error_response\",\"status\":500");
+	retried(&e, true, ",\"cause\":\"timeout\"");
+	s = ev__summary(&e);
+	assert_null_at(s, "herd.metastable");
+}
+
 /* It is not a metastable failure if the load disappears because the clients gave up. */
 static void vanished_load_is_not_metastable(void **state)
 {
@@ -673,6 +691,7 @@ int main(void)
 		cmocka_unit_test(the_reads_of_a_replica_are_no_flood),
 		cmocka_unit_test(a_metastable_failure),
 		cmocka_unit_test(slow_requests_are_no_metastable_failure),
+		cmocka_unit_test(errors_are_no_capacity),
 		cmocka_unit_test(vanished_load_is_not_metastable),
 		cmocka_unit_test(a_repeating_fault_is_not_a_retry_period),
 		cmocka_unit_test(batches_are_not_a_retry_period),

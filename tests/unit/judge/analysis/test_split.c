@@ -636,6 +636,16 @@ static void every_level(void **state)
 	ev__final(&e, "n2", 1, 30100, true, "[2,2]");
 	assert_int_equal(level(&e), 4);
 
+	/* L3: the writes that were lost are from long before and after the overlap */
+	both_claim(&e, 18000);
+	ev__add(&e, "n1", 3, 5000, 5010, "ok");
+	ev__add(&e, "n1", 1, 13000, 13010, "ok");
+	ev__add(&e, "n3", 2, 14000, 14010, "ok");
+	ev__add(&e, "n2", 4, 25000, 25010, "ok");
+	ev__final(&e, "n1", 1, 30100, true, "[1,2]");
+	ev__final(&e, "n2", 1, 30100, true, "[1,2]");
+	assert_int_equal(level(&e), 3);
+
 	/* L4: diverged */
 	both_claim(&e, 18000);
 	ev__add(&e, "n1", 1, 13000, 13010, "ok");

@@ -85,6 +85,63 @@ static void an_outage_without_a_fault(void **state)
 	assert_true(ev__has_finding(s, "Workload set had an outage of 12.7 s from +11.9 s"));
 }
 
+/* A fault of 0.5 s begins every 4 s, and requests fail for @failing_ms from each start. */
+static void assert_pulses(int failing_ms, int status, const char *verdict)
+{
+	_cleanup_json_ json_t *s = NULL;
+	struct ev_record e;
+
+	ev__run(&e, (struct ev_run){.resources = "", .workloads = WEB});
+	for (int i = 0; i < 12; i++)
+		ev__line(&e,
+			 "{\"t_ns\":%lld,\"type\":\"fault\",\"fault\":\"cut\",\"occurrence\":%d,"
+			 "\"event\":\"%s\",\"hits\":{\"dropped\":5}}",
+			 (4000LL * (1 + i / 2) + 500 * (i % 2)) * NS_PER_MS, i / 2,
+			 i % 2 ? "cleared" : "armed");
+	for (int ms = 0; ms < 40000; ms += 100)
+		request(&e, "n1", ms,
+			ms >= 4000 && ms < 25000 && ms % 4000 < failing_ms ? status : 200);
+	s = ev__complete(&e, 40000);
+	assert_default(s, "requests.failed_excess <= 1%", verdict);
+}
+
+static void short_faults_do_not_explain_all_failures(void **state)
+{
+	(void)state;
+	assert_pulses(2500, 500, "pass");
+	assert_pulses(4000, 500, "unknown");
+	assert_pulses(4000, 0, "unknown");
+}
+
+/* One of three clients hangs from just after the heal on, and gets its @outcome long after the run. */
+static void assert_hang(const char *outcome)
+{
+	_cleanup_json_ json_t *s = NULL;
+	struct ev_record e;
+	int n = 0;
+
+	ev__run(&e,
+		(struct ev_run){
+			.resources = "",
+			.workloads =
+				"{\"name\":\"set\",\"system\":\"redis\",\"check\":\"set\",\"nodes\":[\"n1\"],\"clients\":3,\"mode\":\"closed\"}"});
+	ev__armed(&e, "cut", 10000);
+	ev__cleared(&e, "cut", 12000, 5);
+	for (int ms = 0; ms < 30000; ms += 50)
+		for (int client = 0; client < (ms < 12200 ? 3 : 2); client++)
+			ev__add(&e, "n1", n++, ms, ms + 50, "ok");
+	ev__add(&e, "n1", n, 12200, 72000, outcome);
+	s = ev__complete(&e, 72000);
+	assert_default(s, "recovery.time != never", "fail");
+}
+
+static void a_client_that_hangs_is_no_recovery(void **state)
+{
+	(void)state;
+	assert_hang("unknown");
+	assert_hang("ok");
+}
+
 /* The service is down from the first fault until the second one, which revives it. */
 static void the_next_fault_cuts_an_outage_short(void **state)
 {
@@ -791,6 +848,8 @@ int main(void)
 		cmocka_unit_test(a_slow_request_of_a_closed_loop_meets_the_fault),
 		cmocka_unit_test(conflicts_without_a_winner),
 		cmocka_unit_test(an_outage_without_a_fault),
+		cmocka_unit_test(short_faults_do_not_explain_all_failures),
+		cmocka_unit_test(a_client_that_hangs_is_no_recovery),
 		cmocka_unit_test(the_next_fault_cuts_an_outage_short),
 		cmocka_unit_test(responses_that_become_slow),
 		cmocka_unit_test(latency_replaces_no_default),

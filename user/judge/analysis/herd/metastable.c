@@ -9,6 +9,7 @@
  *     all of them; if more succeed, the others may be slow whatever the load
  *   - there are 1.2 times as many attempts as before the fault
  *   - a service sends 1.1 times as many responses as before, so it works and has the capacity
+ *   - those responses were not seen to be errors, as the last ones that reached the clients show
  *   - it sends fewer responses than there are attempts, so its queue does not drain; a server that
  *     is merely slow responds to all of them
  *   - it would respond in time without that queue. Either its time to first byte is below the
@@ -42,6 +43,9 @@
 	"the service did not recover, but so many attempts succeed that the others may be slow whatever the load"
 #define MAY_BE_SLOW \
 	"the service did not recover and works at its capacity, but it may be too slow for the timeout even without the additional attempts"
+#define SENDS_ERRORS \
+	"the service did not recover, but its last responses were errors, which say nothing about its capacity"
+#define LAST_RESPONSES 10
 /* It stands in for the timeout of clients other than chaos's own. */
 #define ASSUMED_TIMEOUT_NS NS_PER_S
 #define BINS_MAX 1000000
@@ -164,6 +168,32 @@ static double scheduled_change(const struct history *h, const struct herd *x,
 }
 
 /*
+ * Returns whether the last responses that @w has seen since the first fault were mostly errors of
+ * the service @s. A proxy in front of @s reports its overload with 502, 503 or 504.
+ */
+static bool sends_errors(const struct history *h, const struct herd_metric *w,
+			 const struct herd_metric *s)
+{
+	const bool direct = herd_metric__reaches(h, w, s) == REACH_DIRECT;
+	size_t seen = 0, errors = 0;
+	struct history_op a;
+
+	for (size_t i = h->n_attempts; i-- && seen < LAST_RESPONSES;) {
+		if (!history__attempt(h, i, &a) || a.workload != w->workload ||
+		    a.return_ns < w->windows->fault.start_ns)
+			continue;
+		if (a.outcome == OP_OK) {
+			seen++;
+		} else if ((a.cause == CAUSE_ERROR_RESPONSE || a.cause == CAUSE_WRONG_RESPONSE) &&
+			   (direct || a.status < 502 || a.status > 504)) {
+			seen++;
+			errors++;
+		}
+	}
+	return 2 * errors > seen;
+}
+
+/*
  * Sets the overload of workload @w if one of its services is at its capacity, and all work.
  * Otherwise it sets the reason why that is unknown.
  */
@@ -191,7 +221,9 @@ static bool find_bottleneck(const struct history *h, const struct herd *x, struc
 		}
 		if (!is_capacity(responses / usual, w->load.end / w->load.baseline))
 			continue;
-		if (may_be_slow(h, x, s, w->windows, h->workloads[w->workload].timeout_ns))
+		if (sends_errors(h, w, s))
+			reason = SENDS_ERRORS;
+		else if (may_be_slow(h, x, s, w->windows, h->workloads[w->workload].timeout_ns))
 			reason = MAY_BE_SLOW;
 		else
 			found = (struct herd_overload){s->service, responses};
@@ -261,6 +293,9 @@ static void check_service(const struct history *h, const struct herd *x, struct 
 	} else if (responses - end.of[BINS_RST] < need && before.first_byte_ns != HISTORY_NONE &&
 		   end.first_byte_ns > 2 * before.first_byte_ns &&
 		   is_capacity(responses / usual, attempts / usual)) {
+		for (const struct herd_metric *w = x->v; w < x->v + x->n; w++)
+			if (herd_metric__reaches(h, w, m) && sends_errors(h, w, m))
+				return set_unknown(m, SENDS_ERRORS);
 		if (may_be_slow(h, x, m, &x->run, 0))
 			return set_unknown(m, MAY_BE_SLOW);
 		m->metastable = 1;

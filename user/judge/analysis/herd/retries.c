@@ -314,6 +314,10 @@ static void check_service(const struct history *h, struct herd *x, const struct 
 	herd__name_episode(x, e, &t);
 	if (window__exists(e->baseline))
 		text__add(&t, ", and %s requests/s before it", as_rate(usual).v);
+	if (sign == SIGN_RETRIES && !find_own_load(h, x, m, e).all)
+		text__add(
+			&t,
+			" (only the traffic is known, in which cache misses or new users look like retries)");
 	herd__add_evidence(x, sign, syn, usual, &t);
 }
 

@@ -7,7 +7,8 @@
  *   L1  two nodes certainly claimed the same resource at the same time
  *   L2  during that overlap, a claimant or the side of an older claimant served a stale read
  *   L3  during that overlap, two claimants (or their sides) each acknowledged a write
- *   L4  L3, and acknowledged writes were lost or the replicas still differed in the final reads
+ *   L4  L3, and writes were lost that were acknowledged during the overlap or a fault that it meets,
+ *       or the replicas still differed in the final reads
  *   L5  L3, and both still acknowledged writes more than a second after the heal
  *
  * An operation was served during an overlap if it lies entirely, from invocation to completion,
@@ -701,14 +702,49 @@ static int64_t possible_overlap(const struct history *h, const struct claims *c,
 	return windows__length(&w);
 }
 
-static bool lost_data(const struct history *h, size_t resource, const struct writes *w, bool proven)
+/*
+ * Returns the times in which the overlaps @must can explain a lost write: with a margin for the
+ * sampling, and with the faults that they meet, since an old leader accepts writes from their start.
+ */
+static struct windows times_of_overlaps(const struct timing *t, const struct windows *must)
 {
-	for (size_t i = 0; i < h->n_workloads; i++)
-		if (resource__serves(h, i, resource) &&
-		    ((w->workloads[i].lost > 0 &&
-		      !(proven && w->workloads[i].lost_is_upper_bound)) ||
-		     w->workloads[i].diverged > 0))
+	struct windows ret = {0};
+
+	for (size_t i = 0; i < must->n; i++)
+		*ARRAY_ADD(ret.v, ret.n) = must->v[i];
+	for (size_t i = 0; i < t->faults.n; i++)
+		if (windows__overlap(must, t->faults.v[i]))
+			*ARRAY_ADD(ret.v, ret.n) = t->faults.v[i];
+	for (size_t i = 0; i < ret.n; i++)
+		ret.v[i] =
+			(struct window){ret.v[i].start_ns - NS_PER_S, ret.v[i].end_ns + NS_PER_S};
+	windows__merge(&ret);
+	return ret;
+}
+
+/* Returns whether data was lost in the overlaps @must or, unless @proven, may have been. */
+static bool lost_data(const struct split_builder *g, const struct windows *must, bool proven)
+{
+	_cleanup_(cleanup_windows) struct windows times = times_of_overlaps(g->t, must);
+	const struct history *h = g->h;
+
+	for (size_t i = 0; i < h->n_workloads; i++) {
+		const struct workload_writes *x = &g->w->workloads[i];
+
+		if (resource__serves(h, i, g->resource) &&
+		    (x->diverged > 0 || (!proven && x->lost > x->lost_proved)))
 			return true;
+	}
+	for (size_t i = 0; i < h->n_ops; i++) {
+		struct history_op o;
+
+		if (!g->w->op_lost[i])
+			continue;
+		o = history__op(h, i);
+		if (resource__serves(h, (size_t)o.workload, g->resource) &&
+		    windows__overlap(&times, (struct window){o.invoke_ns, o.return_ns + 1}))
+			return true;
+	}
 	return false;
 }
 
@@ -815,13 +851,13 @@ static void analyze_resource(const struct history *h, const struct timing *t,
 	s->ongoing |= s->must.n && history__is_incomplete(h);
 	if (worst_case && s->must_ns && s->same_epoch == 0 && ends_in_gap(c, t))
 		s->same_epoch = 1;
-	s->level = s->must_ns ? level_of(g.served, lost_data(h, resource, w, true)) : 0;
+	s->level = s->must_ns ? level_of(g.served, lost_data(&g, &s->must, true)) : 0;
 	s->unattributed = g.served.unattributed;
 	s->older_acked = g.served.by_older;
 	s->unchecked_writes = s->level < 3 && g.served.maybe_both;
 	s->level_at_least = s->unchecked_writes || (s->level < 3 && g.served.maybe_harmful) ||
 			    ((s->level == 3 || (s->level < 3 && s->unattributed)) &&
-			     lost_data(h, resource, w, false));
+			     lost_data(&g, &s->must, false));
 }
 
 void split__compute(const struct history *h, const struct timing *t, const struct claims *claims,

@@ -69,14 +69,6 @@
 #define P_VALUE_DOWN 0.01
 #define PROOF_MAX 30 /* this many successes always suffice */
 
-/*
- * Failures are an effect of a fault for 5 s after the heal, which covers retransmission timers and
- * health checks. If the service is still recovering then, this time extends until it has recovered,
- * up to 10 s.
- */
-#define EFFECT_MIN_NS (5 * NS_PER_S)
-#define EFFECT_MAX_NS (10 * NS_PER_S)
-
 #define BIN_NS (10 * NS_PER_MS)
 #define BINS_MAX 1000000 /* of all series together */
 
@@ -144,13 +136,14 @@ static struct goodput_bin *bin_at(const struct goodput_bins *b, struct goodput_s
 static void spread(const struct goodput_bins *b, struct goodput_series *s, struct window w,
 		   double n, int64_t stop_ns)
 {
-	enum { STEPS = 64 };
+	/* Between larger steps, the other clients would seem to have recovered. */
+	const int64_t steps = (int64_t)fmax(1, fmin(n, (double)(window__length(w) / b->width_ns)));
 
-	for (int64_t i = 1; i <= STEPS; i++) {
-		const int64_t at = w.start_ns + window__length(w) / STEPS * i;
+	for (int64_t i = 1; i <= steps; i++) {
+		const int64_t at = w.start_ns + window__length(w) / steps * i;
 
 		if (at < stop_ns)
-			bin_at(b, s, at)->due += (float)(n / STEPS);
+			bin_at(b, s, at)->due += (float)(n / (double)steps);
 	}
 }
 
@@ -231,7 +224,7 @@ static void add_request(struct goodput_bins *b, const struct timing *t, const st
 	}
 	bin_at(b, s, o->scheduled_ns)->due += (float)(late ? 1 : weight);
 	/* The requests that it held back in a closed loop were missing until it ended. */
-	if (late && !served && o->return_ns - o->scheduled_ns > FINAL_NS / 2)
+	if (late && o->return_ns - o->scheduled_ns > FINAL_NS / 2)
 		spread(b, s, (struct window){o->scheduled_ns, o->return_ns}, weight - 1, stop_ns);
 	else if (late)
 		bin_at(b, s, o->return_ns < last_ns ? o->return_ns : last_ns)->due +=
@@ -479,6 +472,8 @@ static struct recovery_time after_heal(const struct goodput_bins *b, const struc
 #define STUDENT 3
 /* A response may take this many times as long as the slowest of a short baseline. */
 #define SLOWEST_FACTOR 2
+/* One that takes this many times as long is no chance, however few there are. */
+#define STUCK_FACTOR 10
 
 /* Of the weights of requests (outcomes__weight()). */
 struct weight_sums {
@@ -519,6 +514,7 @@ struct sparse_series {
 	int64_t in_flight_ns;		  /* the same for the requests in flight at the heal too */
 	/* How long after the heal that was, beyond what the backoff of TCP explains. */
 	int64_t overdue_ns;
+	bool stuck; /* a request has held its client for all of the last 5 s */
 };
 
 /* The next retransmission may come as long after the heal as the request has waited before it. */
@@ -535,6 +531,7 @@ static struct sparse_series sum_up(const struct history *h, const struct goodput
 				   size_t series, struct window w, bool last)
 {
 	struct sparse_series s = {.failed_ns = w.start_ns, .in_flight_ns = w.start_ns};
+	const int64_t stop_ns = CLAMP(b->v[series].load_end_ns, w.start_ns, w.end_ns);
 
 	for (size_t i = 0; i < h->n_ops; i++) {
 		const struct history_op o = history__op(h, i);
@@ -558,6 +555,11 @@ static struct sparse_series sum_up(const struct history *h, const struct goodput
 			weight_sums__add(&s.late, outcomes__weight(b->outcomes, &o));
 		if (!served && o.scheduled_ns >= w.start_ns)
 			s.failed_ns = o.return_ns;
+		s.stuck |= last && o.scheduled_ns >= w.start_ns &&
+			   o.scheduled_ns <= stop_ns - RECOVERY_NEVER_NS &&
+			   o.return_ns >= stop_ns &&
+			   (o.return_ns - o.scheduled_ns) / STUCK_FACTOR >
+				   b->v[series].max_in_flight_ns;
 	}
 	return s;
 }
@@ -598,7 +600,7 @@ static struct recovery_time review_sparse(const struct history *h, const struct 
 	     s.overdue_ns / SLOWEST_FACTOR > b->v[i].max_in_flight_ns))
 		return x;
 	/* A good start must not hide a relapse. */
-	if (s.late.n && is_slower(&s.before, &s.late))
+	if (s.stuck || (s.late.n && is_slower(&s.before, &s.late)))
 		return x;
 	if (s.after.n && RECOVERED_CLOSED * s.after.sum <= s.after.n)
 		return until_next_demand(b->v[i].demand, w.start_ns, s.in_flight_ns);

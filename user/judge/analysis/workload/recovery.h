@@ -13,6 +13,14 @@
 /* A service has not come back if it is still down this long after the heal, when the run ends. */
 #define RECOVERY_NEVER_NS (5 * NS_PER_S)
 
+/*
+ * Failures are an effect of a fault for 5 s after the heal, which covers retransmission timers and
+ * health checks. If the service is still recovering then, this time extends until it has recovered,
+ * up to 10 s.
+ */
+#define EFFECT_MIN_NS (5 * NS_PER_S)
+#define EFFECT_MAX_NS (10 * NS_PER_S)
+
 struct recovery_time {
 	int64_t ns;	 /* HISTORY_NEVER; HISTORY_NONE if no request followed a heal */
 	bool at_least;	 /* the run or the workload ended too soon to tell more */

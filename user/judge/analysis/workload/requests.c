@@ -15,7 +15,8 @@
  *               isolated failures, as any busy host causes, count as 0. If requests kept failing
  *               after a heal, and a fault explains all that were due, the baseline alone does not
  *               make it 0. If they still fail at the end, 0 is only a lower bound. So it is if
- *               requests were not sent because too few clients waited for successful responses
+ *               faults in quick succession explain failures that last for over 10 s between them,
+ *               or requests were not sent because too few clients waited for successful responses
  */
 #include "judge/analysis/workload/requests.h"
 #include "judge/analysis/format.h"
@@ -238,14 +239,23 @@ struct fault_free {
 	double dropped, stalled;
 };
 
+/* Returns whether fault @k may have hit @o, provided that @o was due before its effect ended. */
+static bool is_hit(const struct timing *t, const struct outcomes *x, const struct history_op *o,
+		   size_t k)
+{
+	const int64_t start_ns = t->faults.v[k].start_ns;
+
+	return o->return_ns >= start_ns - IN_FLIGHT_MARGIN_NS &&
+	       (o->scheduled_ns >= start_ns - outcomes__max_in_flight_at(x, o, k) ||
+		outcomes__may_be_hit(x, o, start_ns));
+}
+
 static bool is_explained(const struct timing *t, const struct outcomes *x,
 			 const struct recovery *recovery, const struct history_op *o)
 {
 	const size_t k = LOWER_BOUND(t->faults.n, i, recovery->effect_end_ns[i] <= o->scheduled_ns);
 
-	return k < t->faults.n && o->return_ns >= t->faults.v[k].start_ns - IN_FLIGHT_MARGIN_NS &&
-	       (o->scheduled_ns >= t->faults.v[k].start_ns - outcomes__max_in_flight_at(x, o, k) ||
-		outcomes__may_be_hit(x, o, t->faults.v[k].start_ns));
+	return k < t->faults.n && is_hit(t, x, o, k);
 }
 
 /* JUnit XML has no times, so a test may have failed in any fault that overlaps its command. */
@@ -373,6 +383,38 @@ static bool ends_failing(const struct history *h, const struct timing *t, const 
 	return is_significant(last);
 }
 
+/*
+ * Returns whether requests kept failing until the next fault began, in intervals that are too short
+ * for any request to count, but together longer than one fault could explain.
+ */
+static bool fails_between_faults(const struct history *h, const struct timing *t,
+				 const struct outcomes *x, const struct recovery *recovery)
+{
+	_cleanup_free_ bool *failing = xcalloc(t->faults.n + 1, sizeof(*failing));
+	struct tally ends = {0};
+	int64_t failing_ns = 0;
+
+	for (size_t i = 0; i < h->n_ops; i++) {
+		const struct history_op o = history__op(h, i);
+		const size_t k = windows__after(&t->faults, o.scheduled_ns);
+		const bool failed = x->result[i] == REQUEST_FAILED;
+		struct window w;
+
+		if (!k || k == t->faults.n)
+			continue;
+		w = (struct window){t->faults.v[k - 1].end_ns, t->faults.v[k].start_ns};
+		if (recovery->effect_end_ns[k - 1] < w.end_ns ||
+		    o.scheduled_ns < w.start_ns + NS_PER_S ||
+		    o.scheduled_ns < w.end_ns - NS_PER_S - outcomes__max_in_flight_at(x, &o, k) ||
+		    is_hit(t, x, &o, k))
+			continue;
+		tally__add(&ends, (struct tally){1, failed}, 1);
+		failing_ns += failed && !failing[k] ? window__length(w) : 0;
+		failing[k] |= failed;
+	}
+	return failing_ns > EFFECT_MAX_NS && is_significant(ends);
+}
+
 static void measure_excess(const struct history *h, const struct timing *t,
 			   const struct outcomes *x, const struct recovery *recovery,
 			   struct error_excess *e)
@@ -407,7 +449,8 @@ static void measure_excess(const struct history *h, const struct timing *t,
 		judge_series(&series[k], k, e);
 		find_bursts(&seconds[k * n], n, width, k, e);
 	}
-	if (e->rate <= 0 && ends_failing(h, t, x, recovery))
+	if (e->rate <= 0 &&
+	    (ends_failing(h, t, x, recovery) || fails_between_faults(h, t, x, recovery)))
 		*e = (struct error_excess){.at_least = true};
 	if (e->rate == 0 && !e->at_least && is_undecided(h, t, x, series))
 		e->rate = -1;
