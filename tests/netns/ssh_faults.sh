@@ -312,6 +312,13 @@ END
 like "a part of a machine cannot be one of them" 'applied twice between them' "$(chaos check "$d/parts.yaml")"
 sed -i 's/{a: ssh:m1, b: \(.*\)}$/{a: [ssh:m1, \1]}/; s/\[a, b\]/a/' "$d/parts.yaml"
 like "nor a part of an endpoint with a whole one" 'on only some of its machines' "$(chaos check "$d/parts.yaml")"
+experiment overlap <<-'END'
+	duration: 1s
+	endpoints: {a: ssh:m1, b: ssh:m2, daemon: ssh:m2/comm:sshd}
+	faults: [{name: slow, at: 0s, from: [daemon, b], to: a, delay: 5ms}]
+END
+like "a fault cannot have a machine and a process on it" 'applied twice to packets from .daemon. to .a., because it also has .b.' \
+	"$(chaos check "$d/overlap.yaml")"
 experiment spared <<-'END'
 	duration: 1s
 	allowHost: true

@@ -222,19 +222,25 @@ static bool are_responses(const struct plan *p, const struct dp_fault *f, size_t
  * packets of the sender share a rate. The RST of an idle connection is counted by the machine that
  * aborts it too, because the other one may still be listing its connections.
  */
-static bool applies_here(const struct plan *p, const struct dp_fault *f, size_t from_member,
-			 size_t to_member)
+static bool applies_at_sender(const struct plan *p, const struct dp_fault *f, size_t from_member,
+			      size_t to_member)
 {
 	const struct selector *from = selector_of(p, from_member), *to = selector_of(p, to_member);
 	const struct fault *spec = &p->e->faults[f - p->dp.faults];
 	const bool aborts = spec->match.existing && spec->types == CHAOS_BIT_RESET;
-	bool at_sender = !selector__machine(to);
 
-	if (!at_sender && selector__machine(from))
-		at_sender = to->whole_machine
-				    ? !from->whole_machine || f->rule.rate.per_sender || aborts
-				    : are_responses(p, f, from_member, to_member);
-	return experiment__is_here(p->e, at_sender ? from : to);
+	if (!selector__machine(to) || !selector__machine(from))
+		return !selector__machine(to);
+	return to->whole_machine ? !from->whole_machine || f->rule.rate.per_sender || aborts
+				 : are_responses(p, f, from_member, to_member);
+}
+
+static bool applies_here(const struct plan *p, const struct dp_fault *f, size_t from_member,
+			 size_t to_member)
+{
+	const bool at_sender = applies_at_sender(p, f, from_member, to_member);
+
+	return experiment__is_here(p->e, selector_of(p, at_sender ? from_member : to_member));
 }
 
 /* Copies the ports of @s, but not its members. */
@@ -446,6 +452,99 @@ static const char *why_twice(const struct plan *p, size_t i, const struct select
 	return NULL;
 }
 
+/* An empty list stands for all ports. */
+static bool share_port(const struct port_list *a, const struct port_list *b)
+{
+	for (size_t i = 0; i < a->n; i++)
+		for (size_t k = 0; k < b->n; k++)
+			if (a->v[i].lo <= b->v[k].hi && b->v[k].lo <= a->v[i].hi)
+				return true;
+	return !a->n || !b->n;
+}
+
+static bool pods_share_address(const struct member_pod *a, const struct member_pod *b)
+{
+	for (size_t i = 0; i < a->n_ips; i++)
+		for (size_t k = 0; k < b->n_ips; k++)
+			if (addr__equal(&a->ips[i], &b->ips[k]))
+				return true;
+	return false;
+}
+
+/* True if @a and @b are on one machine, and another one cannot tell all of their packets apart. */
+static bool look_alike(const struct plan *p, const struct selection_member *a,
+		       const struct selection_member *b)
+{
+	const struct selector *x = a->selector, *y = b->selector;
+	const struct member_pod *v, *w;
+	size_t n, m;
+
+	if (strcmp(selector__machine(x), selector__machine(y) ?: "") != 0 ||
+	    (x->proto && y->proto && x->proto != y->proto) || !share_port(&x->ports, &y->ports))
+		return false;
+	v = members_file__pods(p->selection->members, a->endpoint, a->index, &n);
+	w = members_file__pods(p->selection->members, b->endpoint, b->index, &m);
+	for (size_t i = 0; i < n; i++)
+		for (size_t k = 0; k < m; k++)
+			if (pods_share_address(&v[i], &w[k]))
+				return true;
+	return false;
+}
+
+/*
+ * The machine of @from applies fault @i to its packets to @to. Returns the member through which the
+ * receiving machine would apply it to some of them again, or NULL.
+ */
+static const struct selection_member *find_second_hit(const struct plan *p, size_t i,
+						      const struct selection_member *from,
+						      const struct selection_member *to)
+{
+	const struct selection_member *end = p->selection->v + p->selection->n;
+
+	for (const struct selection_member *s = p->selection->v; s < end; s++) {
+		if (!look_alike(p, from, s))
+			continue;
+		for (const struct selection_member *r = p->selection->v; r < end; r++) {
+			/* A packet between two servers has the port of only one. */
+			if (from->selector->ports.n && r->selector->ports.n &&
+			    !s->selector->ports.n && !to->selector->ports.n)
+				continue;
+			if (has_edge(&p->edges[i], s->endpoint, r->endpoint) &&
+			    !applies_at_sender(p, &p->dp.faults[i], s->member, r->member) &&
+			    look_alike(p, to, r))
+				return r != to ? r : s;
+		}
+	}
+	return NULL;
+}
+
+/* A fault on several parts of a machine may need one end for some, and the other for the rest. */
+static int check_one_end(const struct plan *p, size_t i, struct error *err)
+{
+	const struct selection_member *end = p->selection->v + p->selection->n, *other;
+	const struct fault *f = &p->e->faults[i];
+
+	for (const struct selection_member *from = p->selection->v; from < end; from++)
+		for (const struct selection_member *to = p->selection->v; to < end; to++) {
+			const char *a = selector__machine(from->selector),
+				   *b = selector__machine(to->selector);
+
+			if (!a || !b || !strcmp(a, b) ||
+			    !applies_at_sender(p, &p->dp.faults[i], from->member, to->member) ||
+			    !has_edge(&p->edges[i], from->endpoint, to->endpoint))
+				continue;
+			other = find_second_hit(p, i, from, to);
+			if (other)
+				return err__set(
+					err, -EINVAL,
+					"%s:%d:%d: fault `%s` would be applied twice to packets from `%s` to `%s`, because it also has `%s` on one of their machines; expected each machine either whole or in parts, with `ports` that differ",
+					at(p, f), f->name, p->e->endpoints[from->endpoint].name,
+					p->e->endpoints[to->endpoint].name,
+					p->e->endpoints[other->endpoint].name);
+		}
+	return 0;
+}
+
 /*
  * If a fault has a machine within an address range, the machines at both ends may apply it to the
  * same packet. That is harmless only for a partition.
@@ -470,7 +569,7 @@ static int check_applied_once(const struct plan *p, size_t i, struct error *err)
 					at(p, f), f->name, a->selector->value,
 					selector__machine(m->selector), instead);
 		}
-	return exclude_other_machines(p, i, err);
+	return check_one_end(p, i, err) ?: exclude_other_machines(p, i, err);
 }
 
 static bool share_address(const struct dp_member *a, const struct dp_member *b)
