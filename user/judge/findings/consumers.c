@@ -95,8 +95,14 @@ static void stalled(struct finding *f)
 	finding__add(f, "stalled for %s from %s, while acknowledged messages waited",
 		     finding__seconds(f, ".stall_s").v, as_time(x->stall_from_ns).v);
 	if (x->stall_end)
-		finding__add(f, " in partition %d for the consumer on %s", x->stall_end->partition,
-			     history__node(f->h, (x->stall_before ?: x->stall_end)->node));
+		finding__add(f, " in partition %d", x->stall_end->partition);
+	/* Without an earlier message, another member of a group may have had the partition. */
+	if (x->stall_end && x->stall_before)
+		finding__add(f, " for the consumer on %s",
+			     history__node(f->h, x->stall_before->node));
+	else if (x->stall_end)
+		finding__add(f, ", until the consumer on %s received them",
+			     history__node(f->h, x->stall_end->node));
 	if (x->stall_end && x->stall_before && x->stall_before->client != x->stall_end->client)
 		finding__add(f, ", until another consumer on %s took over",
 			     history__node(f->h, x->stall_end->node));

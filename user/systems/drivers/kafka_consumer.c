@@ -8,6 +8,7 @@
  */
 #include "lib/cleanup.h"
 #include "lib/clock.h"
+#include "lib/compare.h"
 #include "systems/drivers/librdkafka.h"
 #include "systems/system.h"
 
@@ -47,6 +48,12 @@ static void on_rebalance(rd_kafka_t *rk, rd_kafka_resp_err_t event,
 	memset(c->next_offsets, 0, sizeof(c->next_offsets));
 }
 
+/* After this time the library reconnects, instead of waiting for the backoff of TCP. */
+static int64_t socket_timeout_ns(const struct store_spec *spec)
+{
+	return CLAMP(spec->timeout_ns, 5 * NS_PER_S, 300 * NS_PER_S);
+}
+
 static int configure(struct kafka_consumer *c, rd_kafka_conf_t *conf)
 {
 	const struct store_spec *spec = &c->store.spec;
@@ -64,6 +71,9 @@ static int configure(struct kafka_consumer *c, rd_kafka_conf_t *conf)
 	if (r)
 		return r;
 	r = kafka__set(conf, all, ARRAY_SIZE(all), c->why);
+	if (r)
+		return r;
+	r = kafka__set_ms(conf, "socket.timeout.ms", socket_timeout_ns(spec), c->why);
 	if (r)
 		return r;
 	r = kafka__set_ms(conf, "session.timeout.ms", session_ns, c->why);
@@ -257,6 +267,7 @@ static bool consumer_settings(void *store, struct settings *ret)
 		add_setting(conf, "auto.commit.interval.ms", o->commit_interval_ns, ret);
 		add_setting(conf, "partition.assignment.strategy", false, ret);
 	}
+	add_setting(conf, "socket.timeout.ms", false, ret);
 	settings__add(ret, "auto.offset.reset", SETTING_DRIVER, "earliest");
 	rd.rd_kafka_conf_destroy(conf);
 	return true;
