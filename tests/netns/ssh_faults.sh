@@ -314,11 +314,20 @@ sed -i 's/{a: ssh:m1, b: \(.*\)}$/{a: [ssh:m1, \1]}/; s/\[a, b\]/a/' "$d/parts.y
 like "nor a part of an endpoint with a whole one" 'on only some of its machines' "$(chaos check "$d/parts.yaml")"
 experiment overlap <<-'END'
 	duration: 1s
-	endpoints: {a: ssh:m1, b: ssh:m2, daemon: ssh:m2/comm:sshd}
+	allowHost: true
+	endpoints: {a: ssh:m1, b: ssh:m3, daemon: ssh:m3/comm:sshd}
 	faults: [{name: slow, at: 0s, from: [daemon, b], to: a, delay: 5ms}]
 END
 like "a fault cannot have a machine and a process on it" 'applied twice to packets from .daemon. to .a., because it also has .b.' \
 	"$(chaos check "$d/overlap.yaml")"
+like "two machines cannot share the rate of an address" 'would each give .* the whole rate' \
+	"$(chaos inject rate 1mbit --per sender --from cidr:10.77.0.3 --to ssh:m1 --to ssh:m2 --for 1s)"
+experiment spread <<-'END'
+	duration: 1s
+	endpoints: {a: ssh:m3, db: [ssh:m1, ssh:m2]}
+	faults: [{name: slow, at: 0s, from: a, to: db, rate: 1mbit}]
+END
+like "and those of one endpoint get a warning" 'machines of .db. may each get the whole rate' "$(chaos run --out "$d/spread" "$d/spread.yaml")"
 experiment spared <<-'END'
 	duration: 1s
 	allowHost: true

@@ -545,6 +545,43 @@ static int check_one_end(const struct plan *p, size_t i, struct error *err)
 	return 0;
 }
 
+/* Returns the machine that applies fault @i to the packets between two members, or NULL. */
+static const char *applying_machine(const struct plan *p, size_t i,
+				    const struct selection_member *from,
+				    const struct selection_member *to)
+{
+	if (!has_edge(&p->edges[i], from->endpoint, to->endpoint))
+		return NULL;
+	if (applies_at_sender(p, &p->dp.faults[i], from->member, to->member))
+		return selector__machine(from->selector);
+	return selector__machine(to->selector);
+}
+
+/* Two machines cannot share a token bucket. */
+static int check_shared_rate(const struct plan *p, size_t i, struct error *err)
+{
+	const struct selection_member *end = p->selection->v + p->selection->n;
+	const struct fault *f = &p->e->faults[i];
+
+	for (const struct selection_member *from = p->selection->v;
+	     from < end && p->dp.faults[i].rule.rate.per_sender; from++) {
+		const char *first = NULL;
+
+		for (const struct selection_member *to = p->selection->v; to < end; to++) {
+			const char *machine = applying_machine(p, i, from, to);
+
+			if (first && machine && strcmp(first, machine) != 0)
+				return err__set(
+					err, -EINVAL,
+					"%s:%d:%d: fault `%s`: the machines `%s` and `%s` would each give `%s` the whole rate; expected a sender with `ssh` and whole machines as receivers, or `per: pair`",
+					at(p, f), f->name, first, machine,
+					p->e->endpoints[from->endpoint].name);
+			first = first ?: machine;
+		}
+	}
+	return 0;
+}
+
 /*
  * If a fault has a machine within an address range, the machines at both ends may apply it to the
  * same packet. That is harmless only for a partition.
@@ -569,7 +606,7 @@ static int check_applied_once(const struct plan *p, size_t i, struct error *err)
 					at(p, f), f->name, a->selector->value,
 					selector__machine(m->selector), instead);
 		}
-	return check_one_end(p, i, err) ?: exclude_other_machines(p, i, err);
+	return check_one_end(p, i, err) ?: check_shared_rate(p, i, err) ?: exclude_other_machines(p, i, err);
 }
 
 static bool share_address(const struct dp_member *a, const struct dp_member *b)
@@ -647,9 +684,36 @@ static bool cuts_vrrp_within(const struct plan *p, size_t fault)
 	return false;
 }
 
+/* Returns an endpoint of the rate @fault that is on this machine and a later one, or NULL. */
+static const char *rate_on_several_machines(const struct plan *p, size_t fault)
+{
+	const struct selection_member *end = p->selection->v + p->selection->n;
+	const struct edges *edges = &p->edges[fault];
+
+	for (const struct edge *e = edges->v;
+	     e < edges->v + edges->n && p->dp.faults[fault].rule.types & CHAOS_BIT_RATE; e++) {
+		const struct selection_member *here = NULL;
+
+		for (const struct selection_member *m = p->selection->v; m < end; m++) {
+			const bool shares =
+				m->endpoint == e->from ||
+				(m->endpoint == e->to && !p->dp.faults[fault].rule.rate.per_sender);
+
+			if (!shares || !selector__machine(m->selector))
+				continue;
+			if (experiment__is_here(p->e, m->selector))
+				here = m;
+			else if (here && here->endpoint == m->endpoint)
+				return p->e->endpoints[m->endpoint].name;
+		}
+	}
+	return NULL;
+}
+
 char *plan__side_effect(const struct plan *p, size_t fault)
 {
 	const struct selection_member *end = p->selection->v + p->selection->n;
+	const char *spread = rate_on_several_machines(p, fault);
 
 	if (cuts_vrrp_within(p, fault))
 		return xstrdup(
@@ -663,6 +727,10 @@ char *plan__side_effect(const struct plan *p, size_t fault)
 					"it spares all packets between `%s` and the machine `%s`, also those of other processes there; a fault for each machine does not",
 					p->e->endpoints[m->endpoint].name,
 					selector__machine(x->selector));
+	if (spread)
+		return xasprintf(
+			"the machines of `%s` may each get the whole rate, instead of sharing it",
+			spread);
 	for (const struct selection_member *to = p->selection->v; to < end; to++)
 		for (const struct selection_member *from = p->selection->v;
 		     from < end && experiment__is_here(p->e, to->selector); from++) {

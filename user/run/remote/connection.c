@@ -358,6 +358,11 @@ static int explain_end(struct connection *c, struct error *err)
 			err, -EPERM,
 			"its host key is unknown or has changed, or that of its jump host, and chaos accepts none; check it with `ssh %s`%s",
 			c->machine, why);
+	if (c->state == AWAITING_GREETING && status >= 0 && status != STATUS_SSH && !*why)
+		return err__set(
+			err, -EPERM,
+			"the login has ended with status %d, without running a command; check its shell with `ssh %s true`",
+			status, c->machine);
 	if (c->state == AWAITING_GREETING)
 		return err__set(err, -EHOSTUNREACH, "cannot connect%s", why);
 	if (status == STATUS_NO_DIRECTORY)
