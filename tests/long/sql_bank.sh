@@ -29,7 +29,7 @@ spec:
         sh: true
         run: >-
           initdb -D data -U postgres --no-sync --locale=C -E UTF8 && echo host all all all trust >data/pg_hba.conf &&
-          exec postgres -D data -h '*' -k '' -F -B 16MB
+          exec postgres -D data -h '*' -k '' -F -B 16MB -c log_statement=all
         ready: {command: 'pg_isready -h ${ip}', within: 150s}
       pool:
         user: postgres
@@ -47,6 +47,21 @@ spec:
             server_round_robin = 1
         run: pgbouncer pool.ini
         ready: {tcp: 6432, within: 150s}
+      lenient:
+        user: postgres
+        depends_on: [pg]
+        files:
+          pool.ini: |
+            [databases]
+            postgres = host=${pg.ip} user=postgres
+            [pgbouncer]
+            listen_addr = *
+            unix_socket_dir =
+            auth_type = any
+            pool_mode = transaction
+            ignore_startup_parameters = options
+        run: pgbouncer pool.ini
+        ready: {tcp: 6432, within: 150s}
       maria:
         user: mysql
         sh: true
@@ -57,8 +72,8 @@ spec:
         ready: {tcp: 3306, within: 150s}
       client: {}
   faults:
-    - {name: slow, at: 0s, for: 10s, from: client, to: [pg, pool, maria], delay: 10ms}
-    - {name: reset, at: 5s, for: 500ms, from: client, to: [pg, pool, maria], reset: {}}
+    - {name: slow, at: 0s, for: 10s, from: client, to: [pg, pool, lenient, maria], delay: 10ms}
+    - {name: reset, at: 5s, for: 500ms, from: client, to: [pg, pool, lenient, maria], reset: {}}
     - {name: wipe, at: 7s, to: pg, command: "psql -h ${ip} -U postgres -c \"delete from chaos_data where workload like '%wiped%'\""}
   observe:
     workloads:
@@ -66,6 +81,7 @@ spec:
       - {name: pg-repeatable, system: postgres, target: pg, isolation: repeatable_read, $bank}
       - {name: pg-serializable, system: postgres, target: pg, isolation: serializable, $bank}
       - {name: pg-pooled, system: postgres, target: pool, port: 6432, isolation: serializable, $bank}
+      - {name: pg-lenient, system: postgres, target: lenient, port: 6432, isolation: serializable, $bank}
       - {name: wiped, system: postgres, target: pg, isolation: serializable, check: bank, endpoints: client, rate: 20/s, reads: 0.01}
       - {name: maria-committed, system: mysql, target: maria, isolation: read_committed, $bank}
       - {name: maria-serializable, system: mysql, target: maria, isolation: serializable, $bank}
@@ -78,8 +94,10 @@ diag "$(cat "$tmp/checks")"
 for name in pg-default maria-committed; do
 	like "$name loses updates" ' fail, .* had a total of [0-9]+, not 200' "$(grep "^$name " "$tmp/checks")"
 done
+is "only a pooler makes the settings part of the statements" serializable \
+	"$(grep -ohP 'SET TRANSACTION ISOLATION LEVEL \K\w+' "$tmp"/run/nodes/pg/*.log | sort -u | xargs)"
 like "accounts that vanish are not opened again" ' fail, .* a total of 0' "$(grep '^wiped ' "$tmp/checks")"
-for name in pg-repeatable pg-serializable pg-pooled maria-serializable; do
+for name in pg-repeatable pg-serializable pg-pooled pg-lenient maria-serializable; do
 	like "$name does not" ' pass, .* the total was 200 in' "$(grep "^$name " "$tmp/checks")"
 	for cause in conflict connection; do
 		check "$name: transfers failed with the cause $cause" \

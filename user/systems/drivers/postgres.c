@@ -9,6 +9,11 @@
  * Workloads use the simple protocol. Outside a transaction, the server
  * commits before it sends CommandComplete. synchronous_commit on the server decides how durable a
  * commit is.
+ *
+ * The settings of a workload are options of the connection, so that they do not change its
+ * statements: Pgpool-II sends a query with several statements to the primary, which hides stale
+ * reads. Behind a pooler that refuses or ignores options, as PgBouncer does, they precede each
+ * transaction instead.
  */
 #include "lib/cleanup.h"
 #include "lib/clock.h"
@@ -19,6 +24,7 @@
 #include "systems/transport/sql.h"
 #include "systems/system.h"
 
+#include <ctype.h>
 #include <poll.h>
 #include <postgresql/libpq-fe.h>
 #include <string.h>
@@ -64,33 +70,32 @@ static void ignore_notice(void *arg, const char *message)
 	(void)arg, (void)message;
 }
 
-/* Connect. Returns NULL with a definite failure in @resp, since nothing was sent. */
-static PGconn *open_connection(const struct sql_login *login, int64_t deadline_ns,
-			       struct response *resp)
+/*
+ * Connect, with @options unless it is NULL. Returns NULL with a definite failure in @resp, since
+ * nothing was sent.
+ */
+static PGconn *open_connection(const struct sql_login *login, const char *options,
+			       int64_t deadline_ns, struct response *resp)
 {
 	static const char *const keywords[] = {
 		"host",	   "hostaddr",	       "port",	     "user",	"password",
 		"dbname",  "application_name", "gssencmode", "sslmode", "sslrootcert",
-		"sslcert", "sslkey",	       NULL};
+		"sslcert", "sslkey",	       "options",    NULL};
 	/* This is only for the certificate and for SNI, which opportunistic TLS needs too. */
 	const char *host = login->tls && login->tls->host ? login->tls->host : login->host;
 	char port[8], paths[PEM_COUNT][TLS_PATH_SIZE];
-	const char *values[] = {host,
-				login->host,
-				port,
-				login->user ? login->user : "postgres",
-				login->password,
-				login->database ? login->database : "postgres",
-				"chaos",
-				"disable",
-				login->tls && login->tls->disabled ? "disable"
-				: !tls__is_on(login->tls)	   ? "prefer"
-				: login->tls->insecure		   ? "require"
-								   : "verify-full",
-				tls__path(login->tls, PEM_CA, paths[PEM_CA]),
-				tls__path(login->tls, PEM_CERT, paths[PEM_CERT]),
-				tls__path(login->tls, PEM_KEY, paths[PEM_KEY]),
-				NULL};
+	const char *values[] = {
+		host, login->host, port, login->user ? login->user : "postgres", login->password,
+		login->database ? login->database : "postgres",
+		/* It would override the option. */
+		options && strcasestr(options, "-c application_name=") ? NULL : "chaos", "disable",
+		login->tls && login->tls->disabled ? "disable"
+		: !tls__is_on(login->tls)	   ? "prefer"
+		: login->tls->insecure		   ? "require"
+						   : "verify-full",
+		tls__path(login->tls, PEM_CA, paths[PEM_CA]),
+		tls__path(login->tls, PEM_CERT, paths[PEM_CERT]),
+		tls__path(login->tls, PEM_KEY, paths[PEM_KEY]), options, NULL};
 	PGconn *conn;
 	int r = 0, state = PGRES_POLLING_WRITING;
 
@@ -221,7 +226,7 @@ static void postgres_query(void *state, int64_t deadline_ns, struct sample *s)
 	struct response resp = {0};
 
 	if (!p->conn)
-		p->conn = open_connection(&login, deadline_ns, &resp);
+		p->conn = open_connection(&login, NULL, deadline_ns, &resp);
 	if (!p->conn)
 		return sample__fail(s, resp.cause, "%s", resp.error);
 	s->send_ns = clock__now();
@@ -247,7 +252,8 @@ static void postgres_query(void *state, int64_t deadline_ns, struct sample *s)
 
 struct postgres {
 	struct sql_store sql;
-	PGconn *conn; /* NULL = none */
+	PGconn *conn;	    /* NULL = none */
+	bool lacks_options; /* they do not reach the server, so each transaction needs the settings */
 };
 
 enum outcome postgres__outcome(const char *severity, const char *state)
@@ -309,23 +315,80 @@ static void parse_result(struct postgres *p, PGresult *res, struct sql_result *r
 		disconnect(p);
 }
 
+/* A setting of our own, which shows whether the options have reached the server. */
+#define MARKER "chaos.options"
+
+static void add_option(struct text *t, const char *name, const char *value)
+{
+	text__add(t, " -c %s=", name);
+	for (; *value; value++)
+		text__add(t, "%s%c", isspace((unsigned char)*value) || *value == '\\' ? "\\" : "",
+			  *value);
+}
+
+/* Returns the settings of @l as options for the caller to free, or NULL if there are none. */
+static char *format_options(const struct workload_login *l)
+{
+	struct text t = {0};
+	char level[SQL_LEVEL_SIZE];
+
+	if (!l->isolation && !l->session.n)
+		return NULL;
+	/* libpq would use this variable only without other options. */
+	text__add(&t, "%s", getenv("PGOPTIONS") ?: "");
+	add_option(&t, MARKER, "on");
+	for (size_t i = 0; i < l->session.n; i++)
+		add_option(&t, l->session.v[i].name, l->session.v[i].value);
+	if (l->isolation)
+		add_option(&t, "default_transaction_isolation", sql__isolation_level(l, level));
+	return t.v;
+}
+
+/* Leaves p->conn NULL on failure, which is definite. */
+static void connect_client(struct postgres *p, struct response *resp)
+{
+	const struct store *s = &p->sql.store;
+	const struct sql_login login = sql__client_login(&s->spec);
+	_cleanup_free_ char *options = p->lacks_options ? NULL : format_options(s->spec.login);
+	const struct response before = *resp;
+	PGresult *res;
+
+	p->conn = open_connection(&login, options, s->deadline_ns, resp);
+	if (!options)
+		return;
+	if (!p->conn && (strstr(resp->error, "parameter") || strstr(resp->error, "options"))) {
+		p->lacks_options = true;
+		*resp = before;
+		p->conn = open_connection(&login, NULL, s->deadline_ns, resp);
+		return;
+	}
+	if (!p->conn)
+		return;
+	res = query(p->conn, "SELECT current_setting('" MARKER "', true)", s->deadline_ns, resp);
+	if (!res) {
+		resp->outcome = OUTCOME_FAIL;
+		return disconnect(p);
+	}
+	p->lacks_options = pq.PQntuples(res) != 1 || strcmp(column(res, 0) ?: "", "on") != 0;
+	pq.PQclear(res);
+}
+
 static void run(struct sql_store *s, const char *text, struct sql_result *ret,
 		struct response *resp)
 {
 	struct postgres *p = (struct postgres *)s;
-	struct sql_login login = sql__client_login(&s->store.spec);
 	_cleanup_(cleanup_text) struct text sql = {0};
 	int64_t deadline_ns = s->store.deadline_ns;
 	PGresult *res;
 
 	if (!is_alive(p)) {
 		disconnect(p);
-		p->conn = sql__may_connect(s, resp) ? open_connection(&login, deadline_ns, resp)
-						    : NULL;
+		if (sql__may_connect(s, resp))
+			connect_client(p, resp);
 		if (!p->conn)
 			return;
 	}
-	if (!s->in_transaction)
+	if (p->lacks_options && !s->in_transaction)
 		sql__set_local(s, &sql);
 	text__add(&sql, "%s", text);
 	res = query(p->conn, sql.v, deadline_ns, resp);

@@ -162,10 +162,9 @@ static void check_engine(struct sql_store *s, struct response *resp)
 	s->store.ops->close(s);
 }
 
-/* Returns the user's isolation level as SQL spells it. */
-static const char *isolation_level(const struct workload_login *l, char buf[32])
+const char *sql__isolation_level(const struct workload_login *l, char buf[SQL_LEVEL_SIZE])
 {
-	snprintf(buf, 32, "%s", l->isolation);
+	snprintf(buf, SQL_LEVEL_SIZE, "%s", l->isolation);
 	for (char *c = buf; (c = strchr(c, '_'));)
 		*c = ' ';
 	return buf;
@@ -175,13 +174,13 @@ void sql__set_session(struct sql_store *s, struct response *resp)
 {
 	const struct workload_login *l = s->store.spec.login;
 	struct sql_result res = {0};
-	char level[32];
+	char level[SQL_LEVEL_SIZE];
 
 	/* Without autocommit, a server would acknowledge each statement and never commit it. */
 	step(s, &res, resp, "SET SESSION autocommit = 1");
 	if (l->isolation)
 		step(s, &res, resp, "SET SESSION TRANSACTION ISOLATION LEVEL %s",
-		     isolation_level(l, level));
+		     sql__isolation_level(l, level));
 	for (size_t i = 0; i < l->session.n; i++) {
 		const struct setting *x = &l->session.v[i];
 		/* MySQL refuses a number in quotes. */
@@ -199,7 +198,7 @@ void sql__set_session(struct sql_store *s, struct response *resp)
 void sql__set_local(const struct sql_store *s, struct text *ret)
 {
 	const struct workload_login *l = s->store.spec.login;
-	char level[32];
+	char level[SQL_LEVEL_SIZE];
 
 	/* The transaction has begun, so defaults would come too late. No query may precede these. */
 	for (const struct setting *x = l->session.v; x && x < l->session.v + l->session.n; x++)
@@ -207,7 +206,8 @@ void sql__set_local(const struct sql_store *s, struct text *ret)
 			text__add(ret, "SET LOCAL %s = '%s'; ", x->name + strlen("default_"),
 				  x->value);
 	if (l->isolation)
-		text__add(ret, "SET TRANSACTION ISOLATION LEVEL %s; ", isolation_level(l, level));
+		text__add(ret, "SET TRANSACTION ISOLATION LEVEL %s; ",
+			  sql__isolation_level(l, level));
 	/* SET would take a list such as 'app, public' for one name. */
 	for (const struct setting *x = l->session.v; x && x < l->session.v + l->session.n; x++)
 		text__add(ret, "SELECT set_config('%s', '%s', true); ", x->name, x->value);

@@ -52,6 +52,9 @@ void sql__set_session(struct sql_store *s, struct response *resp);
  * as PgBouncer, and would pass to its other clients.
  */
 void sql__set_local(const struct sql_store *s, struct text *ret);
+/* Returns the isolation level of @l, which must have one, as SQL spells it. */
+#define SQL_LEVEL_SIZE 32
+const char *sql__isolation_level(const struct workload_login *l, char buf[SQL_LEVEL_SIZE]);
 
 /* These members of store_ops are common to all SQL drivers. */
 void sql__execute(void *store, const struct request *rq, struct response *resp);
