@@ -148,6 +148,7 @@ static const struct argp argp = {
 static int command(int argc, char **argv)
 {
 	struct error err = {0};
+	const char *key;
 
 	if (argc < 2 || !strcmp(argv[1], "--help")) {
 		_cleanup_free_ char *examples = cli__examples();
@@ -175,10 +176,12 @@ static int command(int argc, char **argv)
 		print_man(argc > 2 ? argv[2] : "");
 		return 0;
 	}
-	if (help__print_key(stdout, &spec_table, argv[1], &err) &&
-	    !glossary__print(stdout, argv[1]))
+	/* The documents call this type of fault an operator's action. */
+	key = !strcmp(argv[1], "action") || !strcmp(argv[1], "actions") ? "faults.command"
+									: argv[1];
+	if (help__print_key(stdout, &spec_table, key, &err) && !glossary__print(stdout, argv[1]))
 		return cli__fail(EXIT_USAGE, &err);
-	print_fault_examples(stdout, argv[1]);
+	print_fault_examples(stdout, key);
 	if (!strcmp(argv[1], "expect") || !strcmp(argv[1], "guard")) {
 		puts("\nMetrics and their units:");
 		glossary__print(stdout, "");

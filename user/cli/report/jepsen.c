@@ -145,6 +145,11 @@ static json_t *summary(const struct jepsen *h, enum checker model, int64_t initi
 			findings,
 			json_string(
 				"If the register had an initial value, give it with --initial."));
+	if (model == CHECKER_BANK && initial == CHECK_NIL && res->verdict != CHECK_INCONCLUSIVE)
+		json_array_append_new(
+			findings,
+			json_string(
+				"The total of the first read was taken as the right one; --initial gives another."));
 	if (!h->timed)
 		json_array_append_new(
 			findings,

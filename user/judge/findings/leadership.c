@@ -202,6 +202,12 @@ static void describe_after_start(struct finding *f, size_t i, const char *name)
 	finding__add(f, " began");
 }
 
+/* An action or a kill ends too, but heals nothing. */
+static const char *end_of(const struct failover *v)
+{
+	return v->partition ? "the heal" : "the fault had ended";
+}
+
 static void describe_stepdown(struct finding *f, size_t i, const char *what)
 {
 	const struct failovers *all = &f->a->failovers[f->index];
@@ -210,9 +216,10 @@ static void describe_stepdown(struct finding *f, size_t i, const char *what)
 	finding__add(f, "%s stopped claiming %s ", history__node(f->h, v->old), what);
 	if (v->old_end_ns > 0)
 		finding__add(
-			f, "%s after the heal",
+			f, "%s after %s",
 			finding__seconds(f, member("failovers", i, "old_claim_end_after_heal_s").v)
-				.v);
+				.v,
+			end_of(v));
 	else
 		describe_after_start(f, i, "t_stepdown_s");
 	/* A paused or dead leader has not stepped down. */
@@ -254,10 +261,10 @@ static void describe_failover(struct finding *f, size_t i)
 		finding__add(f, "; %s was never seen to give it up", history__node(f->h, v->old));
 	} else if (v->old_throughout && v->elected_end_ns != HISTORY_NONE) {
 		finding__add(
-			f, " and gave it up %s after the heal; %s claimed it throughout",
+			f, " and gave it up %s after %s; %s claimed it throughout",
 			finding__seconds(f, member("failovers", i, "new_claim_end_after_heal_s").v)
 				.v,
-			history__node(f->h, v->old));
+			end_of(v), history__node(f->h, v->old));
 	}
 }
 
