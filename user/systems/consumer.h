@@ -23,6 +23,7 @@ struct consumer_options {
 	char *log;  /* the workload that produces; NULL: this one has no consumers */
 	bool group; /* the consumers share the messages; otherwise each receives all */
 	int64_t commit_interval_ns; /* 0: the default of the system */
+	bool has_timeout;	    /* its own, and not that of the log */
 };
 
 struct log_message {

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "observe/workload/state.h"
-#include "lib/compare.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -64,8 +63,6 @@ struct store_spec load__spec(const struct load *l, const struct load_worker *p, 
 	spec.lease_ns = l->cfg.w.lease_ns;
 	if (!l->cfg.log)
 		return spec;
-	/* A consumer is at least as patient as its producers. */
-	spec.timeout_ns = CLAMP(spec.timeout_ns, l->cfg.log->cfg.w.timeout_ns, INT64_MAX);
 	spec.consumer = &l->cfg.w.consumer;
 	spec.max_run_ns = l->cfg.max_run_ns;
 	/* Each run has a new name, so that it inherits no committed offsets. */

@@ -627,7 +627,8 @@ static void check_consumers(struct reader *r, const struct yaml_node *n, struct 
 		w->target = xstrdup(log->target);
 	if (!w->target || (log->target && !strcmp(w->target, log->target)))
 		w->port = w->port ?: log->port;
-	if (!yaml__get(n, "timeout"))
+	w->consumer.has_timeout = yaml__get(n, "timeout");
+	if (!w->consumer.has_timeout)
 		w->timeout_ns = log->timeout_ns;
 	if (!yaml__get(n, "ordered"))
 		w->ordered = s->consumer->ordered;

@@ -48,10 +48,16 @@ static void on_rebalance(rd_kafka_t *rk, rd_kafka_resp_err_t event,
 	memset(c->next_offsets, 0, sizeof(c->next_offsets));
 }
 
-/* After this time the library reconnects, instead of waiting for the backoff of TCP. */
+/*
+ * After this time without a response, the library reconnects. Returns 0 for its default, with which
+ * a consumer waits for a lost coordinator as long as that of an application does.
+ */
 static int64_t socket_timeout_ns(const struct store_spec *spec)
 {
-	return CLAMP(spec->timeout_ns, 5 * NS_PER_S, 300 * NS_PER_S);
+	/* The library needs a second more than fetch.wait.max.ms, and accepts five minutes. */
+	return spec->consumer->has_timeout
+		       ? CLAMP(spec->timeout_ns, 1500 * NS_PER_MS, 300 * NS_PER_S)
+		       : 0;
 }
 
 static int configure(struct kafka_consumer *c, rd_kafka_conf_t *conf)
@@ -267,7 +273,7 @@ static bool consumer_settings(void *store, struct settings *ret)
 		add_setting(conf, "auto.commit.interval.ms", o->commit_interval_ns, ret);
 		add_setting(conf, "partition.assignment.strategy", false, ret);
 	}
-	add_setting(conf, "socket.timeout.ms", false, ret);
+	add_setting(conf, "socket.timeout.ms", o->has_timeout, ret);
 	settings__add(ret, "auto.offset.reset", SETTING_DRIVER, "earliest");
 	rd.rd_kafka_conf_destroy(conf);
 	return true;
