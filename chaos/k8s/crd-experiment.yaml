@@ -4044,7 +4044,7 @@ spec:
                           read_from:
                             minLength: 1
                             type: string
-                            description: "With session and bank: endpoint of the server, such as a read replica, to which all clients send their reads."
+                            description: "With session and bank: endpoint of the server, such as a read replica, to which all clients send their reads. Only for built-in systems."
                           resource:
                             minLength: 1
                             type: string

@@ -312,6 +312,19 @@ END
 like "a part of a machine cannot be one of them" 'applied twice between them' "$(chaos check "$d/parts.yaml")"
 sed -i 's/{a: ssh:m1, b: \(.*\)}$/{a: [ssh:m1, \1]}/; s/\[a, b\]/a/' "$d/parts.yaml"
 like "nor a part of an endpoint with a whole one" 'on only some of its machines' "$(chaos check "$d/parts.yaml")"
+on m1 sh -c "redis-server --port 6380 --dir /var/tmp --protected-mode no --save '' >/dev/null 2>&1 &"
+wait_until 60 on m1 redis-cli -p 6380 ping
+run other-ports <<-'END'
+	duration: 2s
+	endpoints: {cache: {ssh: m1, ports: 6379}, app: ssh:m3}
+	faults: [{name: cut, at: 0s, partition: {isolate: [app, cache]}}]
+	observe:
+	  probes:
+	    - {name: inside, endpoints: [app], at: 500ms, every: 200ms, timeout: 30s, command: redis-cli -h 10.77.0.1 ping}
+	    - {name: outside, endpoints: [app], at: 500ms, every: 200ms, timeout: 300ms, command: redis-cli -h 10.77.0.1 -p 6380 ping}
+END
+on m1 redis-cli -p 6380 shutdown
+expect "the other ports of a machine are outside of an isolated set" other-ports '[.probes[] | .failed > 0]' '[false,true]'
 experiment overlap <<-'END'
 	duration: 1s
 	allowHost: true

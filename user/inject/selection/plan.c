@@ -266,10 +266,11 @@ static void keep_local_members(const struct plan *p, struct dp_fault *f, struct 
 	if (!n)
 		named->n_members = 0;
 	n = 0;
+	/* The members of an isolated set are left out anyway, and their other ports have edges. */
 	for (size_t i = 0; i < named->n_members; i++)
 		if (experiment__is_here(p->e, selector_of(p, named->members[i])))
 			named->members[n++] = named->members[i];
-		else
+		else if (!f->n_isolated)
 			*ARRAY_ADD(f->excluded, f->n_excluded) = named->members[i];
 	named->n_members = n;
 }
@@ -355,6 +356,10 @@ static void add_own_parts(const struct plan *p, struct dp_fault *f, struct dp_ed
 {
 	struct dp_side *named = e->from.any ? &e->to : e->to.any ? &e->from : NULL;
 
+	if (!p->e->has_ssh) {
+		*ARRAY_ADD(f->edges, f->n_edges) = *e;
+		return;
+	}
 	if (only_observes(p)) {
 		free_edge(e);
 		return;
@@ -959,10 +964,7 @@ static int add_edge(const struct plan *p, struct dp_fault *f, struct edge_end fr
 			int r = has_to ? merge_proto(p, f, from_proto, to_proto) : 0;
 
 			if (has_to && !r) {
-				if (p->e->has_ssh)
-					add_own_parts(p, f, &e);
-				else
-					*ARRAY_ADD(f->edges, f->n_edges) = e;
+				add_own_parts(p, f, &e);
 				continue;
 			}
 			free_edge(&e);
@@ -1008,7 +1010,7 @@ static void add_other_ports(const struct plan *p, struct dp_fault *f, struct edg
 	if (other->n_ports)
 		set_other_ports(v, n, other);
 	if (other->n_ports)
-		*ARRAY_ADD(f->edges, f->n_edges) = e;
+		add_own_parts(p, f, &e);
 	else
 		free_edge(&e);
 }
@@ -1034,8 +1036,8 @@ static int add_together(const struct plan *p, struct dp_fault *f, const struct e
 	r = add_edge(p, f, set, any);
 	if (r)
 		return r;
-	/* The rest of a member's address is outside. Another machine cannot tell the two apart. */
-	for (size_t own = 0; !p->e->has_ssh && port_class(members, n, own); own++)
+	/* The rest of a member's address is outside. */
+	for (size_t own = 0; port_class(members, n, own); own++)
 		for (size_t peer = 0; port_class(members, n, peer); peer++)
 			for (int outgoing = 0; outgoing < 2 && peer != own; outgoing++)
 				add_other_ports(p, f, set, own, peer, outgoing);
