@@ -75,6 +75,7 @@ static const struct field_spec resource_plan[] = {
 	{"resource", STRING, REQUIRED, MERGE(KEY), .help = "The name of what has a leader."},
 	{"system", STRING, REQUIRED, .help = "The driver of its role probes."},
 	{"nodes", ARRAY(NODE), REQUIRED, MERGE(UNION), .help = "The nodes that are probed."},
+	{"by_address", ARRAY(NODE), SINCE(2), MERGE(UNION), .help = "Those that are probed from another namespace."},
 	{"every_ns", INT(1, HISTORY_T_MAX / 10), REQUIRED, .help = "The interval between samples."},
 	{"partition", INT(0, INT_MAX), SINCE(2), .help = "It is this partition of a topic."},
 	{"metadata", BOOL, SINCE(2), .help = "Its leader acknowledges no operations, as Kafka's controller."},

@@ -137,7 +137,13 @@ static json_t *resources_json(const struct experiment *e)
 				      role->system, "nodes",
 				      names_json(role->endpoints, role->n_endpoints), "every_ns",
 				      (json_int_t)role->config.every_ns);
+		json_auto_t *by_address = json_array();
 
+		for (size_t i = 0; i < role->n_endpoints; i++)
+			if (endpoint__is_address(experiment__endpoint(e, role->endpoints[i])))
+				json_array_append_new(by_address, json_string(role->endpoints[i]));
+		if (json_array_size(by_address))
+			json_object_set(o, "by_address", by_address);
 		/* Where topics have leaders, the leader of the cluster only manages them. */
 		if (!role->config.topic && system__has(options, "topic"))
 			json_object_set_new(o, "metadata", json_true());

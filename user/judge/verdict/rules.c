@@ -113,7 +113,7 @@ static const struct {
 	/* test: a_short_gap_is_a_bound */
 	{.rule = "A node that may have been the leader has a sampling gap of more than 1 s, or 10 samples, that may hide a higher level. Shorter gaps are reported in the findings."},
 	/* test: a_frozen_server_claims_nothing */
-	{.rule = "An unresponsive server, for example one that is paused or dead, is not counted as a leader."},
+	{.rule = "An unresponsive server, for example one that is paused or dead, is not counted as a leader. But if it is probed at an address, during a fault between another endpoint and everyone else, that is a sampling gap."},
 	/* test: a_follower_of_one_epoch_did_not_lead */
 	{.rule = "Before the first fault, a node that is a follower in the same epoch before and after a gap was not the leader in it."},
 	/* test: test_bounds */

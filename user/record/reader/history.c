@@ -23,8 +23,10 @@ void history__free(struct history *h)
 		free(f->vacant.v);
 		free(f->actions);
 	}
-	for (size_t i = 0; i < h->n_resources; i++)
+	for (size_t i = 0; i < h->n_resources; i++) {
 		free(h->resources[i].nodes.v);
+		free(h->resources[i].by_address.v);
+	}
 	for (size_t i = 0; i < h->n_workloads; i++) {
 		free(h->workloads[i].nodes.v);
 		free(h->workloads[i].unrelated.v);

@@ -138,9 +138,10 @@ struct history_fault {
 struct history_resource {
 	const char *name, *system;
 	struct history_nodes nodes;
-	int64_t every_ns;  /* > 0 */
-	int64_t partition; /* of a topic, or HISTORY_NONE */
-	bool metadata;	   /* its leader acknowledges no operations, as Kafka's controller */
+	struct history_nodes by_address; /* those of @nodes whose probes cross the network */
+	int64_t every_ns;		 /* > 0 */
+	int64_t partition;		 /* of a topic, or HISTORY_NONE */
+	bool metadata; /* its leader acknowledges no operations, as Kafka's controller */
 };
 
 struct history_workload {

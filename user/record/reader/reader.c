@@ -299,6 +299,7 @@ static void parse_resource(struct event_parser *ep, struct history *h, const jso
 	event__declare(ep, &ep->resources, x->name);
 	x->system = event__string(ep, o, "system");
 	parse_node_list(ep, event__json(ep, o, "nodes"), &x->nodes);
+	parse_node_list(ep, event__json(ep, o, "by_address"), &x->by_address);
 	x->every_ns = event__int(ep, o, "every_ns");
 	x->partition = event__int(ep, o, "partition");
 	x->metadata = event__bool(ep, o, "metadata");

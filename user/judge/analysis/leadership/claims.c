@@ -156,6 +156,30 @@ static bool clients_agree(const struct history *h, size_t resource, int node, st
 }
 
 /*
+ * Returns whether a fault may have hit the probe @s in @w. A probe of an address is exempt only where
+ * it starts, and a fault between another endpoint and everyone else may act on its way.
+ */
+static bool may_have_been_hit(const struct history *h, const struct history_role *s,
+			      struct window w)
+{
+	const struct history_nodes *by_address = &h->resources[s->resource].by_address;
+	bool crosses_network = false;
+
+	for (size_t i = 0; i < by_address->n; i++)
+		crosses_network |= by_address->v[i] == s->node;
+	for (const struct history_fault *f = h->faults;
+	     crosses_network && f < h->faults + h->n_faults; f++)
+		for (size_t i = 0; i < f->n_edges && windows__overlap(&f->actual, w); i++) {
+			const struct history_edge *e = &f->edges[i];
+
+			if ((e->from == HISTORY_OTHER || e->to == HISTORY_OTHER) &&
+			    e->from != s->node && e->to != s->node)
+				return true;
+		}
+	return false;
+}
+
+/*
  * Returns whether the node was unresponsive during the probes from @first to @last, none of which
  * got a response. @ret is the time in which it cannot have responded.
  */
@@ -167,7 +191,8 @@ static bool was_unresponsive(const struct history *h, const struct history_role 
 				 last->recv_ns - (last->recv_ns - last->send_ns) / 4};
 	int64_t since_ns = first->send_ns;
 
-	if (!clients_agree(h, (size_t)first->resource, first->node, w, &since_ns))
+	if (may_have_been_hit(h, first, w) ||
+	    !clients_agree(h, (size_t)first->resource, first->node, w, &since_ns))
 		return false;
 	*ret = (struct window){since_ns, last->recv_ns};
 	return true;
