@@ -325,6 +325,21 @@ run other-ports <<-'END'
 END
 on m1 redis-cli -p 6380 shutdown
 expect "the other ports of a machine are outside of an isolated set" other-ports '[.probes[] | .failed > 0]' '[false,true]'
+run combined <<-'END'
+	duration: 2s
+	endpoints: {a: ssh:m1, g: [ssh:m3, {cidr: 192.0.2.9}], c: ssh:m3}
+	faults: [{name: lossy, at: 0s, to: [a, g], match: {dports: 6379}, loss: 100%}]
+	observe: {probes: [{name: p, endpoints: [c], at: 500ms, every: 200ms, timeout: 300ms, command: redis-cli -h 10.77.0.1 ping}]}
+END
+expect "an endpoint with a machine and an address is not spared at another one" combined '.probes[0].failed > 0' true
+run cut-probe <<-'END'
+	duration: 4s
+	endpoints: {a: ssh:m1, db: {cidr: 10.77.0.1}, peer: {cidr: 10.77.0.2}}
+	faults: [{name: cut, at: 1s, for: 2s, partition: {isolate: a}}]
+	observe: {roles: [{resource: r, system: redis, endpoints: [db, peer]}]}
+END
+expect "a server is not unresponsive if a fault has cut its probe" cut-probe \
+	'[(.findings | any(test("unresponsive"))), .split_brain.resources[0].sampling_gap_s > 1]' '[false,true]'
 experiment overlap <<-'END'
 	duration: 1s
 	allowHost: true
@@ -674,6 +689,8 @@ sed -i 's/host: \([0-9.]*\)/cidr: \1/g; s/{halves: .*]}/{isolate: a}/' "$d/pair.
 like "and the isolation of one of them" '.a. and .b. are both known only by address' "$(chaos check "$d/pair.yaml")"
 sed -i 's/partition: {isolate: a}/to: a, loss: 100%/' "$d/pair.yaml"
 like "and any fault on all peers of one" '.a. and .b. are both known only by address' "$(chaos check "$d/pair.yaml")"
+sed -i 's/ a: \({cidr: [0-9.]*}\)/ a: [ssh:m3, \1]/' "$d/pair.yaml"
+like "also if it is in a list with a machine" '.a. and .b. are both known only by address' "$(chaos check "$d/pair.yaml")"
 
 experiment loopback <<-'END'
 	duration: 1s

@@ -67,7 +67,7 @@ int dp_member__netns(const struct dp_member *m);
 
 /*
  * One side of an edge: members, optionally restricted to ports. With @any, everything that is not
- * on the other side.
+ * on the other side, nor among @members.
  */
 struct dp_side {
 	bool any;

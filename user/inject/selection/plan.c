@@ -257,21 +257,15 @@ static struct dp_side empty_side(const struct dp_side *s)
  * For an edge between @named and everyone else. Its members on other machines are not "everyone
  * else", and have the edge applied there.
  */
-static void keep_local_members(const struct plan *p, struct dp_fault *f, struct dp_side *named)
+static void keep_local_members(const struct plan *p, struct dp_side *named, struct dp_side *others)
 {
 	size_t n = 0;
 
 	for (size_t i = 0; i < named->n_members; i++)
-		n += experiment__is_here(p->e, selector_of(p, named->members[i]));
-	if (!n)
-		named->n_members = 0;
-	n = 0;
-	/* The members of an isolated set are left out anyway, and their other ports have edges. */
-	for (size_t i = 0; i < named->n_members; i++)
 		if (experiment__is_here(p->e, selector_of(p, named->members[i])))
 			named->members[n++] = named->members[i];
-		else if (!f->n_isolated)
-			*ARRAY_ADD(f->excluded, f->n_excluded) = named->members[i];
+		else
+			*ARRAY_ADD(others->members, others->n_members) = named->members[i];
 	named->n_members = n;
 }
 
@@ -365,7 +359,7 @@ static void add_own_parts(const struct plan *p, struct dp_fault *f, struct dp_ed
 		return;
 	}
 	if (named)
-		keep_local_members(p, f, named);
+		keep_local_members(p, named, e->from.any ? &e->from : &e->to);
 	if (named && named->n_members) {
 		*ARRAY_ADD(f->edges, f->n_edges) = *e;
 		return;

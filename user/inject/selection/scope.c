@@ -161,6 +161,22 @@ static json_t *members_json(const size_t *v, size_t n)
 	return json_pack("{s:o}", "members", a);
 }
 
+/* Returns the members that a side of everyone else leaves out, in any edge of @f. */
+static json_t *isolated_json(const struct dp_fault *f)
+{
+	json_t *o = members_json(f->isolated, f->n_isolated);
+
+	for (size_t i = 0; i < f->n_edges; i++) {
+		const struct dp_side *s =
+			f->edges[i].from.any ? &f->edges[i].from : &f->edges[i].to;
+
+		for (size_t k = 0; s->any && k < s->n_members; k++)
+			json_array_append_new(json_object_get(o, "members"),
+					      json_integer((json_int_t)s->members[k]));
+	}
+	return o;
+}
+
 static json_t *fault_json(const struct dp_plan *p, const struct dp_fault *f, const struct fault *of)
 {
 	const struct chaos_match *m = &f->rule.match;
@@ -172,8 +188,7 @@ static json_t *fault_json(const struct dp_plan *p, const struct dp_fault *f, con
 			 ranges_json(m->dport, m->n_dport), "ports",
 			 ranges_json(m->port, m->n_port), "not_ports",
 			 m->flags & CHAOS_MATCH_NOT_PORT, "edges", edges_json(p, f), "except",
-			 members_json(f->excluded, f->n_excluded), "isolated",
-			 members_json(f->isolated, f->n_isolated));
+			 members_json(f->excluded, f->n_excluded), "isolated", isolated_json(f));
 }
 
 static json_t *exempt_json(const struct dp_exempt *x)

@@ -826,6 +826,15 @@ static bool is_only_addresses(const struct experiment *e, size_t endpoint)
 	return true;
 }
 
+/* True if @endpoint has an address beside its machines, to which the same limits apply. */
+static bool has_bare_address(const struct experiment *e, size_t endpoint)
+{
+	for (size_t i = 0; e->has_ssh && i < e->endpoints[endpoint].n_selectors; i++)
+		if (selector__is_address(&e->endpoints[endpoint].selectors[i]))
+			return true;
+	return false;
+}
+
 /* An isolated server at an address would still reach the others, although the report says not. */
 static void check_isolated_addresses(struct reader *r, size_t fault)
 {
@@ -838,12 +847,13 @@ static void check_isolated_addresses(struct reader *r, size_t fault)
 		return;
 	schedule__sides(e, fault, side);
 	for (size_t i = e->n_endpoints; i-- > 0;)
-		if (side[i] >= 0 && endpoint__is_address(&e->endpoints[i]))
+		if (side[i] >= 0 &&
+		    (endpoint__is_address(&e->endpoints[i]) || has_bare_address(e, i)))
 			names[side[i]] = e->endpoints[i].name;
 	if (names[0] && names[1])
 		reader__error(
 			r, f->pos,
-			"`%s` and `%s` are both known only by address, so `isolate` cannot separate them; expected one of them by `ssh` or on this machine, or `except: [%s]`",
+			"`%s` and `%s` are both known only by address, at least in part, so `isolate` cannot separate them; expected one of them by `ssh` or on this machine, or `except: [%s]`",
 			names[0], names[1], names[1]);
 }
 
@@ -861,14 +871,16 @@ static void check_address_peers(struct reader *r, const struct fault *f, const s
 		if ((x->from == EDGE_ANY) == (x->to == EDGE_ANY))
 			continue;
 		named[end] = true;
-		address = is_only_addresses(e, end) ? e->endpoints[end].name : address;
+		address = is_only_addresses(e, end) || has_bare_address(e, end)
+				  ? e->endpoints[end].name
+				  : address;
 	}
 	for (size_t i = 0; address && i < e->n_endpoints; i++)
-		if (!named[i] && is_only_addresses(e, i) &&
+		if (!named[i] && (is_only_addresses(e, i) || has_bare_address(e, i)) &&
 		    !names__contain(f->except.names, f->except.n, e->endpoints[i].name))
 			return reader__error(
 				r, f->pos,
-				"`%s` and `%s` are both known only by address, so the fault would spare the packets between them; expected both `from` and `to`, or `except: [%s]`",
+				"`%s` and `%s` are both known only by address, at least in part, so the fault would spare the packets between them; expected both `from` and `to`, or `except: [%s]`",
 				address, e->endpoints[i].name, e->endpoints[i].name);
 }
 

@@ -26,6 +26,7 @@ struct set_edge {
 	uint32_t fault;
 	uint32_t box;	   /* index into boxes */
 	uint32_t from, to; /* sets, or SET_ANY */
+	uint32_t spared;   /* the set that its side SET_ANY leaves out, or SET_ANY */
 	bool at_sender;	   /* as in struct dp_edge */
 };
 
@@ -301,9 +302,18 @@ static int side_set(struct compiler *c, const struct dp_fault *f, const struct d
 	return 0;
 }
 
+static int optional_set(struct compiler *c, const struct dp_fault *f, size_t *members, size_t n,
+			uint32_t *ret)
+{
+	const struct dp_side side = {.members = members, .n_members = n, .any = !n};
+
+	return side_set(c, f, &side, &c->sets, ret);
+}
+
 static int add_edge(struct compiler *c, size_t fault, const struct dp_edge *e, struct intern *sets)
 {
 	const struct dp_fault *f = &c->plan->faults[fault];
+	const struct dp_side *any = e->from.any ? &e->from : &e->to;
 	struct set_edge *new = ARRAY_ADD(c->edges, c->n_edges);
 	struct port_box box = {0};
 	int r;
@@ -317,6 +327,9 @@ static int add_edge(struct compiler *c, size_t fault, const struct dp_edge *e, s
 	new->fault = (uint32_t)fault;
 	new->at_sender = e->at_sender;
 	new->box = intern__put(&c->boxes, &box, sizeof(box));
+	r = optional_set(c, f, any->members, any->any ? any->n_members : 0, &new->spared);
+	if (r)
+		return r;
 	r = side_set(c, f, &e->from, sets, &new->from);
 	if (r)
 		return r;
@@ -398,14 +411,6 @@ static int build_edges(struct compiler *c)
 	merge_edges(c, &merged_by_from, &c->sets);
 	reverse_edges(c);
 	return 0;
-}
-
-static int optional_set(struct compiler *c, const struct dp_fault *f, size_t *members, size_t n,
-			uint32_t *ret)
-{
-	const struct dp_side side = {.members = members, .n_members = n, .any = !n};
-
-	return side_set(c, f, &side, &c->sets, ret);
 }
 
 static int build_excluded(struct compiler *c)
@@ -1723,16 +1728,17 @@ static int add_uses(struct compiler *c, struct placement p, bool splits, uint32_
 }
 
 struct group_list {
-	const uint32_t *v; /* NULL: all groups that are not in the set @except */
+	const uint32_t *v; /* NULL: all groups that are in neither set */
 	size_t n;
-	uint32_t except;
+	uint32_t except, spared;
 };
 
 static struct group_list side_groups(const struct compiler *c, const struct csr *set_groups,
-				     uint32_t set, uint32_t other)
+				     uint32_t set, uint32_t other, uint32_t spared)
 {
 	if (set == SET_ANY)
-		return (struct group_list){.n = c->num->groups.n, .except = other};
+		return (struct group_list){
+			.n = c->num->groups.n, .except = other, .spared = spared};
 	return (struct group_list){
 		.v = set_groups->v + set_groups->off[set],
 		.n = set_groups->off[set + 1] - set_groups->off[set],
@@ -1743,6 +1749,8 @@ static struct group_list side_groups(const struct compiler *c, const struct csr 
 static bool list_at(const struct compiler *c, const struct group_list *l, size_t i, uint32_t *ret)
 {
 	*ret = l->v ? l->v[i] : (uint32_t)i;
+	if (!l->v && l->spared != SET_ANY && compiler__group_has(c, *ret, l->spared))
+		return false;
 	return l->v || l->except == SET_ANY || !compiler__group_has(c, *ret, l->except);
 }
 
@@ -1757,8 +1765,10 @@ static uint32_t not_in_any(const struct compiler *c, const struct set_edge *e, u
 static int edge_uses(struct compiler *c, const struct csr *set_groups, const struct set_edge *e,
 		     bool observe_only, struct edge_uses *u)
 {
-	struct group_list from = side_groups(c, set_groups, e->from, not_in_any(c, e, e->to));
-	struct group_list to = side_groups(c, set_groups, e->to, not_in_any(c, e, e->from));
+	struct group_list from =
+		side_groups(c, set_groups, e->from, not_in_any(c, e, e->to), e->spared);
+	struct group_list to =
+		side_groups(c, set_groups, e->to, not_in_any(c, e, e->from), e->spared);
 	const struct placement p = {
 		.edge = e,
 		.observe_only = observe_only,
