@@ -64,7 +64,7 @@ static void *resolve(void *arg)
 	return NULL;
 }
 
-static void start_lookup(struct resolved_name *host)
+static void start_lookup(const struct hosts *h, struct resolved_name *host)
 {
 	const size_t size = strlen(host->name) + 1;
 	struct host_lookup *l = xcalloc(1, sizeof(*l) + size);
@@ -83,7 +83,9 @@ static void start_lookup(struct resolved_name *host)
 		host->lookup = l;
 	}
 	pthread_sigmask(SIG_SETMASK, &old, NULL);
-	host->next_ns = clock__now() + HOSTS_INTERVAL_S * NS_PER_S;
+	host->next_ns =
+		clock__now() + NS_PER_MS * (h->refresh == HOSTS_FORGET ? HOSTS_CLUSTER_INTERVAL_MS
+								       : HOSTS_INTERVAL_MS);
 }
 
 static struct chaos_addr *addresses(const struct addrinfo *list, size_t *ret_n)
@@ -138,7 +140,7 @@ static void poll_lookups(struct hosts *h)
 			release(TAKE_PTR(host->lookup));
 		}
 		if (h->refresh != HOSTS_ONCE && !host->lookup && clock__now() >= host->next_ns)
-			start_lookup(host);
+			start_lookup(h, host);
 	}
 }
 
@@ -151,7 +153,7 @@ struct hosts *hosts__open(const char *const *names, size_t n, enum hosts_refresh
 	h->v = xcalloc(n, sizeof(*h->v));
 	for (; h->n < n; h->n++) {
 		h->v[h->n].name = xstrdup(names[h->n]);
-		start_lookup(&h->v[h->n]);
+		start_lookup(h, &h->v[h->n]);
 	}
 	for (size_t i = 0; i < n; i++)
 		while (h->v[i].lookup && !h->v[i].lookup->done && clock__now() < end)

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * hosts.h: the addresses of DNS names, resolved again every 5 s. A lookup may block indefinitely,
+ * hosts.h: the addresses of DNS names, resolved again and again. A lookup may block indefinitely,
  * so it runs in a thread of its own; each name has at most one.
  */
 #ifndef CHAOS_HOSTS_H
@@ -12,7 +12,11 @@
 #include <stdbool.h>
 #include <stddef.h>
 
-enum { HOSTS_INTERVAL_S = 5, HOSTS_TIMEOUT_S = 5 };
+/*
+ * The time for which clients keep an old address counts as an outage of a server that fails over by
+ * DNS. A cluster has too many nodes for that interval, and its Services keep their addresses.
+ */
+enum { HOSTS_INTERVAL_MS = 500, HOSTS_CLUSTER_INTERVAL_MS = 5000, HOSTS_TIMEOUT_S = 5 };
 
 enum hosts_refresh {
 	HOSTS_ONCE, /* never resolve again */
