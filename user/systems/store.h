@@ -177,7 +177,8 @@ struct store {
 	struct store_spec spec;
 	struct tls_options tls; /* spec.tls points here, unless it is NULL */
 	int64_t deadline_ns;	/* of the current operation (CLOCK_MONOTONIC) */
-	bool draining; /* the producers have stopped, so a consumer should report poll_result.drained */
+	/* The producers have stopped: a list is final, and a consumer reports poll_result.drained. */
+	bool draining;
 };
 
 struct store_ops {

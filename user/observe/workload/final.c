@@ -196,6 +196,7 @@ static struct response read_store(struct final_reader *rd)
 	struct response resp = {0};
 
 	s->deadline_ns = rd->deadline_ns;
+	s->draining = rd->attempt;
 	if (!rd->attempt && l->ops->prepare)
 		l->ops->prepare(s, &resp);
 	rd->report->misconfigured = resp.non_retryable;

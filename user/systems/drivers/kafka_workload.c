@@ -16,7 +16,8 @@
  * Each partition is read from where it ended before the run to the high watermark at the start of
  * that read. With read_committed, that means waiting for open transactions. The high watermark
  * stands still while the ISR is below its minimum, and until a dead follower has left the ISR.
- * Writes with acks=1 may then be beyond it.
+ * Writes with acks=1 may then be beyond it. A broker that was cut off serves its old log as the
+ * leader until it has caught up, so a final read counts only if the others name the same leaders.
  *
  * librdkafka starts threads, which are in the network namespace of the thread that creates the
  * handle. poll() calls its callbacks in our thread, except those for sent requests and for its log.
@@ -41,6 +42,8 @@
 /* The message is purged this long before the deadline, to leave time for its delivery report. */
 #define GIVE_UP_NS (20 * NS_PER_MS)
 #define POLL_INTERVAL_NS (20 * NS_PER_MS)
+/* A broker that takes longer to tell its leaders is taken for dead. */
+#define ASK_BROKER_NS (1500 * NS_PER_MS)
 
 struct kafka {
 	struct store store;
@@ -153,9 +156,10 @@ static int set_timeouts(rd_kafka_conf_t *conf, bool produces, int ms, char *why)
 
 /*
  * Create a producer, or a consumer for the final reads, which `client_config` must not slow down.
- * Returns NULL with the error in k->why.
+ * It starts at the address @broker, or at the target if that is NULL. Returns NULL with the error in
+ * k->why.
  */
-static rd_kafka_t *create_handle(struct kafka *k, int type, int64_t deadline_ns)
+static rd_kafka_t *create_handle(struct kafka *k, int type, const char *broker, int64_t deadline_ns)
 {
 	const struct topic_options *t = k->store.spec.topic;
 	const bool produces = type == RD_KAFKA_PRODUCER;
@@ -174,6 +178,8 @@ static rd_kafka_t *create_handle(struct kafka *k, int type, int64_t deadline_ns)
 		rd.rd_kafka_conf_interceptor_add_on_new(conf, "chaos", intercept, k);
 	}
 	if (!kafka__configure(conf, &k->store.spec, k->why) &&
+	    !kafka__set(conf, &(struct kafka_setting){"bootstrap.servers", broker}, !!broker,
+			k->why) &&
 	    !kafka__set(conf, &isolation, 1, k->why) &&
 	    !kafka__set(conf, &acks, produces, k->why) &&
 	    !kafka__set(conf, produces ? producer : consumer,
@@ -374,7 +380,7 @@ static bool find_topic(struct kafka *k, int64_t deadline_ns, struct response *re
 static bool open_producer(struct kafka *k, int64_t deadline_ns, struct response *resp)
 {
 	if (!k->rk) {
-		k->rk = create_handle(k, RD_KAFKA_PRODUCER, deadline_ns);
+		k->rk = create_handle(k, RD_KAFKA_PRODUCER, NULL, deadline_ns);
 		if (k->rk)
 			k->topic = rd.rd_kafka_topic_new(k->rk, k->topic_name, NULL);
 	}
@@ -764,17 +770,73 @@ static int read_partitions(struct kafka *k, rd_kafka_t *rk, rd_kafka_topic_t *to
 	return r;
 }
 
+/* Returns a partition for which @a and @b have different leaders, or -1. */
+static int32_t find_other_leader(const struct rd_kafka_metadata_topic *a,
+				 const struct rd_kafka_metadata_topic *b)
+{
+	for (int i = 0; i < a->partition_cnt; i++)
+		for (int j = 0; j < b->partition_cnt; j++)
+			if (a->partitions[i].id == b->partitions[j].id &&
+			    a->partitions[i].leader != b->partitions[j].leader)
+				return a->partitions[i].id;
+	return -1;
+}
+
+/* Returns a partition whose leader is not that of @t according to @broker; -1 if it is silent. */
+static int32_t ask_broker(struct kafka *k, const struct rd_kafka_metadata_broker *broker,
+			  const struct rd_kafka_metadata_topic *t)
+{
+	const int64_t deadline_ns = clock__now() + ASK_BROKER_NS;
+	_cleanup_free_ char *address = xasprintf(strchr(broker->host, ':') ? "[%s]:%d" : "%s:%d",
+						 broker->host, broker->port);
+	rd_kafka_t *rk = create_handle(k, RD_KAFKA_CONSUMER, address, deadline_ns);
+	rd_kafka_topic_t *topic = rk ? rd.rd_kafka_topic_new(rk, k->topic_name, NULL) : NULL;
+	const struct rd_kafka_metadata *md = NULL;
+	int32_t partition = -1;
+
+	if (topic)
+		request_metadata(k, rk, topic, deadline_ns, &md);
+	if (md) {
+		partition = find_other_leader(t, md->topics);
+		rd.rd_kafka_metadata_destroy(md);
+	}
+	destroy_handle(rk, topic);
+	*k->why = '\0';
+	return partition;
+}
+
+/* Returns false, with the error in @resp, if a broker of @md does not agree with its leaders. */
+static bool brokers_agree(struct kafka *k, const struct rd_kafka_metadata *md,
+			  struct response *resp)
+{
+	for (int i = 0; md->broker_cnt > 1 && i < md->broker_cnt &&
+			clock__now() + ASK_BROKER_NS < k->store.deadline_ns;
+	     i++) {
+		const int32_t partition = ask_broker(k, &md->brokers[i], md->topics);
+
+		if (partition < 0)
+			continue;
+		response__error(resp, OUTCOME_FAIL,
+				"the brokers disagree about the leader of partition %" PRId32,
+				partition);
+		return false;
+	}
+	return true;
+}
+
 static void read_topic(struct kafka *k, struct values *ret, struct response *resp)
 {
 	int64_t deadline_ns = k->store.deadline_ns;
-	rd_kafka_t *rk = create_handle(k, RD_KAFKA_CONSUMER, deadline_ns);
+	rd_kafka_t *rk = create_handle(k, RD_KAFKA_CONSUMER, NULL, deadline_ns);
 	rd_kafka_topic_t *topic = rk ? rd.rd_kafka_topic_new(rk, k->topic_name, NULL) : NULL;
 	const struct rd_kafka_metadata *md = NULL;
 	int error = topic ? request_metadata(k, rk, topic, deadline_ns, &md) : 0;
 	int r = -EIO;
 
 	if (md) {
-		r = read_partitions(k, rk, topic, md->topics, ret, &error);
+		r = k->store.draining && !brokers_agree(k, md, resp)
+			    ? 0
+			    : read_partitions(k, rk, topic, md->topics, ret, &error);
 		rd.rd_kafka_metadata_destroy(md);
 	}
 	if (r == -EIO)
