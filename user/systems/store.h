@@ -177,7 +177,7 @@ struct store {
 	struct store_spec spec;
 	struct tls_options tls; /* spec.tls points here, unless it is NULL */
 	int64_t deadline_ns;	/* of the current operation (CLOCK_MONOTONIC) */
-	/* The producers have stopped: a list is final, and a consumer reports poll_result.drained. */
+	/* The producers have stopped: a list is final, and a poll reports whether it has drained. */
 	bool draining;
 };
 

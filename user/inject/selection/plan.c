@@ -589,6 +589,7 @@ static int check_applied_once(const struct plan *p, size_t i, struct error *err)
 {
 	const struct selection_member *end = p->selection->v + p->selection->n;
 	const struct fault *f = &p->e->faults[i];
+	int r;
 
 	if (!p->e->has_ssh || !p->selection->members || fault__is_process(f) ||
 	    p->dp.faults[i].rule.types == CHAOS_BIT_PARTITION)
@@ -605,7 +606,13 @@ static int check_applied_once(const struct plan *p, size_t i, struct error *err)
 					at(p, f), f->name, a->selector->value,
 					selector__machine(m->selector), instead);
 		}
-	return check_one_end(p, i, err) ?: check_shared_rate(p, i, err) ?: exclude_other_machines(p, i, err);
+	r = check_one_end(p, i, err);
+	if (r)
+		return r;
+	r = check_shared_rate(p, i, err);
+	if (r)
+		return r;
+	return exclude_other_machines(p, i, err);
 }
 
 static bool share_address(const struct dp_member *a, const struct dp_member *b)

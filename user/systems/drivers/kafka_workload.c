@@ -156,8 +156,8 @@ static int set_timeouts(rd_kafka_conf_t *conf, bool produces, int ms, char *why)
 
 /*
  * Create a producer, or a consumer for the final reads, which `client_config` must not slow down.
- * It starts at the address @broker, or at the target if that is NULL. Returns NULL with the error in
- * k->why.
+ * It starts at the address @broker, or at the target if that is NULL. Returns NULL with the error
+ * in k->why.
  */
 static rd_kafka_t *create_handle(struct kafka *k, int type, const char *broker, int64_t deadline_ns)
 {

@@ -113,7 +113,7 @@ static void short_faults_do_not_explain_all_failures(void **state)
 	assert_pulses(4000, 0, "unknown");
 }
 
-/* One of three clients hangs from just after the heal on, and gets its @outcome long after the run. */
+/* One of three clients hangs just after the heal, and gets its @outcome long after the run. */
 static void assert_hang(const char *outcome)
 {
 	_cleanup_json_ json_t *s = NULL;

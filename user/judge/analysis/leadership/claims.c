@@ -156,8 +156,8 @@ static bool clients_agree(const struct history *h, size_t resource, int node, st
 }
 
 /*
- * Returns whether a fault may have hit the probe @s in @w. A probe of an address is exempt only where
- * it starts, and a fault between another endpoint and everyone else may act on its way.
+ * Returns whether a fault may have hit the probe @s in @w. A probe of an address is exempt only
+ * where it starts, and a fault between another endpoint and everyone else may act on its way.
  */
 static bool may_have_been_hit(const struct history *h, const struct history_role *s,
 			      struct window w)

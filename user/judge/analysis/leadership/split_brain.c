@@ -7,8 +7,8 @@
  *   L1  two nodes certainly claimed the same resource at the same time
  *   L2  during that overlap, a claimant or the side of an older claimant served a stale read
  *   L3  during that overlap, two claimants (or their sides) each acknowledged a write
- *   L4  L3, and writes were lost that were acknowledged during the overlap or a fault that it meets,
- *       or the replicas still differed in the final reads
+ *   L4  L3, and writes were lost that were acknowledged during the overlap or a fault that it
+ *       meets, or the replicas still differed in the final reads
  *   L5  L3, and both still acknowledged writes more than a second after the heal
  *
  * An operation was served during an overlap if it lies entirely, from invocation to completion,
@@ -704,7 +704,7 @@ static int64_t possible_overlap(const struct history *h, const struct claims *c,
 
 /*
  * Returns the times in which the overlaps @must can explain a lost write: with a margin for the
- * sampling, and with the faults that they meet, since an old leader accepts writes from their start.
+ * sampling, and with the faults that they meet, in all of which an old leader accepts writes.
  */
 static struct windows times_of_overlaps(const struct timing *t, const struct windows *must)
 {
