@@ -392,6 +392,21 @@ static void wait_for_replicas(struct redis_store *s, struct response *resp)
 			       wanted);
 }
 
+/*
+ * If an earlier attempt has added the value, this one has written nothing for WAIT to wait for. A
+ * replica that has a later write has the value too.
+ */
+static void write_marker(struct redis_store *s, struct response *resp)
+{
+	char key[KEY_SIZE + 16];
+	_cleanup_reply_ redisReply *reply = NULL;
+
+	snprintf(key, sizeof(key), "%s:wait", s->key);
+	reply = command(s, (const char *[]){"SET", key, "1", "EX", "60", NULL}, resp);
+	if (!reply)
+		resp->outcome = OUTCOME_UNKNOWN;
+}
+
 static void redis_execute(void *store, const struct request *rq, struct response *resp)
 {
 	struct redis_store *s = store;
@@ -430,8 +445,12 @@ static void redis_execute(void *store, const struct request *rq, struct response
 		resp__reset(&s->conn);
 		response__errno(resp, -EPROTO, true);
 	}
-	if (resp->outcome == OUTCOME_OK && s->store.spec.login->wait_replicas && !uses &&
-	    rq->action != ACTION_READ && rq->action != ACTION_FIND)
+	if (!s->store.spec.login->wait_replicas || uses || rq->action == ACTION_READ ||
+	    rq->action == ACTION_FIND)
+		return;
+	if (resp->outcome == OUTCOME_OK && rq->action == ACTION_ADD && !resp->found)
+		write_marker(s, resp);
+	if (resp->outcome == OUTCOME_OK)
 		wait_for_replicas(s, resp);
 }
 
