@@ -177,6 +177,7 @@ static void another_fault_does_not_hide_an_outage(void **state)
 		int64_t from_ms, to_ms, resumed_ms;
 		double outage_s;
 		const char *bound, *verdict;
+		const char *node; /* the peer of n3, if that is not the server */
 	} cases[] = {
 		{"delay", 0, 58000, 59010, 39.01, "at most", "unknown"},
 		{"delay", 0, 58000, 26000, 6, "at most", "pass"},
@@ -188,14 +189,16 @@ static void another_fault_does_not_hide_an_outage(void **state)
 		{"command", 24000, 24020, 33000, 13, "at most", "unknown"},
 		{"partition", 27000, 40000, 41000, 7, "at least", "unknown"},
 		{"partition", 22000, 40000, 41000, 2, "", "pass"},
+		{"partition", 22000, 40000, 41000, 21, "at most", "unknown", "other"},
 	};
 
 	(void)state;
 	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
 		_cleanup_free_ char *faults = xasprintf(
 			CUT
-			",{\"name\":\"other\",\"parts\":[\"%s\"],\"windows\":[[%d000000,%d000000]],\"edges\":[[\"n1\",\"n3\"]]}",
-			cases[i].type, (int)cases[i].from_ms + 1, (int)cases[i].to_ms);
+			",{\"name\":\"other\",\"parts\":[\"%s\"],\"windows\":[[%d000000,%d000000]],\"edges\":[[\"%s\",\"n3\"]]}",
+			cases[i].type, (int)cases[i].from_ms + 1, (int)cases[i].to_ms,
+			cases[i].node ?: "n1");
 		_cleanup_json_ json_t *s = NULL;
 		struct ev_record e;
 

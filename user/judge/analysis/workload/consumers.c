@@ -342,18 +342,50 @@ static bool is_background(const struct history *h, const struct history_fault *f
 	return false;
 }
 
+static bool is_among(const struct history *h, const struct history_nodes *nodes, int node)
+{
+	for (size_t i = 0; node >= 0 && i < nodes->n; i++)
+		if (nodes->v[i] == node || h->endpoint_of[nodes->v[i]] == node)
+			return true;
+	return false;
+}
+
+static bool is_known_server(const struct log_analysis *l, int node)
+{
+	const struct history *h = l->h;
+	const struct history_workload *w = &h->workloads[h->consumers[l->index].workload];
+
+	for (size_t i = 0; i < h->n_resources; i++)
+		if (is_among(h, &h->resources[i].nodes, node))
+			return true;
+	return w->target >= 0 ? w->target == node : is_among(h, &w->nodes, node);
+}
+
+static bool hits_known_server(const struct log_analysis *l, const struct history_fault *f)
+{
+	for (size_t i = 0; i < f->processes_of.n; i++)
+		if (is_known_server(l, f->processes_of.v[i]))
+			return true;
+	for (size_t i = 0; i < f->n_edges; i++)
+		if (is_known_server(l, f->edges[i].from) || is_known_server(l, f->edges[i].to))
+			return true;
+	return false;
+}
+
 /*
  * Gets the faults that explain @stall. Returns false if that is all of them. A background fault, or
- * another that begins later and is no outage, may prolong the stall. But it may as well hide that
- * the consumers have not recovered.
+ * another that begins later and is no outage of a server, may prolong the stall. But it may as well
+ * hide that the consumers have not recovered.
  */
-static bool find_causes(const struct history *h, struct window stall, struct windows *ret)
+static bool find_causes(const struct log_analysis *l, struct window stall, struct windows *ret)
 {
+	const struct history *h = l->h;
 	bool has_others = false;
 
 	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++) {
 		const size_t first = windows__after(&f->actual, stall.start_ns);
-		const bool is_outage = f->partition || (f->processes_of.n && !f->command);
+		const bool is_outage = (f->partition || (f->processes_of.n && !f->command)) &&
+				       hits_known_server(l, f);
 
 		for (size_t k = first; k < f->actual.n && f->actual.v[k].start_ns < stall.end_ns;
 		     k++) {
@@ -413,7 +445,7 @@ static void add_outages(const struct log_analysis *l, struct window stall, struc
 		x->outage_ns = certain.ns;
 		x->outage_at_least = open && certain.is_last;
 	}
-	if (window__length(part) > ONSET_NS && find_causes(l->h, stall, &causes)) {
+	if (window__length(part) > ONSET_NS && find_causes(l, stall, &causes)) {
 		possible = longest_outage(&causes, part);
 		x->max_outage_ns = higher(x->max_outage_ns, possible.ns);
 		x->outage_unbounded |= open && possible.is_last && possible.ns > certain.ns;
