@@ -13,6 +13,7 @@
 #include <string.h>
 #include <sys/pidfd.h>
 #include <sys/stat.h>
+#include <sys/syscall.h>
 
 enum { TASK_COMM_LEN = 16 };
 
@@ -169,6 +170,21 @@ struct kill_state {
 	size_t n_seen, n_new;
 };
 
+/*
+ * The kernel leaves a signal to one thread. If that waits for a slow disk, the others would go on,
+ * but any thread that takes SIGSTOP stops them all.
+ */
+static void stop_threads(pid_t pid)
+{
+	_cleanup_free_ char *path = xasprintf("/proc/%d/task", pid);
+	_cleanup_closedir_ DIR *dir = opendir(path);
+	const struct dirent *d;
+
+	while (dir && (d = readdir(dir)))
+		if (isdigit((unsigned char)*d->d_name))
+			syscall(SYS_tgkill, pid, (pid_t)strtol(d->d_name, NULL, 10), SIGSTOP);
+}
+
 static void kill_one(pid_t pid, int pidfd, const struct netns_id *netns, void *arg)
 {
 	struct kill_state *k = arg;
@@ -180,6 +196,8 @@ static void kill_one(pid_t pid, int pidfd, const struct netns_id *netns, void *a
 			return;
 	if ((k->comm && !has_comm(pid, k->comm)) || pidfd_send_signal(pidfd, k->sig, NULL, 0))
 		return;
+	if (k->sig == SIGSTOP)
+		stop_threads(pid);
 	*ARRAY_ADD(k->seen, k->n_seen) = pid;
 	k->n_new++;
 }

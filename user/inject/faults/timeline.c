@@ -300,7 +300,7 @@ static const char *find_leader(const struct timeline *tl, const char *resource, 
 
 /*
  * Returns true if there is a leader other than the one that was leader when the fault started to
- * wait.
+ * wait or, if there was none, before that.
  */
 static bool leader_changed(const struct timeline *tl, struct fault_state *fs, const char *resource)
 {
@@ -468,6 +468,9 @@ static void decide_trigger(struct timeline *tl, struct fault_state *fs, int64_t 
 	char buf[128];
 	int64_t t, start;
 
+	/* The wait may begin during an election. */
+	if (now < f->at_ns && f->after.leader_change)
+		fs->leader = find_leader(tl, f->after.leader_change, NULL) ?: fs->leader;
 	if (now < f->at_ns)
 		return;
 	fault__describe_trigger(f, buf, sizeof(buf));
