@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * hosts.h: the addresses of DNS names, resolved again and again. A lookup may block indefinitely,
+ * hosts.h: the addresses of DNS names, resolved periodically. A lookup may block indefinitely,
  * so it runs in a thread of its own; each name has at most one.
  */
 #ifndef CHAOS_HOSTS_H
@@ -14,7 +14,7 @@
 
 /*
  * The time for which clients keep an old address counts as an outage of a server that fails over by
- * DNS. A cluster has too many nodes for that interval, and its Services keep their addresses.
+ * DNS. In a cluster every node resolves the name, and a Service keeps its address.
  */
 enum { HOSTS_INTERVAL_MS = 500, HOSTS_CLUSTER_INTERVAL_MS = 5000, HOSTS_TIMEOUT_S = 5 };
 

@@ -472,7 +472,7 @@ static struct recovery_time after_heal(const struct goodput_bins *b, const struc
 #define STUDENT 3
 /* A response may take this many times as long as the slowest of a short baseline. */
 #define SLOWEST_FACTOR 2
-/* One that takes this many times as long is no chance, however few there are. */
+/* One that takes this many times as long is significant, however few there are. */
 #define STUCK_FACTOR 10
 
 /* Of the weights of requests (outcomes__weight()). */
