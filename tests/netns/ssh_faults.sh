@@ -543,7 +543,7 @@ expect "an invariant waits for the commands of other machines" invariant '.invar
 run drains <<-'END'
 	duration: 1s
 	endpoints: {a: ssh:m1, b: ssh:m2}
-	faults: [{name: drain, at: 0s, to: a, command: {run: 'setsid -f sh -c "sleep 8; redis-cli set drained 1" >/dev/null 2>&1', sh: true}}]
+	faults: [{name: drain, at: 0s, to: a, command: {run: 'setsid --wait sh -c "(sleep 8; redis-cli set drained 1) &"', sh: true}}]
 	invariants:
 	  - {name: drains, endpoints: [a], command: redis-cli exists drained, expect: 1, within: 60s, timeout: 20s}
 	  - {name: books, endpoints: [b], command: redis-cli -h 10.77.0.1 exists drained, expect: 1, timeout: 20s}
