@@ -66,9 +66,19 @@ spec:
       workload:
         tcp: 6379
         lock:
-          acquire: {send: 'eval "return redis.call(''set'', KEYS[1], ${value}, ''nx'', ''px'', ${lease_ms}) and redis.call(''incr'', ''token'')" 1 ${workload}\r\n', ok: '^:([0-9]+)', none: '^\$-1'}
+          acquire: &acquire {send: 'eval "return redis.call(''set'', KEYS[1], ${value}, ''nx'', ''px'', ${lease_ms}) and redis.call(''incr'', ''token'')" 1 ${workload}\r\n', ok: '^:([0-9]+)', none: '^\$-1'}
           renew: {send: 'eval "return redis.call(''get'', KEYS[1]) == ''${value}''" 1 ${workload}\r\n', ok: '^:1', none: '^\$-1'}
-          release: {send: 'del ${workload}\r\n', ok: '^:'}
+          release: &release {send: 'del ${workload}\r\n', ok: '^:'}
+    - name: unrenewable
+      workload:
+        tcp: 6379
+        lock: {acquire: *acquire, release: *release, renew: {send: 'renew\r\n', ok: '^:1', fail: '^-ERR'}}
+    - name: fractional
+      workload:
+        tcp: 6379
+        bank:
+          transfer: {send: 'ping\r\n', ok: PONG}
+          read: {send: 'eval "return redis.call(''incr'', ''reads'') % 2 == 0 and ''2.01'' or ''2''" 0\r\n', value: '^(2[.0-9]*)', ok: '^2'}
   faults:
     - {name: cut, at: 0s, for: 7s, from: master, to: replica, loss: 100%}
     - {name: overlap, at: 0s, for: 7s, from: slow, to: master, delay: 20ms}
@@ -84,6 +94,8 @@ spec:
       - {name: bank-serial, system: bank, check: bank, accounts: 2, balance: 1, $one}
       - {name: lock-alone, system: redis, check: lock, $one}
       - {name: bank-leaky, system: leaky, check: bank, accounts: 2, balance: 1, $clients}
+      - {name: bank-fractional, system: fractional, check: bank, accounts: 2, balance: 1, $one}
+      - {name: lock-unrenewable, system: unrenewable, check: lock, lease: 3s, hold: 1h, $clients}
       - {name: lock, system: redis, check: lock, lease: 3s, hold: 5s, $clients}
       - {name: lock-forgetful, system: forgetful, check: lock, lease: 3s, hold: 1h, $clients}
 END
@@ -106,6 +118,8 @@ is "nor a literal first group" true "$(jq -s 'any(.type == "op" and .workload ==
 result bank '^pass: the total was 2 in'
 result bank-leaky '^fail: the accounts of bank-leaky had a total of [0-9]+, not 2, in a read at .* by client . on node client$'
 result bank-serial '^unknown: no two transfers overlapped'
+result bank-fractional '^unknown: a read returned a value that no client can have written'
+result lock-unrenewable-renewals '^unknown: no renewal succeeded'
 result lock-alone '^unknown: only one client'
 result lock '^pass'
 result lock-renewals '^pass'

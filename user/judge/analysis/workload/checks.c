@@ -584,6 +584,17 @@ static bool has_single_contender(const struct checks *c)
 	return any;
 }
 
+/* The checkers never see such a read, because it has no value that they could take. */
+static bool any_invalid_value(const struct checks *c)
+{
+	struct history_op o;
+
+	for (size_t i = 0; i < c->n_attempts; i++)
+		if (read_op(c, i, &o) && o.cause == CAUSE_INVALID_VALUE)
+			return true;
+	return false;
+}
+
 /* True if the clients tried to read the bank, but never found the accounts. */
 static bool no_read_found_accounts(const struct checks *c)
 {
@@ -1248,6 +1259,8 @@ static void check_renewals(const struct history *h, size_t w, json_t *out)
 	}
 	if (renews)
 		run_checker(&c, CHECKER_LEASE, "-renewals", "lease", out);
+	else if (count_if_all_failed(&c, VERB_RENEW) > 0)
+		add_result(&c, "-renewals", "lease", "unknown", NULL, "no renewal succeeded", out);
 }
 
 static void check_final(struct checks *all, json_t *out)
@@ -1541,7 +1554,10 @@ static void check_workload(const struct history *h, size_t w, const struct claim
 
 	if (checker == CHECKER_COUNT)
 		return;
-	if (checker == CHECKER_BANK && count_if_all_failed(&c, VERB_TRANSFER) >= 0)
+	if (untested != too_long && c.by_patterns && any_invalid_value(&c))
+		untested =
+			"a read returned a value that no client can have written; it counts in `requests.wrong`";
+	else if (checker == CHECKER_BANK && count_if_all_failed(&c, VERB_TRANSFER) >= 0)
 		untested = "no transfer succeeded";
 	else if (checker == CHECKER_BANK && no_read_found_accounts(&c))
 		untested =
