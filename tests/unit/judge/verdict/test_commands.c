@@ -183,6 +183,26 @@ static void a_command_that_ends_idle(void **state)
 	}
 }
 
+/* Its only client waits from 24 s on, and gives up after the end of the run. */
+static void a_command_whose_requests_time_out(void **state)
+{
+	struct ev_record e;
+
+	(void)state;
+	start(&e, COMMAND(""), "", 15000);
+	operations(&e, 0, 24000, 50, NULL);
+	operation(&e, 24000, 8000, "timed out");
+	assert_verdict(finish(&e, 0, 32000, 0, ""), "fail", "recover");
+
+	/* Two timeouts before the fault have held back the requests of 6 s. */
+	start(&e, COMMAND(""), "", 15000);
+	operations(&e, 0, 1000, 50, NULL);
+	operation(&e, 1000, 3000, "timed out");
+	operation(&e, 4000, 3000, "timed out");
+	operations(&e, 7000, 30000, 50, NULL);
+	assert_verdict(finish(&e, 0, 30000, 0, ""), "fail", "before the first fault");
+}
+
 static void a_command_that_ends_while_failing(void **state)
 {
 	(void)state;
@@ -742,6 +762,7 @@ int main(void)
 		cmocka_unit_test(results_that_cannot_be_parsed),
 		cmocka_unit_test(a_command_whose_requests_hang),
 		cmocka_unit_test(a_command_that_ends_idle),
+		cmocka_unit_test(a_command_whose_requests_time_out),
 		cmocka_unit_test(a_command_that_ends_while_failing),
 		cmocka_unit_test(a_green_suite_may_end_with_slow_tests),
 		cmocka_unit_test(json_lines_may_be_slow_tests),

@@ -24,6 +24,7 @@
 #include "judge/analysis/intervals.h"
 #include "judge/analysis/leadership/claims.h"
 #include "judge/analysis/workload/finals.h"
+#include "lib/algo/binary_search.h"
 #include "lib/array.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
@@ -508,6 +509,38 @@ static void measure_series(const struct history *h, const struct timing *t, stru
 						: sums[i].warm_ns[sums[i].n_warm >= MANY_RESPONSES];
 }
 
+/* Finds the runs of failures in series @k of a command. */
+static void measure_failures(const struct history *h, const struct timing *t, struct outcomes *x,
+			     size_t k)
+{
+	struct request_series *s = &x->series[k];
+	const struct window active = timing__active(h, t, k / 2);
+	int64_t from_ns = active.start_ns, other_ns = window__length(active);
+	struct failure_run *run = NULL;
+	double served = 0;
+
+	for (size_t i = 0; i < h->n_ops; i++) {
+		const struct history_op o = history__op(h, i);
+		const struct window w = {o.scheduled_ns, o.return_ns};
+
+		if (request__series(&o) != k)
+			continue;
+		if (request__is_served(&o)) {
+			served++;
+			run = NULL;
+		} else {
+			const int64_t ns = window__length(
+				window__intersect(w, (struct window){from_ns, active.end_ns}));
+
+			run = run ?: ARRAY_ADD(s->failures, s->n_failures);
+			*run = (struct failure_run){o.return_ns, run->waited_ns + ns, run->n + 1};
+			other_ns -= ns;
+		}
+		from_ns = o.return_ns;
+	}
+	s->per_s = other_ns > 0 ? served * NS_PER_S / (double)other_ns : 0;
+}
+
 void outcomes__compute(const struct history *h, const struct timing *t, struct outcomes *ret)
 {
 	_cleanup_(cleanup_classifier) struct classifier c = {.h = h, .t = t};
@@ -532,6 +565,10 @@ void outcomes__compute(const struct history *h, const struct timing *t, struct o
 	}
 	fail_conflict_runs(h, ret);
 	measure_series(h, t, ret);
+	ret->n_owned = 2 * h->n_workloads;
+	for (size_t k = 0; k < ret->n_owned; k++)
+		if (h->workloads[k / 2].command.exists && !h->workloads[k / 2].command.tests)
+			measure_failures(h, t, ret, k);
 }
 
 void outcomes__slice(const struct outcomes *whole, const struct history *h, struct outcomes *ret)
@@ -562,6 +599,8 @@ void outcomes__free(struct outcomes *x)
 {
 	free(x->result);
 	free(x->at_primary);
+	for (size_t k = 0; k < x->n_owned; k++)
+		free(x->series[k].failures);
 	free(x->series);
 }
 
@@ -613,7 +652,11 @@ double outcomes__weight(const struct outcomes *x, const struct history_op *o)
 {
 	const struct request_series *s = &x->series[request__series(o)];
 	const double ns = (double)(o->return_ns - o->scheduled_ns);
+	const size_t k = LOWER_BOUND(s->n_failures, i, s->failures[i].end_ns < o->return_ns);
 
+	if (k < s->n_failures && !request__is_served(o))
+		return fmax(1, s->per_s * (double)s->failures[k].waited_ns / NS_PER_S /
+				       s->failures[k].n);
 	if (!s->response_ns)
 		return 1;
 	/* Faster responses weigh less, so that the mean weight in the baseline is not above 1. */

@@ -48,6 +48,13 @@ static inline size_t request__series(const struct history_op *o)
 	return 2 * (size_t)o->workload + (o->kind == OP_READ);
 }
 
+/* Consecutive requests of a command that all failed. */
+struct failure_run {
+	int64_t end_ns;	   /* when the last of them ended */
+	int64_t waited_ns; /* the time in which one of them was in flight, and nothing succeeded */
+	double n;
+};
+
 struct request_series {
 	/*
 	 * The longest response time of a request that was served before the first fault or, if
@@ -60,6 +67,10 @@ struct request_series {
 	int64_t usual_ns;
 	/* closed loop: the mean think time and response time before the first fault; else 0 */
 	double think_ns, response_ns;
+	/* command: its failures in order, and its successes per second at all other times */
+	struct failure_run *failures;
+	size_t n_failures;
+	double per_s;
 	int64_t baseline_start_ns; /* usually the start of the workload */
 	int64_t baseline_end_ns;   /* usually the start of the first fault */
 };
@@ -68,6 +79,7 @@ struct outcomes {
 	uint8_t *result;  /* enum request_result, by operation */
 	bool *at_primary; /* by operation: it was served, or sent where the last write was */
 	struct request_series *series;
+	size_t n_owned; /* the series whose failures it frees; a slice borrows them */
 };
 
 void outcomes__compute(const struct history *h, const struct timing *t, struct outcomes *ret);
@@ -107,6 +119,8 @@ int64_t outcomes__time(const struct outcomes *x, const struct timing *t,
 /*
  * Returns for how many requests @o stands. That is 1, except in a closed loop: a client that waits
  * sends nothing, so a slow request also stands for those that it held back (coordinated omission).
+ * How many clients a command has is not known. Its failures share the requests that would have
+ * succeeded, at its usual rate, while they were in flight and nothing succeeded.
  */
 double outcomes__weight(const struct outcomes *x, const struct history_op *o);
 
