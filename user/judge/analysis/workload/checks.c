@@ -492,13 +492,22 @@ static void read_keys(struct checks *c, const struct history_final *f, struct ke
 	}
 }
 
+/* A message gives the time of the final reads, and the workload may have ended long before them. */
+static void advance_to_final_reads(struct checks *c)
+{
+	c->after_ns++;
+	for (size_t i = 0; i < c->h->nodes.n; i++)
+		if (c->finals->last[i] && c->finals->last[i]->t_ns > c->after_ns)
+			c->after_ns = c->finals->last[i]->t_ns;
+}
+
 static void add_final_registers(struct checks *c)
 {
 	const struct history_final *const *last = c->finals->last;
 	_cleanup_(cleanup_key_index) struct key_index key_map = {0};
 
 	build_key_index(c, &key_map);
-	c->after_ns++;
+	advance_to_final_reads(c);
 	for (size_t i = 0; i < c->h->nodes.n; i++)
 		if (last[i] && last[i]->ok)
 			read_keys(c, last[i], &key_map);
@@ -508,7 +517,7 @@ static void add_final_counter(struct checks *c)
 {
 	const struct history_final *const *last = c->finals->last;
 
-	c->after_ns++;
+	advance_to_final_reads(c);
 	for (size_t i = 0; i < c->h->nodes.n; i++)
 		if (last[i] && last[i]->ok && last[i]->n_ranges == 1)
 			append_op(c, -1, final_op(c, (int)i, CHECK_READ, last[i]->ranges[0].first));
@@ -654,8 +663,7 @@ static void add_bank(struct checks *c)
 
 		if (!f || !f->ok || (!f->n_ranges && !must_exist))
 			continue;
-		/* The message gives this time, and the workload may have ended long before. */
-		c->after_ns = f->t_ns > c->after_ns ? f->t_ns : c->after_ns + 1;
+		advance_to_final_reads(c);
 		add_total(c, -1,
 			  final_op(c, (int)i, CHECK_READ, f->n_ranges ? f->ranges[0].first : 0));
 	}
