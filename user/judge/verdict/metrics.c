@@ -664,6 +664,37 @@ static bool has_recovered(const struct analysis *a)
 	return !a->recovery.time.at_least;
 }
 
+/* Returns the time since a fault last began or, with @heal, ended; 0 if none has. */
+static int64_t time_since(const struct analysis *a, bool heal)
+{
+	const int64_t now = a->timing.end_ns;
+	int64_t last_ns = HISTORY_NONE;
+
+	for (const struct history_fault *f = a->h->faults; f < a->h->faults + a->h->n_faults; f++)
+		for (const struct window *w = f->actual.v; w < f->actual.v + f->actual.n; w++) {
+			const int64_t at = heal ? w->end_ns : w->start_ns;
+
+			if (at < now && at > last_ns)
+				last_ns = at;
+		}
+	return last_ns == HISTORY_NONE ? 0 : now - last_ns;
+}
+
+static int64_t since_fault_start(const struct analysis *a)
+{
+	return time_since(a, false);
+}
+
+static int64_t unrecovered_for(const struct analysis *a)
+{
+	return CLAMP(time_since(a, true), a->recovery.down_ns, INT64_MAX);
+}
+
+struct metric_value metric__time_so_far(const struct metric *m, const struct analysis *a)
+{
+	return seconds_at_least(m->so_far ? m->so_far(a) : time_since(a, true), true);
+}
+
 static struct metric_value run_status(const struct metric_at *at)
 {
 	return string(at->a->h->end.status);
@@ -1075,10 +1106,10 @@ const struct metric metric_table[] = {
 	 .at_least = MEMBER(struct split_resource, ongoing),
 	 .help = "Longest time for which two claims that overlapped during a fault still did so after its heal.",
 	 .if_absent = "no fault was healed", .worse = WORSE_HIGHER, .why_no_phase = FROM_FAULT},
-	{RESOURCE("t_stepdown_s"), .unit = UNIT_SECONDS, .get = resource_stepdown,
+	{RESOURCE("t_stepdown_s"), .unit = UNIT_SECONDS, .get = resource_stepdown, .so_far = since_fault_start,
 	 .help = "Longest time from the start of a fault until the old leader stepped down, or stopped responding to anything.",
 	 .if_absent = NO_STEPDOWN, .worse = WORSE_HIGHER, .why_no_phase = FROM_FAULT},
-	{RESOURCE("t_elect_s"), .unit = UNIT_SECONDS, .get = resource_elect,
+	{RESOURCE("t_elect_s"), .unit = UNIT_SECONDS, .get = resource_elect, .so_far = since_fault_start,
 	 .help = "Longest time from the start of a fault until a new leader was elected. With a probe whose `every` is long, it is an upper bound.",
 	 .if_absent = NO_ELECTION, .worse = WORSE_HIGHER, .why_no_phase = FROM_FAULT},
 	{RESOURCE("unattributed_writes"), .field = MEMBER(struct split_resource, unattributed),
@@ -1103,9 +1134,9 @@ const struct metric metric_table[] = {
 	 .needs = {&need_roles},
 	 .worse = WORSE_HIGHER},
 	{FAILOVER("at_s", at_ns), .help = "Start of a fault after which a claim began or ended."},
-	{FAILOVER("t_stepdown_s", stepdown_ns), .if_absent = NO_STEPDOWN,
+	{FAILOVER("t_stepdown_s", stepdown_ns), .so_far = since_fault_start, .if_absent = NO_STEPDOWN,
 	 .help = "Time from the start of this fault until the old leader stepped down, or stopped responding to anything."},
-	{FAILOVER("t_elect_s", elect_ns), .if_absent = NO_ELECTION,
+	{FAILOVER("t_elect_s", elect_ns), .so_far = since_fault_start, .if_absent = NO_ELECTION,
 	 .help = "Time from the start of this fault until a new leader was elected."},
 	{FAILOVER("old_claim_end_after_heal_s", old_end_ns), .negative = true,
 	 .if_absent = NO_STEPDOWN,
@@ -1309,7 +1340,7 @@ const struct metric metric_table[] = {
 	{.path = "availability.t_stepdown_s",
 	 .performance = true,
 	 .unit = UNIT_SECONDS,
-	 .field = OF(availability.stepdown_ns),
+	 .field = OF(availability.stepdown_ns), .so_far = since_fault_start,
 	 .at_least = OF(availability.stepdown_at_least),
 	 .at_most = OF(availability.stepdown_at_most),
 	 .if_at_least = "another fault hit the leader, and ended before that happened",
@@ -1321,7 +1352,7 @@ const struct metric metric_table[] = {
 	{.path = "availability.t_elect_s",
 	 .performance = true,
 	 .unit = UNIT_SECONDS,
-	 .field = OF(availability.elect_ns),
+	 .field = OF(availability.elect_ns), .so_far = since_fault_start,
 	 .at_least = OF(availability.elect_at_least),
 	 .at_most = OF(availability.elect_at_most),
 	 .if_at_least = "another fault hit the leader, and ended before that happened",
@@ -1623,6 +1654,7 @@ const struct metric metric_table[] = {
 	 .at_least = OF(recovery.time.is_bound),
 	 .at_most = OF(recovery.time.at_most),
 	 .is_finite = has_recovered,
+	 .so_far = unrecovered_for,
 	 .help = "Longest time from a heal until a workload's goodput was back at 90 % of its baseline, or 80 % in a closed loop, and stayed there for 10 s. "
 		 "Faults that overlap are healed together, unless one lies within another. "
 		 "It is a lower bound if the next fault began first, at least 1 s after the heal, and an upper bound if requests are too rare or the clients could not run. "

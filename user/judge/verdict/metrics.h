@@ -176,6 +176,8 @@ struct metric {
 	struct metric_field at_least, at_most; /* a bool: if it is set, @field is such a bound */
 	/* Returns whether a lower bound is known not to be `never`. NULL: it may be. */
 	bool (*is_finite)(const struct analysis *a);
+	/* For metric__time_so_far(). NULL: the time counts from a heal. */
+	int64_t (*so_far)(const struct analysis *a);
 	double quantile;     /* for @get */
 	bool any_percentile; /* the last step stands for p75, p99.99 ...; it is not in summary.json */
 
@@ -213,5 +215,11 @@ extern const size_t metric_table_size;
 
 /* Converts an int64_t as struct metric_field describes. */
 struct metric_value metric_value__of(int64_t x, enum metric_unit unit);
+
+/*
+ * Returns a lower bound of the time @m, which is `never` in the record @a of a run that goes on. The
+ * event that ends it may be yet to come.
+ */
+struct metric_value metric__time_so_far(const struct metric *m, const struct analysis *a);
 
 #endif

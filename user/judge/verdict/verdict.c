@@ -815,16 +815,23 @@ int verdict__evaluate(const struct history *h, const json_t *summary, const char
 	_cleanup_(analysis__free) struct analysis a = {.h = h};
 	_cleanup_(cleanup_evaluation) struct evaluation j = {0};
 	const struct judgement x = {.a = &a, .run = {(json_t *)summary}};
+	bool analyzed;
 	int r;
 
 	r = expect__parse(text, &j.e, why);
 	if (r)
 		return r;
-	if (j.e->phase != IN_WHOLE_RUN || j.e->percentile)
+	analyzed = j.e->phase != IN_WHOLE_RUN || j.e->percentile;
+	if (analyzed)
 		analysis__run(h, &a);
 	find_value(&x, &j, why);
 	if (j.value.kind == VALUE_UNKNOWN)
 		return -ENODATA;
+	if (j.value.kind == VALUE_NEVER && !isinf(j.e->number)) {
+		if (!analyzed)
+			analysis__run(h, &a);
+		j.value = metric__time_so_far(j.e->metric, &a);
+	}
 	r = expect__test(j.e, j.value);
 	if (r >= 0)
 		return r;

@@ -149,6 +149,28 @@ static void assert_reason(const struct history *h, const char *text, const char 
 		fail_msg("%s: %s", text, err.msg);
 }
 
+/* The heal is at 6 s, and all writes still fail at 16 s. */
+static void a_guard_takes_never_for_not_yet(void **state)
+{
+	_cleanup_(cleanup_history) struct history *h = NULL;
+	_cleanup_json_ json_t *s = NULL;
+	struct error err = {0};
+	struct ev_record e;
+
+	(void)state;
+	ev__run(&e, (struct ev_run){.expect = ""});
+	ev__armed(&e, "cut", 4000);
+	ev__cleared(&e, "cut", 6000, 5);
+	for (int ms = 100; ms < 16000; ms += 100)
+		ev__add(&e, "n1", ms, ms, ms + 5, ms < 4000 ? "ok" : "fail");
+	ev__end(&e, 16000, "aborted", 0);
+	h = ev__history(&e);
+	s = judge__summary(h);
+	assert_int_equal(verdict__evaluate(h, s, "recovery.time == never", &err), 1);
+	assert_int_equal(verdict__evaluate(h, s, "recovery.time > 9s", &err), 1);
+	assert_int_equal(verdict__evaluate(h, s, "recovery.time > 11s", &err), -ENODATA);
+}
+
 static void a_missing_phase_is_unknown(void **state)
 {
 	_cleanup_(cleanup_history) struct history *h = NULL, *whole = a_run("");
@@ -426,6 +448,7 @@ int main(void)
 		cmocka_unit_test(a_fault_is_not_blamed_for_its_neighbour),
 		cmocka_unit_test(each_phase_has_its_own_metrics),
 		cmocka_unit_test(a_matrix_has_the_window_of_its_cells),
+		cmocka_unit_test(a_guard_takes_never_for_not_yet),
 		cmocka_unit_test(a_missing_phase_is_unknown),
 		cmocka_unit_test(verdicts_of_phases),
 		cmocka_unit_test(bad_phases_and_names),

@@ -1175,6 +1175,8 @@ void recovery__compute(const struct history *h, const struct timing *t, const st
 			check_early_stop(h, t, &b, i, ret);
 		if (b.v[i].bins && ret->unfinished < 0)
 			check_command_rate(h, t, &b, i, ret);
+		if (b.v[i].down_ns > ret->down_ns)
+			ret->down_ns = b.v[i].down_ns;
 		if (b.v[i].down_ns >= TAIL_MIN_NS)
 			record_recovery(ret, i, b.v[i].unrecovered, HISTORY_NONE,
 					RECOVERY_OBSERVED);
