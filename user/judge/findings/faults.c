@@ -75,7 +75,8 @@ static void actions(struct finding *f)
 	}
 	if (x->n_actions > OCCURRENCES_MAX)
 		finding__add(f, "Action %s: %s of its %s executions failed", x->name,
-			     as_count(failed).v, as_count((int64_t)x->n_actions).v);
+			     failed ? as_count(failed).v : "none",
+			     as_count((int64_t)x->n_actions).v);
 }
 
 /* The first of the faults that were written as one speaks for all. */

@@ -357,13 +357,21 @@ static const char *const check_names[] = {
 
 static void read_endpoint(struct reader *r, const struct yaml_node *n, void *name)
 {
+	const struct endpoint *ep;
 	size_t index;
 
 	if (!reader__string(r, n, "an endpoint", name))
 		return;
 	index = endpoint_scope__find(r, n);
-	if (index != SIZE_MAX)
-		parse_check_servers(r, n, index);
+	if (index == SIZE_MAX || !parse_check_servers(r, n, index))
+		return;
+	ep = &r->e->endpoints[index];
+	for (const struct selector *s = ep->selectors; s < ep->selectors + ep->n_selectors; s++)
+		if (s->kind == SELECTOR_CIDR && !selector__is_address(s))
+			return reader__error(
+				r, n->pos,
+				"`%s` has the address range %s, which names no server; expected one address",
+				ep->name, s->value);
 }
 
 static const char *const sasl_mechanisms[] = {"PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512", NULL};

@@ -391,6 +391,9 @@ static const struct error_case cases[] = {
 	{LAB "  endpoints: {net: {cidr: 10.0.0.0/8}}\n"
 	 "  observe: {roles: [{resource: r, system: redis, endpoints: net}]}\n",
 	 "f.yaml:8:61: `net` has no network namespace to run in; expected a lab node, a netns, pods, a container, processes or one address; without `endpoints` it runs on this machine"},
+	{LAB "  endpoints: {net: {cidr: 10.0.0.0/8}}\n"
+	 "  observe: {workloads: [{name: w, system: redis, check: set, target: net}]}\n",
+	 "f.yaml:8:70: `net` has the address range 10.0.0.0/8, which names no server; expected one address"},
 	{LAB "  endpoints: {web: 'comm:nginx'}\n"
 	 "  observe: {workloads: [{name: w, system: redis, endpoints: web, target: n1, check: set}]}\n",
 	 "f.yaml:8:74: `web` selects processes, so a fault between it and `n1` would not affect these requests; omit `endpoints` to send them from this machine, or name a netns or a container there"},
