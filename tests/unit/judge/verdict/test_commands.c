@@ -615,6 +615,35 @@ static json_t *adjacent_faults(int next_ms, int until_ms)
 	return ev__complete(&e, 30200);
 }
 
+/* A fault lasts from 5 s to the end, and another from 10 to 12 s. Of 3 requests, @before and then @after fail. */
+static json_t *inner_fault(int before, int after)
+{
+	struct ev_record e;
+
+	ev__run(&e, (struct ev_run){.faults = CUT "," CUT_OF("dead", ""),
+				    .resources = "",
+				    .workloads = WEB});
+	ev__armed(&e, "dead", 5000);
+	ev__armed(&e, "cut", 10000);
+	ev__cleared(&e, "cut", 12000, 5);
+	ev__cleared(&e, "dead", 30000, 5);
+	for (int ms = 0; ms < 30000; ms += 50)
+		operation(&e, ms, 5,
+			  ms >= 5000 && ms / 50 % 3 < (ms < 12000 ? before : after) ? "HTTP 500"
+										    : NULL);
+	ev__phase(&e, 30100, "final");
+	return ev__complete(&e, 30200);
+}
+
+static void a_lasting_fault_explains_what_it_caused_alone(void **state)
+{
+	(void)state;
+	assert_verdict(inner_fault(1, 1), "pass", "");
+	assert_verdict(inner_fault(3, 1), "pass", "");
+	assert_verdict(inner_fault(1, 2), "unknown", "another fault was still active");
+	assert_verdict(inner_fault(3, 3), "unknown", "another fault was still active");
+}
+
 static void a_fault_after_the_heal_does_not_hide_an_outage(void **state)
 {
 	(void)state;
@@ -780,6 +809,7 @@ int main(void)
 		cmocka_unit_test(a_background_fault_may_explain_an_outage),
 		cmocka_unit_test(a_fault_until_the_end_has_no_recovery),
 		cmocka_unit_test(an_earlier_heal_does_not_show_the_last_recovery),
+		cmocka_unit_test(a_lasting_fault_explains_what_it_caused_alone),
 		cmocka_unit_test(a_fault_after_the_heal_does_not_hide_an_outage),
 		cmocka_unit_test(no_goodput_follows_a_fault_until_the_end),
 		cmocka_unit_test(the_goodput_of_a_slow_service_lags),

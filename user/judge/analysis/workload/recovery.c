@@ -978,6 +978,54 @@ static void check_early_stop(const struct history *h, const struct timing *t,
 				fault.end_ns, RECOVERY_WORKLOAD_ENDED);
 }
 
+struct goodput_sums {
+	double due, served;
+};
+
+static struct goodput_sums sum_bins(const struct goodput_bins *b, const struct goodput_series *s,
+				    struct window w)
+{
+	struct goodput_sums x = {0};
+
+	for (int64_t i = w.start_ns / b->width_ns; i < w.end_ns / b->width_ns; i++) {
+		x.due += s->bins[i].due;
+		x.served += s->bins[i].served;
+	}
+	return x;
+}
+
+/* Returns whether the success ratio of @after is below that of a recovery, beyond chance. */
+static bool is_worse(struct goodput_sums before, struct goodput_sums after)
+{
+	const double p = fmin(1, (before.served + after.served) / (before.due + after.due));
+
+	return RECOVERED * before.served / before.due - after.served / after.due >
+	       SIGNIFICANT * sqrt(p * (1 - p) * (1 / before.due + 1 / after.due));
+}
+
+/*
+ * Returns whether series @i is served at the end of @rest, which follows a heal, and no worse than
+ * under the background faults alone. So it is if a server stays dead and an operator acts.
+ */
+static bool is_as_under_background(const struct history *h, const struct timing *t,
+				   const struct goodput_bins *b, size_t i, struct window rest)
+{
+	const struct window late = {rest.end_ns - window__length(rest) / 2, rest.end_ns};
+	const struct goodput_sums after = sum_bins(b, &b->v[i], late);
+
+	for (size_t k = 0; k < t->n_inner_heals && after.due && after.served; k++) {
+		const struct inner_heal *x = &t->inner_heals[k];
+		const struct window w = window__intersect(x->before, timing__active(h, t, i / 2));
+		struct goodput_sums before;
+
+		if (x->after.start_ns != rest.start_ns || window__length(w) < HEALTHY_NS)
+			continue;
+		before = sum_bins(b, &b->v[i], w);
+		return before.due && !is_worse(before, after);
+	}
+	return false;
+}
+
 /*
  * If the last fault begins before series @i has recovered from the heal before it, and leaves it
  * failing, nothing shows that the service would have recovered.
@@ -1004,7 +1052,7 @@ static void check_adjacent_fault(const struct history *h, const struct timing *t
 	rest = window__intersect((struct window){heal_ns, t->end_ns}, timing__active(h, t, i / 2));
 	if (window__length(rest) < DOWN_MIN_NS ||
 	    !lasts_to_the_end(h, t, t->faults.v[t->faults.n - 1]) ||
-	    !ends_failing(h, t, b, i, rest))
+	    !ends_failing(h, t, b, i, rest) || is_as_under_background(h, t, b, i, rest))
 		return;
 	record_masked(r, i, heal_ns, true);
 }
@@ -1046,11 +1094,7 @@ static void check_unhealed(const struct history *h, const struct timing *t,
 /* Returns the successes per second of @s in @w. */
 static double rate_in(const struct goodput_bins *b, const struct goodput_series *s, struct window w)
 {
-	double served = 0;
-
-	for (int64_t i = w.start_ns / b->width_ns; i < w.end_ns / b->width_ns; i++)
-		served += s->bins[i].served;
-	return served * NS_PER_S / (double)window__length(w);
+	return sum_bins(b, s, w).served * NS_PER_S / (double)window__length(w);
 }
 
 /* Returns the mean response time of the requests of @workload that succeeded in @w, or 0. */
