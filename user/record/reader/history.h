@@ -298,6 +298,15 @@ struct history_op {
 	bool merged;   /* an operation merged from several attempts, which are stored too */
 };
 
+/*
+ * Returns whether @o is an OP_ADD whose success changes the data. A renewal may only reset a timer
+ * in the leader's memory, as in etcd and Consul.
+ */
+static inline bool history_op__changes_data(const struct history_op *o)
+{
+	return o->kind == OP_ADD && o->verb != VERB_RENEW;
+}
+
 /* Packed storage for operations; see history_ops.c. */
 struct history_ops {
 	struct packed_op *v;

@@ -676,7 +676,7 @@ static void every_level(void **state)
 }
 
 /* Both n1 and n2 claim from 12 to 18 s, and respond to an operation of @workload with @value. */
-static int level_with_pops(const char *workload, const char *value)
+static int level_with(const char *op, const char *workload, const char *value)
 {
 	struct ev_record e;
 
@@ -686,9 +686,9 @@ static int level_with_pops(const char *workload, const char *value)
 		ev__line(
 			&e,
 			"{\"t_ns\":13010000000,\"type\":\"op\",\"workload\":\"q\",\"client\":%d,\"node\":\"n%d\","
-			"\"op\":\"pop\",\"value\":%s,\"intended_ns\":13000000000,\"invoke_ns\":13000000000,"
+			"\"op\":\"%s\",\"value\":%s,\"intended_ns\":13000000000,\"invoke_ns\":13000000000,"
 			"\"return_ns\":13010000000,\"outcome\":\"ok\"}",
-			node, node, value);
+			node, node, op, value);
 	return level(&e);
 }
 
@@ -697,14 +697,17 @@ static void only_writes_to_the_resource_count(void **state)
 #define QUEUE(more) \
 	"{\"name\":\"q\",\"system\":\"etcd\",\"check\":\"queue\",\"nodes\":[\"n1\",\"n2\"]" more "}"
 	(void)state;
-	assert_int_equal(level_with_pops(QUEUE(""), "7"), 3);
-	assert_int_equal(level_with_pops(QUEUE(""), "null"), 1);
-	assert_int_equal(level_with_pops(QUEUE(",\"unrelated\":[\"db\"]"), "7"), 1);
+	assert_int_equal(level_with("pop", QUEUE(""), "7"), 3);
+	assert_int_equal(level_with("pop", QUEUE(""), "null"), 1);
+	assert_int_equal(level_with("pop", QUEUE(",\"unrelated\":[\"db\"]"), "7"), 1);
 #define OF(system) \
 	"{\"name\":\"q\",\"system\":\"" system "\",\"check\":\"queue\",\"nodes\":[\"n1\",\"n2\"]}"
 	/* The user's own service may keep its data in etcd, and Redis does not. */
-	assert_int_equal(level_with_pops(OF("mine"), "7"), 3);
-	assert_int_equal(level_with_pops(OF("redis"), "7"), 1);
+	assert_int_equal(level_with("pop", OF("mine"), "7"), 3);
+	assert_int_equal(level_with("pop", OF("redis"), "7"), 1);
+#define LOCK "{\"name\":\"q\",\"system\":\"etcd\",\"check\":\"lock\",\"nodes\":[\"n1\",\"n2\"]}"
+	assert_int_equal(level_with("release", LOCK, "7"), 3);
+	assert_int_equal(level_with("renew", LOCK, "7"), 1);
 }
 
 /* Both n1 and n2 claim a resource with @keys, and acknowledge a write to a partition. */

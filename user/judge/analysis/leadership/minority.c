@@ -62,7 +62,7 @@ static void count_writes(const struct connectivity *c, size_t w, struct minoriti
 		size_t *at;
 		int component;
 
-		if (o.workload != (int)w || o.kind != OP_ADD)
+		if (o.workload != (int)w || !history_op__changes_data(&o))
 			continue;
 		component = connectivity__component(c, &o, &g);
 		if (component < 0 || 2 * g->size[component] >= c->n_servers)

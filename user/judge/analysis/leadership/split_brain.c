@@ -431,6 +431,7 @@ static void find_served(struct split_builder *g, const struct clock_view *view,
 		size_t k;
 
 		if (o->outcome != OP_OK || (o->kind == OP_REQUEST && !may_be_write(h, o)) ||
+		    (o->kind == OP_ADD && !history_op__changes_data(o)) ||
 		    (o->kind == OP_READ && !g->w->op_stale[i]))
 			continue;
 		k = windows__after(must, o->invoke_ns - error);
