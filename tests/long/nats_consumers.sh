@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# timeout: 120
+# timeout: 180
 #
 # The durable consumers of a NATS queue and log exist before the run. Those of a log keep fetching
 # from a server that never says that a fetch has expired.
@@ -48,6 +48,7 @@ apiVersion: netchaos.dev/v1alpha1
 kind: Experiment
 spec:
   duration: 10s
+  settle: 8s
   lab:
     nodes:
       nats:
@@ -71,4 +72,6 @@ END
 out=$("$CHAOS" run --out "$tmp/deleted" "$tmp/deleted.yaml" 2>&1)
 like "the duplicates of a consumer that the server has lost are explained" "duplicates.*chaos created it again" \
 	"$(jq -r '.findings[]' "$tmp/deleted/summary.json")" || diag "$out"
+check "a consumer finds the end of the log while the final reads use up the time to settle" \
+	grep -q '"drained":true' "$tmp/deleted/events.jsonl"
 finish

@@ -496,8 +496,12 @@ void workload_set__read_final(struct workload_set *ws)
 	const int64_t settle_ns = ws->cfg->e->has_settle ? ws->cfg->e->settle_ns : -1;
 	const int64_t since_ns = clock__now();
 
-	for (size_t i = 0; i < ws->n; i++)
+	for (size_t i = 0; i < ws->n; i++) {
 		loads[i] = ws->v[i].load;
+		/* The final reads may take all of the time to settle. */
+		if (ws->v[i].workload->consumer.log)
+			load__begin_drain(loads[i]);
+	}
 	load__settle(loads, ws->n, settle_ns, ws->cfg->cancel);
 	for (size_t i = 0; i < ws->n; i++)
 		if (ws->v[i].workload->consumer.log)

@@ -284,12 +284,16 @@ static bool has_caught_up(const struct load *l, const struct load_subscription *
 					 : s->progress->drained);
 }
 
+void load__begin_drain(struct load *l)
+{
+	for (size_t i = 0; i < n_subscriptions(l); i++)
+		l->subscriptions[i].progress->draining = true;
+}
+
 void load__drain(struct load *l, int64_t since_ns, int64_t settle_ns, const _Atomic int *stop)
 {
 	const int64_t until_ns = since_ns + (settle_ns >= 0 ? settle_ns : SETTLE_MAX_NS);
 
-	for (size_t i = 0; i < n_subscriptions(l); i++)
-		l->subscriptions[i].progress->draining = true;
 	for (size_t i = 0; i < n_subscriptions(l); i++)
 		while (!has_caught_up(l, &l->subscriptions[i], since_ns, settle_ns) &&
 		       clock__now() < until_ns && !(stop && *stop))

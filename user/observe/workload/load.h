@@ -182,6 +182,8 @@ void load__signal_stop(struct load *l);
  * each workload agree, -ETIMEDOUT if not, or -EINTR if *@stop (may be NULL) is non-zero.
  */
 int load__settle(struct load *const *loads, size_t n, int64_t settle_ns, const _Atomic int *stop);
+/* Tell the consumers @l that their producers have stopped, so they look for the end of the log. */
+void load__begin_drain(struct load *l);
 /*
  * Wait until the consumers @l have caught up with their producers, which stopped at @since_ns
  * (CLOCK_MONOTONIC), and stop them. @settle_ns and @stop are as for load__settle().
