@@ -102,7 +102,8 @@ static const char *phase_name(const json_t *status)
 
 	json_array_foreach(json_object_get(status, "faults"), i, f) {
 		healed |= !strcmp(phase, "baseline") && json__number(f, "cleared_at_s", -1) >= 0;
-		pending |= json__number(f, "start_s", -1) >= 0;
+		/* A fault on a role is listed for each candidate, also for those that it has skipped. */
+		pending |= json__number(f, "start_s", -1) > json__number(status, "t_s", 0);
 	}
 	return healed && pending ? "between faults" : phase;
 }
