@@ -25,7 +25,9 @@ spec:
     nodes:
       n1: {run: redis-server --protected-mode no --save "", ready: {tcp: 6379, within: 60s}}
       n2: {run: redis-server --protected-mode no --save "" --replicaof n1 6379, ready: {tcp: 6379, within: 60s}}
+  endpoints: {group: [{netns: n1}, {netns: n2}]}
   faults:
+    - {name: group, at: 0s, to: group, command: "true"}
     - {name: demote, at: 1s, to: {role: leader}, command: "redis-cli replicaof ${n2.ip} 6379"}
     - {name: promote, after: {fault: demote}, to: n2, command: redis-cli replicaof no one}
     - {name: both, at: 0s, to: [n1, n2], command: {run: "seq 100000; echo ${node} $$PASSWORD >&2", sh: true}}
@@ -38,6 +40,7 @@ PASSWORD=swordfish "$CHAOS" run --out "$tmp/good" "$tmp/good.yaml" >"$tmp/out" 2
 is "a run whose actions succeed passes" pass "$(verdict_without_stalls "$tmp/good")" || diag "$(cat "$tmp/out")"
 is "an action on a role runs only there, with its variables expanded" "n1 redis-cli replicaof 10.99.0.2 6379 0 OK" \
 	"$(action good demote-n1 '"\(.node) \(.command) \(.status) \(.output)"'; action good demote-n2 .node)"
+is "an action on an endpoint of several nodes runs in each" "group/n1 group/n2" "$(action good group .node | sort | paste -sd ' ')"
 check "the next one starts when it has exited, not at its timeout" \
 	test "$(action good promote .from_ns)" -ge "$(action good demote-n1 .to_ns)"
 is "they reached the servers on the loopback of their nodes" "n1 n2" \

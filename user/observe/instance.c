@@ -162,7 +162,7 @@ static bool may_be_multiple(const struct instances *set, size_t endpoint,
 	for (size_t i = 0; i < e->n_selectors; i++) {
 		const struct selector_query *t = e->selectors[i].query;
 
-		if (e->selectors[i].kind == SELECTOR_NODE)
+		if (e->selectors[i].kind == SELECTOR_NODE && e->n_selectors == 1)
 			return false;
 		if (set->e->has_ssh) /* all machines must agree, so only the members file counts */
 			break;
@@ -204,7 +204,7 @@ static char *name_of(const struct instances *set, size_t endpoint, const struct 
 		return xstrdup(x->label);
 	own = x->selector->value;
 	slash = strrchr(own, '/');
-	if (x->selector->kind != SELECTOR_NETNS)
+	if (x->selector->kind != SELECTOR_NETNS && x->selector->kind != SELECTOR_NODE)
 		own = name_of_netns(&set->selection->snapshot, &x->netns);
 	else if (slash)
 		own = slash + 1;

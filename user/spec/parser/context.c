@@ -196,7 +196,15 @@ bool parse_check_servers(struct reader *r, const struct yaml_node *n, size_t end
 {
 	const struct endpoint *ep = &r->e->endpoints[endpoint];
 
-	for (size_t i = 0; ep->n_selectors > 1 && i < ep->n_selectors; i++)
+	for (size_t i = 0; ep->n_selectors > 1 && i < ep->n_selectors; i++) {
+		/* Under a second name, the record would not show that faults on the node hit it. */
+		if (ep->selectors[i].kind == SELECTOR_NODE) {
+			reader__error(
+				r, n->pos,
+				"`%s` has the lab node %s among other selectors; expected each node by its own name",
+				ep->name, ep->selectors[i].value);
+			return false;
+		}
 		if (selector__is_address(&ep->selectors[i])) {
 			reader__error(
 				r, n->pos,
@@ -204,6 +212,7 @@ bool parse_check_servers(struct reader *r, const struct yaml_node *n, size_t end
 				ep->name, ep->selectors[i].value);
 			return false;
 		}
+	}
 	return true;
 }
 

@@ -394,6 +394,9 @@ static const struct error_case cases[] = {
 	{LAB "  endpoints: {net: {cidr: 10.0.0.0/8}}\n"
 	 "  observe: {workloads: [{name: w, system: redis, check: set, target: net}]}\n",
 	 "f.yaml:8:70: `net` has the address range 10.0.0.0/8, which names no server; expected one address"},
+	{LAB "  endpoints: {eu: [{netns: n1}, {netns: n2}]}\n"
+	 "  observe: {roles: [{resource: r, system: redis, endpoints: eu}]}\n",
+	 "f.yaml:8:61: `eu` has the lab node n1 among other selectors; expected each node by its own name"},
 	{LAB "  endpoints: {web: 'comm:nginx'}\n"
 	 "  observe: {workloads: [{name: w, system: redis, endpoints: web, target: n1, check: set}]}\n",
 	 "f.yaml:8:74: `web` selects processes, so a fault between it and `n1` would not affect these requests; omit `endpoints` to send them from this machine, or name a netns or a container there"},
