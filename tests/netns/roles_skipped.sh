@@ -46,4 +46,24 @@ like "but not one that was never active" "fault .never. was never armed[^:]" "$(
 like "nor one that had several targets" "fault .both. had several targets" "$(cat "$tmp/out")"
 sed '/faults\[/d; s/name: \(some\|never\), //' "$tmp/e.yaml" >"$tmp/unnamed.yaml"
 check "several faults on a role need no names" "$CHAOS" check "$tmp/unnamed.yaml"
+
+# n1 is deposed but still claims. n2 leads, and stops responding once it has the fault.
+echo primary 2 >"$tmp/n1"
+echo primary 3 >"$tmp/n2"
+cat >"$tmp/deposed.yaml" <<END
+apiVersion: netchaos.dev/v1alpha1
+kind: Experiment
+spec:
+  duration: 7s
+  lab: {nodes: {n1: {run: sleep 100}, n2: {run: sleep 100}}}
+  systems: [{name: file, command: "cat $tmp/\${node}", leader: primary, epoch: "([0-9]+)"}]
+  faults:
+    - {name: chase, at: 2s, for: 4s, to: {role: leader, follow: true}, delay: 1ms}
+    - {name: mute, at: 3s, to: n2, command: "rm $tmp/n2"}
+  observe: {roles: [{resource: r, system: file, endpoints: [n1, n2], every: 200ms}]}
+END
+"$CHAOS" run --out "$tmp/deposed" "$tmp/deposed.yaml" >"$tmp/out" 2>&1
+is "a claim of an older epoch takes no fault from the leader" true \
+	"$(jq -s 'map(select(.type == "fault" and .fault == "chase-n2").t_ns) | max >= 6e9' "$tmp/deposed/events.jsonl")" ||
+	diag "$(cat "$tmp/out")"
 finish

@@ -185,7 +185,7 @@ static void draw_role(struct progress *p, const json_t *r)
 	const char *role = json__text(r, "role", "");
 	char text[48];
 
-	if (epoch >= 0)
+	if (epoch >= 0 && strcmp(role, "error") != 0)
 		snprintf(text, sizeof(text), "%.16s (%lld)", role, (long long)epoch);
 	else
 		snprintf(text, sizeof(text), "%s", role);

@@ -170,7 +170,8 @@ static void record(struct probe *p, const struct sample *s, int64_t sched_delay_
 	p->last_role = s->role;
 	p->last_recv_ns = s->recv_ns;
 
-	st->epoch = s->epoch;
+	if (s->role != PROBE_ERROR)
+		st->epoch = s->epoch;
 	if (s->replicas) {
 		st->in_sync = s->in_sync;
 		st->replicas = s->replicas;

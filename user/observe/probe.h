@@ -18,7 +18,7 @@
 struct probe_state {
 	const char *role; /* of probe_role_names; "" before the first sample */
 	bool claim;
-	int64_t epoch;			/* -1 = none */
+	int64_t epoch;			/* of the last response; -1 = none */
 	unsigned int replicas, in_sync; /* of the last sample that had them; see struct sample */
 	/*
 	 * of a health probe: 1: success threshold reached, -1: failure threshold reached, 0:

@@ -642,14 +642,21 @@ bool probe_set__lost_role(const struct probe_set *ps, const struct only_if *cond
 {
 	const struct instance_probe *pr;
 	struct probe_state st;
-	bool other_claims = false;
+	int64_t own_epoch = -1, other_epoch = INT64_MIN;
 
-	for (size_t i = 0; (pr = next_probe_anywhere(ps, &i, condition->resource, &st));)
-		if (!is_at_endpoint(ps, pr, condition))
-			other_claims |= st.claim;
-		else if (strcmp(st.role, probe_role_names[PROBE_ERROR]) != 0)
+	for (size_t i = 0; (pr = next_probe_anywhere(ps, &i, condition->resource, &st));) {
+		if (!is_at_endpoint(ps, pr, condition)) {
+			if (st.claim)
+				other_epoch = CLAMP(st.epoch < 0 ? INT64_MAX : st.epoch,
+						    other_epoch, INT64_MAX);
+		} else if (strcmp(st.role, probe_role_names[PROBE_ERROR]) != 0) {
 			return probe_set__has_role(ps, condition) <= 0;
-	return other_claims && condition->role != ONLY_FOLLOWER;
+		} else {
+			own_epoch = st.epoch;
+		}
+	}
+	/* It does not respond, perhaps because of the fault. A deposed leader has not taken over. */
+	return other_epoch >= own_epoch && condition->role != ONLY_FOLLOWER;
 }
 
 const char *probe_set__leader(const struct probe_set *ps, const char *resource, const char *except)

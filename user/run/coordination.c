@@ -11,7 +11,8 @@
 #define WRITES_MAX (1LL << 40)
 
 /*
- * Only claims keep their epoch, because each new epoch of a candidate would cause a new report.
+ * Only claims and servers that do not respond keep their epoch, because each new epoch of a
+ * candidate would cause a new report.
  */
 static json_t *roles_of(const json_t *status)
 {
@@ -22,7 +23,8 @@ static json_t *roles_of(const json_t *status)
 		json_auto_t *roles = json_deep_copy(json_object_get(instance, "roles"));
 
 		json_array_foreach(roles, k, role)
-			if (!json_is_true(json_object_get(role, "claim")))
+			if (!json_is_true(json_object_get(role, "claim")) &&
+			    strcmp(json__text(role, "role", ""), "error") != 0)
 				json_object_del(role, "epoch");
 		if (json_array_size(roles))
 			json_object_set(all, json__text(instance, "node", ""), roles);
