@@ -234,8 +234,7 @@ static void lost_update(void **state)
 		"12.002 s");
 	assert_check(s, 1, "w-final", "fail", 1,
 		     "w/0 has different values in the final reads: the final read on n1 read 2 at "
-		     "13.002 s, the "
-		     "final read on n2 read 3 at 13.002 s");
+		     "25.000 s, the final read on n2 read 3 at 25.000 s");
 	assert_string_at(s, "checks.1.witness.0.op", "final read");
 	assert_null_at(s, "checks.1.witness.0.client");
 }
