@@ -4040,11 +4040,11 @@ spec:
                           target:
                             minLength: 1
                             type: string
-                            description: Endpoint whose server all clients use instead.
+                            description: "Endpoint whose server all clients use instead. If it has several, they use the first, with a warning."
                           read_from:
                             minLength: 1
                             type: string
-                            description: "With session and bank: endpoint of the server, such as a read replica, to which all clients send their reads. Only for built-in systems."
+                            description: "With session and bank: endpoint of the server, such as a read replica, to which all clients send their reads. It must be one server. Only for built-in systems."
                           resource:
                             minLength: 1
                             type: string

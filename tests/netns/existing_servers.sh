@@ -10,9 +10,9 @@ done
 tmp=$(mktemp -d)
 ns=existing-$$
 pids=()
-trap 'kill "${pids[@]}"; wait; ip netns del "$ns"; rm -rf "$tmp"' EXIT
+trap 'kill "${pids[@]}"; wait; ip netns del "$ns"; ip netns del "$ns-2"; rm -rf "$tmp"' EXIT
 trap 'exit 1' HUP INT TERM
-add_netns "$ns" && ip -n "$ns" link set lo up
+add_netns "$ns" && add_netns "$ns-2" && ip -n "$ns" link set lo up
 inside=(ip netns exec "$ns")
 for port in 7001 7002; do
 	"${inside[@]}" redis-server --port $port --save "" --dir "$tmp" >/dev/null &
@@ -69,6 +69,20 @@ endpoints: {a: "pid:${pids[0]}", b: "pid:${pids[1]}"}
 observe: {workloads: [$session, port: 7001}]}
 END
 like "two servers that the clients cannot tell apart are refused" 'processes.yaml:7:.*same address and port' "$(cat "$run.out")"
+run_spec replicas <<END
+duration: 1s
+allowHost: true
+endpoints: {a: "127.0.0.1:7001", b: ["netns:$ns", "netns:$ns-2"]}
+observe: {workloads: [$session}]}
+END
+like "so is one of several replicas" 'replicas.yaml:8:.*read_from.*several instances' "$(cat "$run.out")"
+run_spec several <<END
+duration: 1s
+allowHost: true
+endpoints: {b: ["netns:$ns", "netns:$ns-2"]}
+observe: {workloads: [{name: s, system: redis, check: set, target: b, port: 7001, at: 500ms}]}
+END
+like "a target of several servers gets a warning" "2 instances, of which it uses only b/$ns" "$(grep warning "$run/events.jsonl")"
 
 log='duration: 2s
 endpoints: {db: 127.0.0.1}

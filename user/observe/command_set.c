@@ -188,8 +188,7 @@ static int start_worker(struct command_set *cs, struct active_command *c, int ne
 
 static int start_command(struct command_set *cs, const struct workload *w, struct error *err)
 {
-	const struct instance *p =
-		instances__first_usable(cs->instances, w->endpoints[0], &w->pos, err);
+	const struct instance *p = instances__only_used(cs->instances, w, w->endpoints[0], err);
 	struct journal *j = cs->cfg->journal;
 	struct active_command *c;
 	int r;
@@ -212,7 +211,7 @@ static int start_command(struct command_set *cs, const struct workload *w, struc
 	r = strstr(w->command.line, "${results}") ? create_results(cs, c, err) : 0;
 	if (r)
 		return r;
-	c->server = w->target ? instances__first_usable(cs->instances, w->target, &w->pos, err) : p;
+	c->server = w->target ? instances__only_used(cs->instances, w, w->target, err) : p;
 	r = c->server ? expand_command(c, err) : -EINVAL;
 	if (r)
 		return r;

@@ -888,17 +888,44 @@ json_t *instances__json(const struct instances *set)
 	return a;
 }
 
+static bool is_usable(const struct instance *p)
+{
+	return p->netns_fd >= 0 || *p->ip || (p->remote && p->set->e->has_ssh);
+}
+
+size_t instances__count_usable(const struct instances *set, const char *name)
+{
+	size_t n = 0;
+
+	for (const struct instance *p = NULL; (p = instances__next(set, name, p));)
+		n += is_usable(p);
+	return n;
+}
+
 const struct instance *instances__first_usable(const struct instances *set, const char *name,
 					       const struct pos *pos, struct error *err)
 {
 	const struct instance *first = instances__next(set, name, NULL);
 
 	for (const struct instance *p = first; p; p = instances__next(set, name, p))
-		if (p->netns_fd >= 0 || *p->ip || (p->remote && set->e->has_ssh))
+		if (is_usable(p))
 			return p;
 	err__set(err, -EINVAL, "%s:%d:%d: `%s` %s to observe from", set->e->file, pos->line,
 		 pos->col, name, first ? "has no network namespace here" : "has no instance here");
 	return NULL;
+}
+
+const struct instance *instances__only_used(const struct instances *set, const struct workload *w,
+					    const char *name, struct error *err)
+{
+	const struct instance *p = instances__first_usable(set, name, &w->pos, err);
+	const size_t n = instances__count_usable(set, name);
+
+	if (n > 1)
+		journal__note(set->journal, NOTE_WARNING,
+			      "workload %s: `%s` has %zu instances, of which it uses only %s",
+			      w->name, name, n, p->name);
+	return p;
 }
 
 bool instances__may_be_absent(const struct instances *set, const char *endpoint)

@@ -76,6 +76,11 @@ struct instance *instances__next(const struct instances *set, const char *name,
  */
 const struct instance *instances__first_usable(const struct instances *set, const char *name,
 					       const struct pos *pos, struct error *err);
+/* The number of instances of endpoint @name that have a namespace or an address. */
+size_t instances__count_usable(const struct instances *set, const char *name);
+/* As instances__first_usable(), for a workload @w that takes one. Warns if there are more. */
+const struct instance *instances__only_used(const struct instances *set, const struct workload *w,
+					    const char *name, struct error *err);
 /*
  * Returns true if @endpoint may have no instance here at times: it consists of pods, or of several
  * instances.

@@ -175,7 +175,7 @@ static int find_server(const struct workload_set *ws, const struct workload *w, 
 	if (instances__may_be_absent(ws->instances, name) &&
 	    !instances__next(ws->instances, name, NULL))
 		return -ENXIO;
-	*ret = instances__first_usable(ws->instances, name, &w->pos, err);
+	*ret = instances__only_used(ws->instances, w, name, err);
 	return *ret ? 0 : -EINVAL;
 }
 
@@ -185,6 +185,12 @@ static int find_servers(const struct workload_set *ws, struct active_workload *a
 	const struct workload *w = aw->workload;
 	int r;
 
+	/* The check would pass although the other replicas were never read. */
+	if (w->read_from && instances__count_usable(ws->instances, w->read_from) > 1)
+		return err__set(
+			err, -EINVAL,
+			"%s:%d:%d: `read_from`: `%s` has several instances; expected one server, and a workload for each replica",
+			ws->cfg->e->file, w->pos.line, w->pos.col, w->read_from);
 	r = find_server(ws, w, w->target, &aw->target, err);
 	if (r)
 		return r;
