@@ -30,7 +30,7 @@ spec:
     - {name: group, at: 0s, to: group, command: "true"}
     - {name: demote, at: 1s, to: {role: leader}, command: "redis-cli replicaof ${n2.ip} 6379"}
     - {name: promote, after: {fault: demote}, to: n2, command: redis-cli replicaof no one}
-    - {name: both, at: 0s, to: [n1, n2], command: {run: "seq 100000; echo ${node} $$PASSWORD >&2", sh: true}}
+    - {name: both, at: 0s, to: [n1, n2], command: {run: "seq 99999; head -c 1 /dev/zero; echo; echo 100000; echo ${node} $$PASSWORD >&2", sh: true}}
   observe:
     roles: [{resource: redis, system: redis, endpoints: [n1, n2]}]
   # This makes the password a secret of the experiment.

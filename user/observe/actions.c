@@ -90,6 +90,10 @@ static ssize_t read_output(int fd, struct text *output)
 		memmove(output->v, output->v + output->n - sizeof(buf), sizeof(buf) + 1);
 		output->n = sizeof(buf);
 	}
+	/* A NUL byte would end the string before the last line. */
+	for (ssize_t i = 0; i < n; i++)
+		if (!buf[i])
+			buf[i] = ' ';
 	if (n > 0)
 		text__put(output, buf, (size_t)n);
 	return n;
