@@ -172,7 +172,7 @@ spec:
   faults:
     - {name: start, at: 0s, to: started, command: {sh: true, run: "cd ${dir}; ${redis} --enable-debug-command yes; while redis-cli ping || [ ! -e ../exits/stop ]; do sleep 0.1; done"}}
     - {name: other, at: 0s, for: 60s, to: beside, kill: sleep}
-    - {name: restart, at: 200ms, for: 100ms, to: two, restart: true}
+    - {name: restart, at: 200ms, for: 3s, to: two, restart: true}
     - {name: back, after: {fault: restart}, to: two, command: {sh: true, run: "${up}; until redis-cli -p 6380 ping; do sleep 0.05; done"}}
     - {name: exit, at: 0s, to: exits, command: {sh: true, run: "(until [ -e ${dir}/stop ]; do sleep 0.05; done; exit 3) &"}}
     - {name: kill, at: 100ms, to: quiet, command: {sh: true, run: "kill $$(cat ${dir}/pid); sleep 2 &"}}
