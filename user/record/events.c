@@ -145,6 +145,7 @@ static const struct field_spec consumers_plan[] = {
 	{"clients", COUNT, .help = "The number of consumers."},
 	{"group", BOOL, .help = "They share the messages; otherwise each must receive all."},
 	{"ordered", BOOL, .help = "They must receive each partition in order."},
+	{"sequential", BOOL, .help = "They read each partition in sequence, so a message that they have passed is not delivered later."},
 	{0},
 };
 

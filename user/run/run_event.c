@@ -455,11 +455,12 @@ static void add_consumers(const struct experiment *e, json_t *run)
 
 		if (w->consumer.log)
 			json_array_append_new(
-				a, json_pack("{s:s,s:s,s:o,s:i,s:b,s:b}", "name", w->name,
+				a, json_pack("{s:s,s:s,s:o,s:i,s:b,s:b,s:b}", "name", w->name,
 					     "workload", w->consumer.log, "nodes",
 					     names_json(w->endpoints, w->n_endpoints), "clients",
 					     (int)w->clients, "group", w->consumer.group, "ordered",
-					     w->ordered));
+					     w->ordered, "sequential",
+					     system__find(w->system)->store->consumer->ordered));
 	}
 	if (json_array_size(a))
 		json_object_set(run, "consumers", a);

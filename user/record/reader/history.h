@@ -347,9 +347,10 @@ struct history_final {
 /* The consumers of a log. They do not count as a workload here, because they have no operations. */
 struct history_consumers {
 	const char *name;
-	int workload; /* the producers */
-	bool group;   /* they share the messages; otherwise each must receive all */
-	bool ordered; /* they must receive each partition in order */
+	int workload;	 /* the producers */
+	bool group;	 /* they share the messages; otherwise each must receive all */
+	bool ordered;	 /* they must receive each partition in order */
+	bool sequential; /* a message that they have passed is not delivered later */
 };
 
 enum consumer_event {

@@ -297,6 +297,7 @@ static void a_skipped_message_fails_the_run(void **state)
 	} cases[] = {
 		{"passed", GROUP, "[1,59]", false, 2, "", "fail"},
 		{"lost by the log", GROUP, "[1,9],[12,59]", false, 0, "", "fail"},
+		{"no order is required", "\"sequential\":true", "[1,59]", false, 2, "", "fail"},
 		{"may be redelivered", "\"group\":true", "[1,59]", false, 2, "at most", "unknown"},
 		{"nothing to redeliver", "\"group\":true", "[1,59]", true, 2, "", "fail"},
 	};

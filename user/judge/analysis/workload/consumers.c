@@ -10,7 +10,7 @@
  * too.
  *
  *   missed      acknowledged, still in the log, and never received, although the subscription has
- *               passed it: if delivery is ordered, it has a later message of every partition;
+ *               passed it: if delivery is sequential, it has a later message of every partition;
  *               otherwise, the server had nothing more for it when a consumer stopped later
  *   pending     the same, but not passed, so it may yet have arrived
  *   unexpected  received, but never sent
@@ -268,15 +268,15 @@ static int silent_partition(const struct subscription *s)
 static int pending_in(const struct subscription *s, const struct sent_message *m)
 {
 	const int behind = last_partition(s, m->acked_ns), any = last_partition(s, HISTORY_NEVER);
-	const bool ordered = s->log->result->plan->ordered;
+	const bool sequential = s->log->result->plan->sequential;
 
-	if (m->acked_ns < s->drained_ns && !ordered)
+	if (m->acked_ns < s->drained_ns && !sequential)
 		return -1;
 	if (any < 0)
 		return 0;
 	if (behind >= 0)
 		return behind;
-	return ordered ? silent_partition(s) : any;
+	return sequential ? silent_partition(s) : any;
 }
 
 static bool may_be_hidden(const struct finals *f, const struct sent_message *m)
