@@ -351,7 +351,8 @@ static void parse_consumers(struct event_parser *ep, struct history *h, const js
 	x->workload = event__name(ep, &ep->workloads, o, "workload");
 	x->group = event__bool(ep, o, "group");
 	x->ordered = event__bool(ep, o, "ordered");
-	x->sequential = x->ordered || event__bool(ep, o, "sequential");
+	x->sequential =
+		event__has(ep, o, "sequential") ? event__bool(ep, o, "sequential") : x->ordered;
 }
 
 static void parse_probe(struct event_parser *ep, struct history *h, const json_t *o)

@@ -155,6 +155,26 @@ static void messages_of_a_silent_partition_are_pending(void **state)
 	assert_false(ev__has_finding(s, "skipped"));
 }
 
+static void a_silent_partition_hides_no_gap_in_another(void **state)
+{
+	_cleanup_json_ json_t *s = NULL;
+	struct ev_record e;
+
+	(void)state;
+	start(&e, GROUP, NULL);
+	ev__line(
+		&e,
+		"{\"t_ns\":0,\"type\":\"setting\",\"workload\":\"set\",\"node\":\"n1\",\"name\":\"partitions\",\"value\":\"2\",\"source\":\"server\"}");
+	ev__line(
+		&e,
+		"{\"t_ns\":30510000000,\"type\":\"op\",\"workload\":\"set\",\"client\":0,\"node\":\"n1\",\"op\":\"add\",\"value\":60,"
+		"\"intended_ns\":30500000000,\"invoke_ns\":30500000000,\"return_ns\":30510000000,\"outcome\":\"ok\",\"partition\":0}");
+	receive(&e, 0, 1, MESSAGES, 0);
+	s = finish(&e, "[1,60]", false);
+	assert_string_at(s, "checks.0.verdict", "fail");
+	assert_number(s, "consumers.0.missed", 1);
+}
+
 static void waiting_for_the_producer_is_no_stall(void **state)
 {
 	_cleanup_json_ json_t *s = NULL;
@@ -298,6 +318,8 @@ static void a_skipped_message_fails_the_run(void **state)
 		{"passed", GROUP, "[1,59]", false, 2, "", "fail"},
 		{"lost by the log", GROUP, "[1,9],[12,59]", false, 0, "", "fail"},
 		{"no order is required", "\"sequential\":true", "[1,59]", false, 2, "", "fail"},
+		{"only required", GROUP ",\"sequential\":false", "[1,59]", false, 2, "at most",
+		 "unknown"},
 		{"may be redelivered", "\"group\":true", "[1,59]", false, 2, "at most", "unknown"},
 		{"nothing to redeliver", "\"group\":true", "[1,59]", true, 2, "", "fail"},
 	};
@@ -476,6 +498,7 @@ int main(void)
 		cmocka_unit_test(a_redelivery_is_no_stall),
 		cmocka_unit_test(a_stall_names_the_consumer_that_had_the_partition),
 		cmocka_unit_test(messages_of_a_silent_partition_are_pending),
+		cmocka_unit_test(a_silent_partition_hides_no_gap_in_another),
 		cmocka_unit_test(waiting_for_the_producer_is_no_stall),
 		cmocka_unit_test(another_fault_does_not_hide_an_outage),
 		cmocka_unit_test(the_start_up_is_no_stall),

@@ -10,8 +10,9 @@
  * too.
  *
  *   missed      acknowledged, still in the log, and never received, although the subscription has
- *               passed it: if delivery is sequential, it has a later message of every partition;
- *               otherwise, the server had nothing more for it when a consumer stopped later
+ *               passed it: if delivery is sequential, it has a later message of its partition, or
+ *               of all if that is not known; otherwise, the server had nothing more for it when a
+ *               consumer stopped later
  *   pending     the same, but not passed, so it may yet have arrived
  *   unexpected  received, but never sent
  *   duplicates  received again. At-least-once delivery allows that
@@ -52,6 +53,7 @@ struct sent_message {
 	int64_t value;
 	int64_t sent_ns, acked_ns; /* at the earliest; at the latest, or HISTORY_NEVER */
 	int host;		   /* of the producer */
+	int partition;		   /* -1: the record does not say */
 	bool retried;
 	bool received; /* by the current subscription */
 };
@@ -138,6 +140,7 @@ static void collect_messages(struct log_analysis *l, int workload)
 		*ARRAY_ADD(l->messages, l->n_messages) = (struct sent_message){
 			.value = o.value,
 			.host = o.host,
+			.partition = o.has_partition ? o.partition : -1,
 			.retried = o.attempts > 1,
 			.sent_ns = o.invoke_ns - error,
 			.acked_ns = o.outcome == OP_OK ? o.return_ns + error : HISTORY_NEVER,
@@ -262,8 +265,8 @@ static int silent_partition(const struct subscription *s)
 }
 
 /*
- * Returns a partition in which @m may still wait, or -1 if the subscription has passed it. The
- * record does not say which partition has it, so this is the one that gives the shortest stall.
+ * Returns a partition in which @m may still wait, or -1 if the subscription has passed it. If the
+ * record does not say which partition has it, this is the one that gives the shortest stall.
  */
 static int pending_in(const struct subscription *s, const struct sent_message *m)
 {
@@ -272,6 +275,11 @@ static int pending_in(const struct subscription *s, const struct sent_message *m
 
 	if (m->acked_ns < s->drained_ns && !sequential)
 		return -1;
+	if (sequential && m->partition >= 0 && (size_t)m->partition < s->log->n_partitions) {
+		const struct partition_progress *p = &s->partitions[m->partition];
+
+		return p->seen && p->latest_sent_ns > m->acked_ns ? -1 : m->partition;
+	}
 	if (any < 0)
 		return 0;
 	if (behind >= 0)
