@@ -231,6 +231,8 @@ check "the other machine has healed" on m2 ping -qc1 -W30 10.77.0.254
 # ---- the decider is lost before a fault that it may have begun ----
 
 machine_start m1 || exit
+# Address resolution that began while the machine was down would fail the first connection.
+wait_until 60 "${controller[@]}" ping -qc1 -W1 10.77.0.1 >/dev/null
 rm -rf "$d"/m1/chaos-record-*
 lead m1 1
 experiment unknown <<-'END'
@@ -250,6 +252,6 @@ wait_until 60 jq -se 'any(.type == "role" and .t_ns > 2e9)' "$d/unknown/machines
 machine_kill m1
 wait $pid
 findings=$(jq -r '.findings[]' "$d/unknown/summary.json")
-like "the requests that failed after the loss are reported" 'requests failed' "$findings"
+like "the requests that failed after the loss are reported" 'requests failed' "$findings" || diag "$(cat "$d/out")"
 is "but not that no fault was active" "" "$(grep -E 'no fault|without faults|never armed' <<<"$findings")"
 finish
