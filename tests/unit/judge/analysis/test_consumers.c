@@ -137,16 +137,21 @@ static void a_stall_names_the_consumer_that_had_the_partition(void **state)
 		s, "for the consumer on n2, until another consumer on n3 took over"));
 }
 
+static void start_with_two_partitions(struct ev_record *e)
+{
+	start(e, GROUP, NULL);
+	ev__line(
+		e,
+		"{\"t_ns\":0,\"type\":\"setting\",\"workload\":\"set\",\"node\":\"n1\",\"name\":\"partitions\",\"value\":\"2\",\"source\":\"server\"}");
+}
+
 static void messages_of_a_silent_partition_are_pending(void **state)
 {
 	_cleanup_json_ json_t *s = NULL;
 	struct ev_record e;
 
 	(void)state;
-	start(&e, GROUP, NULL);
-	ev__line(
-		&e,
-		"{\"t_ns\":0,\"type\":\"setting\",\"workload\":\"set\",\"node\":\"n1\",\"name\":\"partitions\",\"value\":\"2\",\"source\":\"server\"}");
+	start_with_two_partitions(&e);
 	for (int i = 2; i <= MESSAGES; i += 2)
 		receive(&e, 0, i, i, 0);
 	s = finish(&e, "[1,59]", false);
@@ -161,10 +166,7 @@ static void a_silent_partition_hides_no_gap_in_another(void **state)
 	struct ev_record e;
 
 	(void)state;
-	start(&e, GROUP, NULL);
-	ev__line(
-		&e,
-		"{\"t_ns\":0,\"type\":\"setting\",\"workload\":\"set\",\"node\":\"n1\",\"name\":\"partitions\",\"value\":\"2\",\"source\":\"server\"}");
+	start_with_two_partitions(&e);
 	ev__line(
 		&e,
 		"{\"t_ns\":30510000000,\"type\":\"op\",\"workload\":\"set\",\"client\":0,\"node\":\"n1\",\"op\":\"add\",\"value\":60,"
