@@ -212,26 +212,18 @@ static void two_bugs(const struct trial *t, struct trial_result *r)
 		violate(r, LOST);
 }
 
-static const char *outage;
-
 /* Any kill loses writes, so the outage after a long one never occurs alone. */
 static void outage_behind_a_loss(const struct trial *t, struct trial_result *r)
 {
 	if (on_leader(t, CLASS_ACTION + TRIAL_KILL))
 		violate(r, LOST);
-	if (on_leader(t, CLASS_ACTION + TRIAL_KILL) >= 2 * S) {
+	if (on_leader(t, CLASS_ACTION + TRIAL_KILL) >= 2 * S)
 		violate(r, OUTAGE);
-		snprintf(r->violations[1].found, sizeof(r->violations[1].found), "%s", outage);
-	}
 }
 
 static void test_violation_that_shrinking_drops(void **state)
 {
 	(void)state;
-	outage = "11 s";
-	search(outage_behind_a_loss, (struct search_policy){0}, 1, 150);
-	assert_int_equal(found.n, 1);
-	outage = "never";
 	search(outage_behind_a_loss, (struct search_policy){0}, 1, 150);
 	assert_int_equal(found.n, 2);
 	assert_string_equal(found.v[1].violation.expr, OUTAGE);

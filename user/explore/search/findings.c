@@ -286,12 +286,24 @@ static void keep_first(struct search_findings *all)
 	all->n = 1;
 }
 
-/* Beside a loss of data, poor availability is mostly a symptom, unless the service never returns. */
-static bool deserves_finding(const struct trial_result *r, const struct violation *v,
-			     bool overloaded)
+static bool is_still_shrinking(const struct search_findings *all, const struct trial_result *r)
+{
+	for (const struct search_finding *f = all->v; f < all->v + all->n; f++)
+		if ((f->stage == STAGE_CONFIRM || f->stage == STAGE_SHRINK) &&
+		    !f->violation.availability && trial_result__violation(r, f->violation.expr))
+			return true;
+	return false;
+}
+
+/*
+ * Beside a loss of data, poor availability is mostly a symptom, unless the service never returns.
+ * So it waits until the loss has its minimal trial, which shows whether they occur together.
+ */
+static bool deserves_finding(const struct search_findings *all, const struct trial_result *r,
+			     const struct violation *v)
 {
 	return !v->availability ||
-	       (!overloaded && (r->availability_only || !strcmp(v->found, "never")));
+	       (!all->overloaded && (!is_still_shrinking(all, r) || !strcmp(v->found, "never")));
 }
 
 void findings__derive(const struct strategy *s, const struct search_policy *policy,
@@ -308,7 +320,7 @@ void findings__derive(const struct strategy *s, const struct search_policy *poli
 		for (size_t k = 0; k < x->result.n_violations; k++) {
 			const struct violation *v = &x->result.violations[k];
 
-			if (deserves_finding(&x->result, v, all.overloaded) &&
+			if (deserves_finding(&all, &x->result, v) &&
 			    !is_known(s, &all, &x->trial, &x->result, v->expr))
 				add(s, &host, x, v, &all);
 		}
