@@ -495,21 +495,27 @@ static void set_reads(struct jepsen_reader *r)
 
 /*
  * Keeps only the reads that succeeded, and gives each the @total that it must have. If that is
- * CHECK_NIL, reads from before the accounts were opened are skipped, and the next one has it.
+ * CHECK_NIL, reads from before the accounts were opened are skipped, and the next one of each key
+ * has it.
  */
 static int bank_reads(struct jepsen_reader *r, int64_t total)
 {
 	struct jepsen *j = r->j;
+	_cleanup_free_ int64_t *totals = xcalloc(j->keys.n + 1, sizeof(*totals));
 	size_t n = 0;
 
+	for (size_t i = 0; i <= j->keys.n; i++)
+		totals[i] = total;
 	for (size_t i = 0; i < j->n; i++) {
+		int64_t *of_key = &totals[j->ops[i].key];
+
 		j->has_transfer |= j->ops[i].kind == CHECK_WRITE && j->ops[i].outcome != CHECK_FAIL;
 		if (j->ops[i].kind != CHECK_READ || j->ops[i].outcome != CHECK_OK)
 			continue;
-		if (total == CHECK_NIL && !j->ops[i].arg)
+		if (*of_key == CHECK_NIL && !j->ops[i].arg)
 			continue;
-		total = total == CHECK_NIL ? j->ops[i].value : total;
-		j->ops[i].arg = total;
+		*of_key = *of_key == CHECK_NIL ? j->ops[i].value : *of_key;
+		j->ops[i].arg = *of_key;
 		j->lines[n] = j->lines[i];
 		j->ops[n++] = j->ops[i];
 	}

@@ -115,6 +115,8 @@ static const struct {
 	 READ(1, "{0 40, 1 60}") DONE(0, transfer, "{:from 0, :to 1, :amount 45}")
 		 READ(1, "{0 -5, 1 105}") INVOKE(1, read, "nil") FAIL(1, read, "nil")},
 	{"balances of type BigDecimal", CHECKER_BANK, CHECK_PASS, READ(1, "{0 40M, 1 60M}"), 100},
+	{"a total for each key", CHECKER_BANK, CHECK_PASS,
+	 READ(1, "[1 {0 40, 1 60}]") READ(1, "[2 {0 4, 1 6}]") READ(1, "[1 {0 50, 1 50}]")},
 	{"half of a transfer", CHECKER_BANK, CHECK_VIOLATION,
 	 READ(1, "[40 60]") INVOKE(0, transfer, "{:from 0, :to 1, :amount 5}") READ(1, "[35 60]")},
 	{"reads before the accounts exist", CHECKER_BANK, CHECK_PASS,
