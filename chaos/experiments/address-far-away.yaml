@@ -19,7 +19,7 @@ metadata:
 spec:
   vars:
     cure: false
-    host: 192.0.2.2 # an address for documentation; set that of your server
+    host: 203.0.113.2 # an address for documentation; set that of your server
     port: 80
     delay: 200ms
   duration: 12s
