@@ -75,4 +75,30 @@ is "the remaining member has repeated messages of the other" true "$(jq -s 'map(
 holds "those count as duplicates" '.consumers[0].duplicates > 0' .consumers
 holds "the other consumer has none" '.consumers[1] | .duplicates == 0 and .rebalances == 0' .consumers
 holds "the settings are recorded" '.settings | any(.name == "billing: session.timeout.ms" and .value == "6000")' .settings
+
+# While the group is empty, an operator moves its offsets to the end of 16 partitions. No message follows the skipped ones.
+sed '/^      producer:/,$d; s/duration: 45s/duration: 50s\n  settle: 20s/' "$tmp/log.yaml" >"$tmp/skip.yaml"
+cat >>"$tmp/skip.yaml" <<'END'
+      c1: {}
+      c2: {}
+  faults:
+    - {name: cut, at: 10s, for: 35s, partition: {isolate: c2}}
+    - name: skip
+      at: 20s
+      to: c1
+      command:
+        sh: true
+        run: >-
+          java -Xmx128m -XX:TieredStopAtLevel=1 -cp '${home}/libs/*' org.apache.kafka.tools.consumer.group.ConsumerGroupCommand
+          --bootstrap-server ${broker.ip}:9092 --all-groups --topic orders --reset-offsets --to-latest --execute
+  observe:
+    workloads:
+      - {name: orders, system: kafka, check: log, topic: orders, partitions: 16, endpoints: [c1], target: broker, rate: 20/s, for: 15s}
+      - {name: billing, consumes: orders, endpoints: [c2], group: true, session_timeout: 6s}
+END
+rm -rf "$run"
+"$CHAOS" run --out "$run" --set "home=$home" "$tmp/skip.yaml" 2>&1 | sed 's/^/# /'
+# shellcheck disable=SC2016
+holds "skipped messages at the end are missed, and no stall" '.writes.final as $n | .verdict == "fail" and
+	(.consumers[0] | .missed > 0 and .missed + .received == $n and .stall_s < 10)' '[.verdict, .writes, .consumers]'
 finish

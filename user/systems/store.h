@@ -238,6 +238,11 @@ struct store_ops {
 	 * As with prepare(), the first poll must be able to do the same. May be NULL.
 	 */
 	void (*subscribe)(void *store, struct response *resp);
+	/*
+	 * Of a consumer that reads in sequence: returns whether the server confirms that it has
+	 * passed all readable messages of @partition. No poll follows it. May be NULL.
+	 */
+	bool (*is_at_end)(void *store, int partition);
 	/* Of a consumer: delete its subscription, which nobody uses any more. May be NULL. */
 	void (*unsubscribe)(void *store);
 	/*

@@ -94,7 +94,7 @@ static void stalled(struct finding *f)
 	describe_subject(f);
 	finding__add(f, "stalled for %s from %s, while acknowledged messages waited",
 		     finding__seconds(f, ".stall_s").v, as_time(x->stall_from_ns).v);
-	if (x->stall_end)
+	if (x->stall_end && x->n_partitions > 1)
 		finding__add(f, " in partition %d", x->stall_end->partition);
 	/* Without an earlier message, another member of a group may have had the partition. */
 	if (x->stall_end && x->stall_before)

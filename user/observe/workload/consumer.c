@@ -19,6 +19,7 @@
 #define ERROR_BACKOFF_NS (100 * NS_PER_MS)
 #define DRAIN_POLL_NS (50 * NS_PER_MS)
 #define UNSUBSCRIBE_NS (2 * NS_PER_S)
+#define FIND_ENDS_NS (3 * NS_PER_S)
 
 /* A group, or a consumer that is in none. */
 struct load_subscription {
@@ -111,11 +112,18 @@ static void record_error(const struct consumer_thread *t, const struct response 
 	record(t, "failed", clock__now(), o);
 }
 
+static struct load_subscription *subscription_of(const struct consumer_thread *t)
+{
+	const struct load *l = t->owner->load;
+
+	return &l->subscriptions[l->cfg.w.consumer.group ? 0 : t->index];
+}
+
 /* Polls until the worker is stopped. Returns whether the server had nothing more by then. */
 static bool poll_all(const struct consumer_thread *t, struct store *store)
 {
 	const struct load *l = t->owner->load;
-	struct load_subscription *s = &l->subscriptions[l->cfg.w.consumer.group ? 0 : t->index];
+	struct load_subscription *s = subscription_of(t);
 	struct poll_result polled = {0};
 	struct response last = {0};
 	int64_t due = 0;
@@ -135,6 +143,21 @@ static bool poll_all(const struct consumer_thread *t, struct store *store)
 	return polled.drained;
 }
 
+/* Without this, skipped messages that no later one follows would seem to be still on their way. */
+static void record_ends(const struct consumer_thread *t, struct store *store)
+{
+	const struct load *l = t->owner->load;
+	const struct load_subscription *s = subscription_of(t);
+
+	if (!store->ops->is_at_end || !s->progress->draining ||
+	    (!l->cfg.shared_run_id && ledger__includes(s->received, l->cfg.log->ledger, false)))
+		return;
+	store->deadline_ns = clock__now() + FIND_ENDS_NS;
+	for (int i = 0; i < PARTITIONS_MAX && clock__now() < store->deadline_ns; i++)
+		if (store->ops->is_at_end(store, i))
+			record(t, "at_end", clock__now(), json_pack("{s:i}", "partition", i));
+}
+
 static void *consume(void *arg)
 {
 	const struct consumer_thread *t = arg;
@@ -149,6 +172,7 @@ static void *consume(void *arg)
 	store = store__open(l->ops, &spec);
 	o = json_object();
 	fields__bool(o, "drained", poll_all(t, store));
+	record_ends(t, store);
 	record(t, "stopped", clock__now(), o);
 	store__close(store);
 	return NULL;

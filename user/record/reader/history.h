@@ -360,6 +360,7 @@ enum consumer_event {
 	CONSUMER_FAILED,
 	CONSUMER_STOPPED,
 	CONSUMER_RESET,
+	CONSUMER_AT_END,
 };
 
 /* Sorted by time. */

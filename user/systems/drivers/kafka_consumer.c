@@ -24,6 +24,7 @@ struct kafka_consumer {
 	bool subscribed;
 	bool skipped[PARTITIONS_MAX];	      /* the messages from before the run */
 	int64_t next_offsets[PARTITIONS_MAX]; /* after the last messages of this assignment */
+	int64_t end_offsets[PARTITIONS_MAX];  /* where a fetch last found no more; 0: nowhere */
 	/* The callbacks set these during a poll. */
 	bool assigned;
 	char why[KAFKA_MESSAGE_SIZE];
@@ -46,6 +47,7 @@ static void on_rebalance(rd_kafka_t *rk, rd_kafka_resp_err_t event,
 	rd.rd_kafka_assign(rk, assigns ? partitions : NULL);
 	c->assigned |= assigns;
 	memset(c->next_offsets, 0, sizeof(c->next_offsets));
+	memset(c->end_offsets, 0, sizeof(c->end_offsets));
 }
 
 /*
@@ -70,6 +72,7 @@ static int configure(struct kafka_consumer *c, rd_kafka_conf_t *conf)
 		{"auto.offset.reset", "earliest"},
 		{"isolation.level", spec->login->isolation ?: KAFKA_ISOLATION},
 		{"check.crcs", "true"},
+		{"enable.partition.eof", "true"},
 	};
 	int r;
 
@@ -171,14 +174,19 @@ static void poll_message(struct kafka_consumer *c, struct poll_result *ret)
 {
 	rd_kafka_message_t *m = rd.rd_kafka_consumer_poll(c->rk, POLL_WAIT_NS / NS_PER_MS);
 	struct log_message *to = &ret->messages[0];
+	bool is_valid;
 
 	if (!m)
 		return;
+	is_valid = m->partition >= 0 && m->partition < PARTITIONS_MAX && m->offset >= 0 &&
+		   m->offset <= VALUE_MAX;
 	*to = (struct log_message){.partition = m->partition, .offset = m->offset};
-	if (m->err) {
+	if (is_valid && m->err == RD_KAFKA_RESP_ERR__PARTITION_EOF) {
+		c->end_offsets[m->partition] = m->offset;
+	} else if (m->err) {
 		library__copy_message(rd.rd_kafka_err2str(m->err), c->why, sizeof(c->why));
-	} else if (m->partition >= 0 && m->partition < PARTITIONS_MAX && m->offset >= 0 &&
-		   m->offset <= VALUE_MAX) {
+	} else if (is_valid) {
+		c->end_offsets[m->partition] = 0;
 		ret->n = kafka__value(&c->store.spec, m, &to->value);
 		/* The client chooses the offsets, and starts over if a broker rejects one. */
 		ret->reset = m->offset < c->next_offsets[m->partition];
@@ -204,6 +212,23 @@ static void consumer_poll(void *store, struct poll_result *ret, struct response 
 	if (!ret->n && (error || *c->why))
 		response__error(resp, OUTCOME_FAIL, "%s",
 				*c->why ? c->why : rd.rd_kafka_err2str(error));
+}
+
+/* A consumer that is cut off still has the end that it last saw, so this asks the leader. */
+static bool consumer_is_at_end(void *store, int partition)
+{
+	struct kafka_consumer *c = store;
+	int64_t begin, end;
+
+	if (!c->end_offsets[partition])
+		return false;
+	/* Otherwise each query would wait for a fetch on the same connection. */
+	if (c->subscribed)
+		rd.rd_kafka_assign(c->rk, NULL);
+	c->subscribed = false;
+	return !rd.rd_kafka_query_watermark_offsets(c->rk, c->topic, partition, &begin, &end,
+						    kafka__left_ms(c->store.deadline_ns)) &&
+	       end == c->end_offsets[partition];
 }
 
 static void consumer_prepare(void *store, struct response *resp)
@@ -288,5 +313,6 @@ const struct store_ops consumer_kafka = {
 	.close = consumer_close,
 	.prepare = consumer_prepare,
 	.poll = consumer_poll,
+	.is_at_end = consumer_is_at_end,
 	.settings = consumer_settings,
 };

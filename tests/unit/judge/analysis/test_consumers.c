@@ -177,6 +177,35 @@ static void a_silent_partition_hides_no_gap_in_another(void **state)
 	assert_number(s, "consumers.0.missed", 1);
 }
 
+static void a_consumer_at_the_end_has_skipped_the_last_message(void **state)
+{
+	static const struct {
+		int partition, missed;
+		const char *bound, *verdict;
+	} cases[] = {{1, 1, "", "fail"}, {0, 1, "at most", "unknown"}};
+
+	(void)state;
+	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+		_cleanup_json_ json_t *s = NULL;
+		struct ev_record e;
+		char more[32];
+
+		start_with_two_partitions(&e);
+		ev__line(
+			&e,
+			"{\"t_ns\":55510000000,\"type\":\"op\",\"workload\":\"set\",\"client\":0,\"node\":\"n1\",\"op\":\"add\",\"value\":60,"
+			"\"intended_ns\":55500000000,\"invoke_ns\":55500000000,\"return_ns\":55510000000,\"outcome\":\"ok\",\"partition\":1}");
+		receive(&e, 0, 1, MESSAGES, 0);
+		snprintf(more, sizeof(more), ",\"partition\":%d", cases[i].partition);
+		event(&e, 0, 60900, "at_end", more);
+		s = finish(&e, "[1,60]", false);
+		assert_number(s, "consumers.0.missed", cases[i].missed);
+		assert_string_equal(bound(s, "consumers[c].missed"), cases[i].bound);
+		assert_string_at(s, "checks.0.verdict", cases[i].verdict);
+		assert_int_equal(!ev__finding(s, "consumers.stalled"), cases[i].partition);
+	}
+}
+
 static void waiting_for_the_producer_is_no_stall(void **state)
 {
 	_cleanup_json_ json_t *s = NULL;
@@ -501,6 +530,7 @@ int main(void)
 		cmocka_unit_test(a_stall_names_the_consumer_that_had_the_partition),
 		cmocka_unit_test(messages_of_a_silent_partition_are_pending),
 		cmocka_unit_test(a_silent_partition_hides_no_gap_in_another),
+		cmocka_unit_test(a_consumer_at_the_end_has_skipped_the_last_message),
 		cmocka_unit_test(waiting_for_the_producer_is_no_stall),
 		cmocka_unit_test(another_fault_does_not_hide_an_outage),
 		cmocka_unit_test(the_start_up_is_no_stall),

@@ -11,8 +11,8 @@
  *
  *   missed      acknowledged, still in the log, and never received, although the subscription has
  *               passed it: if delivery is sequential, it has a later message of its partition, or
- *               of all if that is not known; otherwise, the server had nothing more for it when a
- *               consumer stopped later
+ *               of all if that is not known, or it was at the end after the final reads; otherwise,
+ *               the server had nothing more for it when a consumer stopped later
  *   pending     the same, but not passed, so it may yet have arrived
  *   unexpected  received, but never sent
  *   duplicates  received again. At-least-once delivery allows that
@@ -98,6 +98,7 @@ struct subscription {
 	struct partition_progress {
 		bool seen;
 		int64_t latest_sent_ns, last_delivery_ns;
+		int64_t at_end_ns; /* when the server confirmed that, or 0 */
 	} * partitions;
 	struct first_delivery *deliveries; /* sorted by time, so the pending ones are last */
 	size_t n_deliveries;
@@ -200,7 +201,7 @@ static void receive(struct subscription *s, const struct history_consumer_event 
 	m->received = true;
 	x->received += counted;
 	*p = (struct partition_progress){
-		true, p->seen ? higher(p->latest_sent_ns, m->sent_ns) : m->sent_ns, e->t_ns};
+		true, p->seen ? higher(p->latest_sent_ns, m->sent_ns) : m->sent_ns, e->t_ns, 0};
 	*ARRAY_ADD(s->deliveries, s->n_deliveries) =
 		(struct first_delivery){m, e, e->partition, p->latest_sent_ns, HISTORY_NEVER};
 }
@@ -229,6 +230,9 @@ static void apply(struct subscription *s, const struct history_consumer_event *e
 		break;
 	case CONSUMER_RECEIVED:
 		receive(s, e);
+		break;
+	case CONSUMER_AT_END:
+		s->partitions[e->partition].at_end_ns = e->t_ns;
 		break;
 	case CONSUMER_FAILED:
 		x->last_error = e;
@@ -266,9 +270,10 @@ static int silent_partition(const struct subscription *s)
 
 /*
  * Returns a partition in which @m may still wait, or -1 if the subscription has passed it. If the
- * record does not say which partition has it, this is the one that gives the shortest stall.
+ * record does not say which partition has it, this is the one that gives the shortest stall. A
+ * message that is @absent from the final reads may be hidden beyond the end of its partition.
  */
-static int pending_in(const struct subscription *s, const struct sent_message *m)
+static int pending_in(const struct subscription *s, const struct sent_message *m, bool absent)
 {
 	const int behind = last_partition(s, m->acked_ns), any = last_partition(s, HISTORY_NEVER);
 	const bool sequential = s->log->result->plan->sequential;
@@ -278,6 +283,8 @@ static int pending_in(const struct subscription *s, const struct sent_message *m
 	if (sequential && m->partition >= 0 && (size_t)m->partition < s->log->n_partitions) {
 		const struct partition_progress *p = &s->partitions[m->partition];
 
+		if (!absent && m->acked_ns < p->at_end_ns)
+			return -1;
 		return p->seen && p->latest_sent_ns > m->acked_ns ? -1 : m->partition;
 	}
 	if (any < 0)
@@ -306,7 +313,7 @@ static void find_undelivered(struct subscription *s)
 		if (m->received || m->acked_ns == HISTORY_NEVER ||
 		    (absent && !may_be_hidden(l->finals, m)))
 			continue;
-		partition = pending_in(s, m);
+		partition = pending_in(s, m, absent);
 		if (partition >= 0) {
 			x->pending++;
 			*ARRAY_ADD(s->deliveries, s->n_deliveries) = (struct first_delivery){
@@ -670,6 +677,7 @@ static void analyze(struct log_analysis *l)
 		if ((size_t)e->partition >= l->n_partitions)
 			l->n_partitions = (size_t)e->partition + 1;
 	}
+	x->n_partitions = l->n_partitions;
 	collect_messages(l, x->plan->workload);
 	if (x->plan->group && x->started)
 		analyze_subscription(l, WHOLE_GROUP);

@@ -12,6 +12,7 @@
 struct consumption {
 	const struct history_consumers *plan;
 	bool started; /* otherwise the numbers mean nothing */
+	size_t n_partitions;
 	int64_t received, missed, pending, unexpected, duplicates, reordered, rebalances, lag;
 	int64_t stall_ns, outage_ns;
 	bool stall_at_least, outage_at_least; /* it lasted until the consumers stopped */
