@@ -418,9 +418,10 @@ static void extend(struct trial_choice *c, size_t i, const struct fault_kinds *k
 		f->for_ns = c->timing->long_ns;
 		/*
 		 * The fault follows the leader change, or comes during or after the previous fault.
+		 * A third one would follow the same change as the second.
 		 */
 		for (enum trial_trigger m = TRIGGER_LEADER; m < TRIGGERS; m++) {
-			if (m == TRIGGER_LEADER && !before->result.changes)
+			if (m == TRIGGER_LEADER && (!before->result.changes || t.n > 2))
 				continue;
 			f->trigger = m;
 			f->wait_ns = m == TRIGGER_LEADER      ? 0
@@ -583,7 +584,7 @@ bool strategy__draw(const struct strategy *s, struct trial *ret)
 		 * If the leader never changes, a fault that waits for a change would never start.
 		 */
 		const enum trial_trigger first =
-			timing.elect_ns ? TRIGGER_LEADER : TRIGGER_FAULT_START;
+			timing.elect_ns && i == 1 ? TRIGGER_LEADER : TRIGGER_FAULT_START;
 
 		*f = kinds.v[rng__below(&rng, kinds.n)];
 		f->for_ns = draw_time(&rng, NS_PER_S / 5, 3 * scale_of(s));

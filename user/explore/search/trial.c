@@ -165,8 +165,12 @@ static void write_trigger(const struct trial *t, size_t i, const struct trial_se
 		return;
 	}
 	if (f->trigger == TRIGGER_LEADER) {
-		/* This counts only leader changes that the previous fault has caused. */
-		text__add(out, "after: {leader_change: %s", p->resource);
+		char first[32];
+
+		/* A change before the first fault does not count. */
+		text__add(out, "at: %s, after: {leader_change: %s",
+			  units__format_duration(t->v[0].wait_ns, first, sizeof(first)),
+			  p->resource);
 		if (f->wait_ns)
 			text__add(out, ", wait: %s", time);
 	} else {
@@ -326,7 +330,9 @@ void trial__describe(const struct trial *t, const struct trial_servers *p, struc
 				  units__format_duration(f->wait_ns, time, sizeof(time)));
 		if (i)
 			text__add(out, "%s",
-				  f->trigger == TRIGGER_LEADER	      ? "after the leader change, "
+				  f->trigger == TRIGGER_LEADER && i > 1
+					  ? "after the first leader change, "
+				  : f->trigger == TRIGGER_LEADER      ? "after the leader change, "
 				  : f->trigger == TRIGGER_FAULT_START ? "after its start, "
 								      : "after its end, ");
 		describe_target(f, false, p, i && f->trigger == TRIGGER_LEADER, out);
