@@ -208,6 +208,23 @@ static void a_periodic_job_is_no_herd(void **state)
 	assert_false(any_contains(at(s, "findings"), NULL, "synchronized"));
 }
 
+static int builds_up(int i)
+{
+	return i < 100 ? 0 : i < 190 ? 5 : 40;
+}
+
+static void a_rate_that_the_fault_has_reached_is_no_flood(void **state)
+{
+	struct ev_record e;
+	_cleanup_json_ json_t *s = NULL;
+
+	(void)state;
+	start_with_partition(&e, NULL);
+	bins(&e, (struct herd_series){"n1", "n2", 80, 100, 300, builds_up});
+	s = ev__until(&e, 30000, "end");
+	assert_false(any_contains(at(s, "herd.evidence"), "kind", "reconnect flood"));
+}
+
 /* The burst of flood_syn() is first attempts that had to wait for a client. */
 static void the_backlog_of_a_workload_is_no_flood(void **state)
 {
@@ -681,6 +698,7 @@ int main(void)
 		cmocka_unit_test(a_connection_storm),
 		cmocka_unit_test(a_full_queue_is_not_a_connection_storm),
 		cmocka_unit_test(a_periodic_job_is_no_herd),
+		cmocka_unit_test(a_rate_that_the_fault_has_reached_is_no_flood),
 		cmocka_unit_test(the_backlog_of_a_workload_is_no_flood),
 		cmocka_unit_test(a_retry_storm),
 		cmocka_unit_test(more_connections_need_not_be_retries),

@@ -311,6 +311,14 @@ struct burst {
 	double usual_per_s;
 };
 
+/* Retries build up during a fault, and are no burst if they only go on after it. */
+static double level_in(const struct connections *c, struct window fault)
+{
+	const struct window last = {fault.end_ns - NS_PER_S, fault.end_ns};
+
+	return fmax(mean_in(&c->herd, fault), mean_in(&c->herd, window__intersect(fault, last)));
+}
+
 /* @c is a copy, because each episode has its own baseline. */
 static struct burst find_burst(const struct history *h, const struct timing *t, struct herd *x,
 			       struct connections c, const struct episode *e)
@@ -335,7 +343,7 @@ static struct burst find_burst(const struct history *h, const struct timing *t, 
 	b.usual_per_s =
 		window__exists(baseline) ? c.baseline * NS_PER_S / (double)c.all.width_ns : -1;
 	peak = peak_in(&c.herd, b.heal);
-	if (!is_burst(&c, peak) || !exceeds(peak, mean_in(&c.herd, fault), 1.5, 4) ||
+	if (!is_burst(&c, peak) || !exceeds(peak, level_in(&c, fault), 1.5, 4) ||
 	    recurs(&c, b.heal, peak))
 		return b;
 	b.sign = SIGN_BURST;
