@@ -123,6 +123,33 @@ static size_t total_hits(const struct finding *f, int64_t hits[HITS])
 	return n;
 }
 
+static bool is_on_all_edges(const json_t *edges, const char *node)
+{
+	const json_t *e;
+	size_t i;
+
+	json_array_foreach(edges, i, e)
+		if (strcmp(json__text(e, "from", ""), node) != 0 &&
+		    strcmp(json__text(e, "to", ""), node) != 0)
+			return false;
+	return *node;
+}
+
+/* The name of a fault on a random follower has only the leader. */
+static void name_follower(const json_t *fault, struct text *t)
+{
+	const json_t *edges = json_object_get(fault, "edges");
+	const char *from = json__text(json_array_get(edges, 0), "from", ""),
+		   *to = json__text(json_array_get(edges, 0), "to", "");
+
+	if (!t->n || !strstr(json__text(fault, "name", ""), "-follower-of-"))
+		return;
+	if (is_on_all_edges(edges, from) && is_on_all_edges(edges, to))
+		text__add(t, " between %s and %s", from, to);
+	else if (is_on_all_edges(edges, from) || is_on_all_edges(edges, to))
+		text__add(t, " on the links of %s", is_on_all_edges(edges, from) ? from : to);
+}
+
 static void hits(struct finding *f)
 {
 	const json_t *faults = json_object_get(f->summary, "faults"), *x;
@@ -144,6 +171,7 @@ static void hits(struct finding *f)
 
 		add_hits(x, own);
 		hits__describe(own, &t);
+		name_follower(x, &t);
 		if (t.n && finding__value(f, path))
 			finding__add(f, "Fault %s: %s", json__text(x, "name", ""), t.v);
 		finding__end(f);
