@@ -174,7 +174,8 @@ static void recovered(struct finding *f)
 			f,
 			"Workload %s ended before its goodput had recovered; another workload showed the recovery",
 			f->h->workloads[r->workload].name);
-	if (has_command_results(f->h))
+	/* A node that refused writes as a replica may fail them as a leader, at the same goodput. */
+	if (has_command_results(f->h) || (f->a->requests.all.declined && ns >= IMMEDIATE_NS))
 		return finding__add(f, "Requests succeeded as usual %s after the heal",
 				    ns < IMMEDIATE_NS ? "immediately"
 						      : finding__seconds(f, "recovery.time_s").v);

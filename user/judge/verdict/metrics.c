@@ -1058,7 +1058,7 @@ const struct metric metric_table[] = {
 	 .field = OF(replication.staleness.ns),
 	 .at_least = OF(replication.staleness.at_least),
 	 .at_most = OF(replication.staleness.at_most),
-	 .help = "Highest age of the oldest acknowledged write that a replica still lacked, sampled every 100 ms until the clients stop; lost writes do not count. The replicas are the servers that the clients use, so with a `target` there is one. " SAMPLED_IN_ORDER,
+	 .help = "Highest age of the oldest acknowledged write that a replica still lacked, sampled every 100 ms until the clients stop; lost writes do not count. A sample reads the newest write, so a few that arrive later than the rest can go unnoticed. The replicas are the servers that the clients use, so with a `target` there is one. " SAMPLED_IN_ORDER,
 	 .finite = true,
 	 .needs = {&need_workloads, &need_sets},
 	 .if_absent = "no write was acknowledged, or no replica was read",
@@ -1655,7 +1655,7 @@ const struct metric metric_table[] = {
 	 .at_most = OF(recovery.time.at_most),
 	 .is_finite = has_recovered,
 	 .so_far = unrecovered_for,
-	 .help = "Longest time from a heal until a workload's goodput was back at 90 % of its baseline, or 80 % in a closed loop, and stayed there for 10 s. "
+	 .help = "Longest time from a heal until a workload's goodput was back at 90 % of its baseline, or 80 % in a closed loop, and stayed there for 10 s. With a rate, that is the share of the requests that succeed, not counting those that replicas declined. "
 		 "Faults that overlap are healed together, unless one lies within another. "
 		 "It is a lower bound if the next fault began first, at least 1 s after the heal, and an upper bound if requests are too rare or the clients could not run. "
 		 "It is `never` if goodput was still lower at the end of the run, at least 5 s after the heal.",
