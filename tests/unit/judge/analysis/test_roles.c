@@ -293,6 +293,35 @@ static void a_follower_forwards_to_the_leader_of_its_epoch(void **state)
 	}
 }
 
+#define ACTION_ON(node)                                                         \
+	"{\"name\":\"" node                                                     \
+	"\",\"parts\":[\"command\"],\"windows\":[[0,9000000000]],\"edges\":[]," \
+	"\"sides\":[],\"processes_of\":[\"" node "\"]}"
+
+/* The action on n1 ends before n1 steps down, and n2 is promoted within a sample, or later. */
+static void an_election_counts_from_the_action_that_stopped_the_leader(void **state)
+{
+	(void)state;
+	for (int64_t elected_ms = 8020; elected_ms <= 8520; elected_ms += 500) {
+		_cleanup_json_ json_t *s = NULL;
+		struct ev_record e;
+
+		ev__run(&e, (struct ev_run){.faults = ACTION_ON("n1") "," ACTION_ON("n2"),
+					    .workloads = ""});
+		ev__armed(&e, "n1", 1000);
+		ev__cleared(&e, "n1", 1005, 0);
+		ev__armed(&e, "n2", 8005);
+		ev__cleared(&e, "n2", 8010, 0);
+		ev__roles(&e, "n1", 0, 1100, 1, 1);
+		ev__roles(&e, "n1", 1100, 10000, 0, 1);
+		ev__roles(&e, "n2", 0, elected_ms, 0, 1);
+		ev__roles(&e, "n2", elected_ms, 10000, 1, 2);
+		s = ev__complete(&e, 10000);
+		assert_float_equal(json_number_value(at(s, "availability.t_elect_s")),
+				   (double)(elected_ms - 1000) / 1000, 0.05);
+	}
+}
+
 static void a_short_election_is_not_zero(void **state)
 {
 	_cleanup_json_ json_t *s = NULL;
@@ -481,6 +510,7 @@ int main(void)
 		cmocka_unit_test(a_dead_node_is_not_where_requests_are_redirected),
 		cmocka_unit_test(a_primary_that_refuses_excuses_nobody),
 		cmocka_unit_test(a_replica_that_reaches_the_primary_has_no_gap),
+		cmocka_unit_test(an_election_counts_from_the_action_that_stopped_the_leader),
 		cmocka_unit_test(a_short_election_is_not_zero),
 		cmocka_unit_test(the_gap_of_a_demoted_primary_ends_at_the_heal),
 		cmocka_unit_test(replicas_dilute_neither_errors_nor_latency),

@@ -15,12 +15,12 @@
  * talk, so then only the time of the failover is. A fault on the disk or the clock gives no bound.
  *
  * Each pulse of a fault counts as a fault. A pulse that begins while there is no leader extends the
- * previous pulse's failover, unless that pulse belonged to another fault and the leader outlasted
- * it. A fault hits the leader if it stops its processes, or cuts it off from its quorum. It then
- * takes precedence over other faults than partitions. A fault that is on from the start, such as
- * the delay of a WAN, yields to any later one. Other faults that overlap count as one, until one of
- * them hits a leader that the others did not. If none does so, a later one may have caused the
- * failover, and the times from the first are upper bounds.
+ * previous pulse's failover, unless that pulse belonged to another fault and the leader was seen to
+ * outlast it; the effect of an action has no end. A fault hits the leader if it stops its processes,
+ * or cuts it off from its quorum. It then takes precedence over other faults than partitions. A
+ * fault that is on from the start, such as the delay of a WAN, yields to any later one. Other faults
+ * that overlap count as one, until one of them hits a leader that the others did not. If none does
+ * so, a later one may have caused the failover, and the times from the first are upper bounds.
  */
 #include "judge/analysis/leadership/failover.h"
 #include "judge/analysis/connectivity.h"
@@ -43,7 +43,7 @@ static int64_t max_ns(int64_t a, int64_t b)
 
 /* ---- claims ---- */
 
-/* Returns the claim at @at_ns: the newest certain one, or else a possible one. */
+/* Returns the claim at @at_ns: the newest certain one, or else the oldest possible one. */
 static const struct claim *claim_at(const struct claims *c, int64_t at_ns)
 {
 	const struct claim *certain = NULL, *possible = NULL;
@@ -54,7 +54,8 @@ static const struct claim *claim_at(const struct claims *c, int64_t at_ns)
 		if (x->inner.start_ns <= at_ns && at_ns <= x->inner.end_ns &&
 		    (!certain || x->inner.start_ns > certain->inner.start_ns))
 			certain = x;
-		if (!possible && x->outer.start_ns <= at_ns && at_ns <= x->outer.end_ns)
+		if (x->outer.start_ns <= at_ns && at_ns <= x->outer.end_ns &&
+		    (!possible || x->inner.start_ns < possible->inner.start_ns))
 			possible = x;
 	}
 	return certain ?: possible;
@@ -133,7 +134,7 @@ enum failover_need { NEED_NONE, NEED_POSSIBLE, NEED_CERTAIN };
 
 struct disruption {
 	int64_t start_ns, end_ns;
-	bool partition;
+	bool partition, action;
 	enum failover_need need;
 	int hit;	   /* the leader that it hit, or -1 */
 	int64_t joined_ns; /* when the first fault began that was merged into it later, or 0 */
@@ -174,6 +175,7 @@ static struct disruption disruption_of(const struct connectivity *net, const str
 	return (struct disruption){w.start_ns,
 				   w.end_ns,
 				   f->partition,
+				   f->command,
 				   hits ? need_of(f) : NEED_NONE,
 				   hits ? leader->node : -1,
 				   0};
@@ -194,6 +196,7 @@ static bool merge_disruption(struct disruption *to, const struct disruption *d)
 		to->joined_ns = d->start_ns;
 	to->end_ns = max_ns(to->end_ns, d->end_ns);
 	to->partition |= d->partition;
+	to->action |= d->action;
 	to->need = d->need > to->need ? d->need : to->need;
 	to->hit = to->hit >= 0 ? to->hit : d->hit;
 	return true;
@@ -247,8 +250,18 @@ static bool is_next_pulse(const struct history *h, struct disruption before, str
 static bool prolongs(const struct history *h, const struct claims *c, struct disruption before,
 		     struct disruption w)
 {
+	const struct claim *survivor = before.action ? NULL : claim_at(c, before.end_ns);
+
 	return !claim_at(c, w.start_ns) &&
-	       (!claim_at(c, before.end_ns) || is_next_pulse(h, before, w));
+	       (!survivor || survivor->inner.end_ns < before.end_ns || is_next_pulse(h, before, w));
+}
+
+/* The first sample of a new leader may come just after the start of the @next fault. */
+static int64_t failover_end(const struct claims *c, const struct disruption *next)
+{
+	const struct claim *leader = claim_at(c, next->start_ns);
+
+	return leader ? max_ns(next->start_ns, leader->inner.start_ns) : next->start_ns;
 }
 
 /* ---- one failover ---- */
@@ -360,7 +373,8 @@ static void find_failovers(const struct history *h, const struct timing *t, cons
 			v.heal_ns = HISTORY_NONE;
 		if (!old && !i)
 			old = first_sampled_claim(h, c, r, v.at_ns);
-		measure_failover(c, t, old, old || i, next < n ? d[next].start_ns : INT64_MAX, &v);
+		measure_failover(c, t, old, old || i,
+				 next < n ? failover_end(c, &d[next]) : INT64_MAX, &v);
 		if (d[i].need != NEED_NONE) {
 			const int64_t end_ns = d[i].end_ns < t->end_ns ? d[i].end_ns : t->end_ns;
 			const bool elected = v.elect_ns != HISTORY_NONE;
