@@ -7,16 +7,37 @@
 
 #include <string.h>
 
+/* Returns the server that has acknowledged all lost writes, as far as the record says, or NULL. */
+static const char *only_server(const struct finding *f)
+{
+	const char *server = NULL;
+
+	for (size_t i = 0; i < f->h->n_ops; i++) {
+		struct history_op o;
+
+		if (!f->a->writes.op_lost[i])
+			continue;
+		o = history__op(f->h, i);
+		if (!o.server || (server && strcmp(server, o.server) != 0))
+			return NULL;
+		server = o.server;
+	}
+	return server;
+}
+
 static void by_sides(struct finding *f, int64_t lost)
 {
 	const char *side;
 	const char *by = "acknowledged by";
-	bool first = true;
+	bool first = true, routes = false;
 	json_t *x;
 
 	for (size_t w = 0; w < f->h->n_workloads; w++)
-		if (f->h->workloads[w].routes && f->h->workloads[w].is_set)
-			by = "written by clients at";
+		routes |= f->h->workloads[w].routes && f->h->workloads[w].is_set;
+	if (routes && only_server(f))
+		return finding__add(f, ", all acknowledged by server %s", only_server(f));
+	if (routes)
+		by = "written by clients at";
 	json_object_foreach((json_t *)finding__value(f, "writes.lost_by_side"), side, x) {
 		int64_t n = json_integer_value(x);
 		/* Not each node of a side has acknowledged writes, or is a server at all. */
