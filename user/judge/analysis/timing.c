@@ -81,7 +81,7 @@ static bool is_background(const struct history *h, const struct history_fault *f
 {
 	const int64_t from_ns = outage ? w.start_ns : w.start_ns - SIMULTANEOUS_NS;
 
-	if (!outage && (f->partition || f->processes_of.n))
+	if (!outage && history_fault__is_outage(f))
 		return false;
 	for (const struct history_fault *g = h->faults; g < h->faults + h->n_faults; g++) {
 		size_t k = windows__after(&g->actual, w.start_ns);
@@ -262,6 +262,10 @@ void timing__compute(const struct history *h, struct timing *ret)
 	ret->faults =
 		active_windows(h, false, clock_skew(h), &ret->first_fault_ns, &ret->last_clear_ns);
 	ret->cut = active_windows(h, ret->partitioned, 0, &ret->cut_ns, &ret->heal_ns);
+	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++)
+		for (size_t k = 0; k < f->actual.n && !f->command; k++)
+			*ARRAY_ADD(ret->injected.v, ret->injected.n) = f->actual.v[k];
+	windows__merge(&ret->injected);
 	find_inner_heals(h, ret, false);
 	find_inner_heals(h, ret, true);
 	find_sides(h, ret);
@@ -329,6 +333,7 @@ void timing__free(struct timing *t)
 	free(t->side_size);
 	free(t->side_of);
 	free(t->faults.v);
+	free(t->injected.v);
 	free(t->foreground.v);
 	free(t->inner_heals);
 	free(t->cut.v);

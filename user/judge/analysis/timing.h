@@ -27,6 +27,7 @@ struct timing {
 	int64_t end_ns;			       /* end of the timeline; the final reads come later */
 	struct windows faults;		       /* when any fault was active */
 	int64_t first_fault_ns, last_clear_ns; /* start and end of @faults */
+	struct windows injected;   /* when any fault was active that is no operator's action */
 	struct windows foreground; /* when any fault was active that is not background */
 	struct inner_heal *inner_heals;
 	size_t n_inner_heals;

@@ -114,8 +114,9 @@ struct history_fault {
 	struct history_names types; /* "partition", "loss" ... */
 	bool partition;		    /* or a loss or a reject of 100 %, which has no sides */
 	bool command;		    /* an operator's action, which runs in @processes_of */
-	bool filtered;		    /* it affects only the packets that its `match` selects */
-	struct windows windows;	    /* as planned */
+	bool slow_disk;
+	bool filtered;		/* it affects only the packets that its `match` selects */
+	struct windows windows; /* as planned */
 	struct history_edge *edges;
 	size_t n_edges;
 	struct history_nodes *sides; /* of a partition */
@@ -134,6 +135,12 @@ struct history_fault {
 	struct history_action *actions; /* in file order */
 	size_t n_actions;
 };
+
+/* Returns whether @f may put a server out of service. A slow disk is a delay, and does not. */
+static inline bool history_fault__is_outage(const struct history_fault *f)
+{
+	return f->partition || (f->processes_of.n && !f->slow_disk);
+}
 
 struct history_resource {
 	const char *name, *system;

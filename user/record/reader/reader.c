@@ -288,6 +288,7 @@ static void parse_fault_plan(struct event_parser *ep, struct history *h, const j
 	for (size_t p = 0; p < f->types.n && !ep->err->code; p++) {
 		f->partition |= !strcmp(f->types.v[p], "partition");
 		f->command |= !strcmp(f->types.v[p], "command");
+		f->slow_disk |= !strcmp(f->types.v[p], "disk latency");
 	}
 }
 

@@ -293,10 +293,11 @@ static void a_follower_forwards_to_the_leader_of_its_epoch(void **state)
 	}
 }
 
-#define ACTION_ON(node)                                                         \
-	"{\"name\":\"" node                                                     \
-	"\",\"parts\":[\"command\"],\"windows\":[[0,9000000000]],\"edges\":[]," \
+#define FAULT_ON(name, part, node)                       \
+	"{\"name\":\"" name "\",\"parts\":[\"" part      \
+	"\"],\"windows\":[[0,9000000000]],\"edges\":[]," \
 	"\"sides\":[],\"processes_of\":[\"" node "\"]}"
+#define ACTION_ON(node) FAULT_ON(node, "command", node)
 
 /* The action on n1 ends before n1 steps down, and n2 is promoted within a sample, or later. */
 static void an_election_counts_from_the_action_that_stopped_the_leader(void **state)
@@ -319,6 +320,32 @@ static void an_election_counts_from_the_action_that_stopped_the_leader(void **st
 		s = ev__complete(&e, 10000);
 		assert_float_equal(json_number_value(at(s, "availability.t_elect_s")),
 				   (double)(elected_ms - 1000) / 1000, 0.05);
+		assert_float_equal(json_number_value(at(s, "availability.leaderless_s")),
+				   (double)(elected_ms - 1100) / 1000, 0.05);
+	}
+}
+
+static void an_election_does_not_count_from_a_slow_disk_before_the_kill(void **state)
+{
+	(void)state;
+	for (int64_t slow_ms = 0; slow_ms <= 2000; slow_ms += 2000) {
+		_cleanup_json_ json_t *s = NULL;
+		struct ev_record e;
+
+		ev__run(&e, (struct ev_run){
+				    .faults = FAULT_ON("slow", "disk latency",
+						       "n1") "," FAULT_ON("crash", "kill", "n1"),
+				    .workloads = ""});
+		ev__armed(&e, "slow", slow_ms);
+		ev__armed(&e, "crash", 5000);
+		ev__cleared(&e, "crash", 8000, 0);
+		ev__cleared(&e, "slow", 9000, 0);
+		ev__roles(&e, "n1", 0, 5000, 1, 1);
+		ev__roles(&e, "n1", 8000, 10000, 0, 2);
+		ev__roles(&e, "n2", 0, 6000, 0, 1);
+		ev__roles(&e, "n2", 6000, 10000, 1, 2);
+		s = ev__complete(&e, 10000);
+		assert_float_equal(json_number_value(at(s, "availability.t_elect_s")), 1, 0.05);
 	}
 }
 
@@ -511,6 +538,7 @@ int main(void)
 		cmocka_unit_test(a_primary_that_refuses_excuses_nobody),
 		cmocka_unit_test(a_replica_that_reaches_the_primary_has_no_gap),
 		cmocka_unit_test(an_election_counts_from_the_action_that_stopped_the_leader),
+		cmocka_unit_test(an_election_does_not_count_from_a_slow_disk_before_the_kill),
 		cmocka_unit_test(a_short_election_is_not_zero),
 		cmocka_unit_test(the_gap_of_a_demoted_primary_ends_at_the_heal),
 		cmocka_unit_test(replicas_dilute_neither_errors_nor_latency),

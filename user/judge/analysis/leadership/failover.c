@@ -16,11 +16,12 @@
  *
  * Each pulse of a fault counts as a fault. A pulse that begins while there is no leader extends the
  * previous pulse's failover, unless that pulse belonged to another fault and the leader was seen to
- * outlast it; the effect of an action has no end. A fault hits the leader if it stops its processes,
- * or cuts it off from its quorum. It then takes precedence over other faults than partitions. A
- * fault that is on from the start, such as the delay of a WAN, yields to any later one. Other faults
- * that overlap count as one, until one of them hits a leader that the others did not. If none does
- * so, a later one may have caused the failover, and the times from the first are upper bounds.
+ * outlast it; the effect of an action has no end. A fault hits the leader if it acts on its
+ * processes, or cuts it off from its quorum. Unless it acts on the disk or the clock, it disables
+ * the leader, and takes precedence over later faults other than partitions. A fault that is on from
+ * the start, such as the delay of a WAN, yields to any later one. Other faults that overlap count
+ * as one, until one of them hits or disables a leader that the others did not. If none disables it,
+ * a later one may have caused the failover, and the times from the first are upper bounds.
  */
 #include "judge/analysis/leadership/failover.h"
 #include "judge/analysis/connectivity.h"
@@ -181,16 +182,22 @@ static struct disruption disruption_of(const struct connectivity *net, const str
 				   0};
 }
 
+static bool disables(const struct disruption *d)
+{
+	return d->need != NEED_NONE;
+}
+
 static bool is_background(const struct disruption *d)
 {
-	return !d->partition && d->hit < 0 && d->start_ns <= RESOLUTION_NS;
+	return !d->partition && !disables(d) && d->start_ns <= RESOLUTION_NS;
 }
 
 /* Adds @d to the earlier disruption @to, unless it starts a failover of its own. */
 static bool merge_disruption(struct disruption *to, const struct disruption *d)
 {
 	if (d->start_ns > to->end_ns || (is_background(to) && d->start_ns > RESOLUTION_NS) ||
-	    (d->start_ns > to->start_ns && d->hit >= 0 && d->hit != to->hit))
+	    (d->start_ns > to->start_ns && d->hit >= 0 &&
+	     (d->hit != to->hit || (disables(d) && !disables(to)))))
 		return false;
 	if (!to->joined_ns && d->start_ns > to->start_ns + RESOLUTION_NS)
 		to->joined_ns = d->start_ns;
@@ -215,7 +222,7 @@ static struct disruption *find_disruptions(const struct history *h, const struct
 	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++)
 		for (size_t k = 0; k < f->actual.n; k++) {
 			*ARRAY_ADD(v, all) = disruption_of(&net, c, f, f->actual.v[k]);
-			if (v[all - 1].hit >= 0)
+			if (disables(&v[all - 1]))
 				*ARRAY_ADD(hits.v, hits.n) = f->actual.v[k];
 			if (f->partition)
 				*ARRAY_ADD(partitions.v, partitions.n) = f->actual.v[k];
@@ -226,9 +233,12 @@ static struct disruption *find_disruptions(const struct history *h, const struct
 		qsort(v, all, sizeof(*v), by_start);
 	for (size_t i = 0; i < all; i++) {
 		const struct window w = {v[i].start_ns, v[i].end_ns};
+		const struct window onset = {w.start_ns, w.start_ns + RESOLUTION_NS};
 		const bool yields =
-			(!v[i].partition && v[i].hit < 0 && windows__overlap(&hits, w)) ||
-			(is_background(&v[i]) && windows__overlap(&partitions, w));
+			is_background(&v[i])
+				? windows__overlap(&hits, w) || windows__overlap(&partitions, w)
+				: !v[i].partition && !disables(&v[i]) &&
+					  windows__overlap(&hits, window__intersect(w, onset));
 
 		if (!yields && !(n && merge_disruption(&v[n - 1], &v[i])))
 			v[n++] = v[i];
@@ -344,7 +354,7 @@ static int64_t longest_time__get(const struct longest_time *x, bool *ret_at_leas
 static void longest_time__add(struct longest_time *x, const struct disruption *d, int64_t ns)
 {
 	x->ns = max_ns(x->ns, ns);
-	if (d->hit >= 0 || !d->joined_ns || ns == HISTORY_NEVER || ns <= d->joined_ns - d->start_ns)
+	if (disables(d) || !d->joined_ns || ns == HISTORY_NEVER || ns <= d->joined_ns - d->start_ns)
 		x->certain_ns = max_ns(x->certain_ns, ns);
 }
 
@@ -420,6 +430,30 @@ static void keep_longest(const struct claims *c, struct window in, int64_t *ns, 
 	}
 }
 
+/* An action does not count in a time without a leader, but does not end it either. */
+static void join_across_actions(const struct timing *t, const struct claims *c, int64_t from_ns,
+				struct failovers *ret)
+{
+	for (size_t i = 0; i <= t->injected.n; i++) {
+		const int64_t to_ns = i < t->injected.n ? t->injected.v[i].start_ns : t->end_ns;
+		struct window w;
+
+		if (claims__leaderless(c, from_ns, to_ns < t->end_ns ? to_ns : t->end_ns, &w)) {
+			int64_t ns = window__length(w);
+
+			for (size_t k = windows__after(&t->faults, w.start_ns);
+			     k < t->faults.n && t->faults.v[k].start_ns < w.end_ns; k++)
+				ns -= window__length(window__intersect(w, t->faults.v[k]));
+			if (ns > max_ns(ret->leaderless_ns, 0)) {
+				ret->leaderless_ns = ns;
+				ret->leaderless_from_ns = w.start_ns;
+			}
+		}
+		if (i < t->injected.n)
+			from_ns = max_ns(from_ns, t->injected.v[i].end_ns);
+	}
+}
+
 /* The time before the first claim does not count: the system is still starting. */
 static void find_leaderless(const struct timing *t, const struct claims *c, struct failovers *ret)
 {
@@ -427,6 +461,7 @@ static void find_leaderless(const struct timing *t, const struct claims *c, stru
 
 	for (size_t i = 0; i < c->n; i++)
 		from = c->v[i].outer.start_ns < from ? c->v[i].outer.start_ns : from;
+	join_across_actions(t, c, from, ret);
 	for (size_t i = 0; i < t->faults.n && from < t->end_ns; i++) {
 		struct window fault = t->faults.v[i];
 

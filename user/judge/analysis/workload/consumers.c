@@ -343,14 +343,16 @@ static int64_t delivery_time(const struct subscription *s, const struct first_de
 static bool is_background(const struct history *h, const struct history_fault *f, struct window w,
 			  int64_t start_ns)
 {
-	const bool is_outage = f->partition || f->processes_of.n;
+	const bool is_outage = history_fault__is_outage(f);
+	const int64_t unaffected_ns = is_outage || f->slow_disk ? UNAFFECTED_NS : 0;
 
 	for (const struct history_fault *g = h->faults; g < h->faults + h->n_faults; g++) {
-		const size_t k = windows__after(&g->actual, start_ns);
+		/* An action may have ended before the first message that it holds up. */
+		const size_t k = windows__after(&g->actual, start_ns - (g->command ? ONSET_NS : 0));
 
 		if (k < g->actual.n && !(is_outage && g->command) &&
 		    g->actual.v[k].start_ns <= start_ns + ONSET_NS &&
-		    g->actual.v[k].start_ns >= w.start_ns + (is_outage ? UNAFFECTED_NS : 0) &&
+		    g->actual.v[k].start_ns >= w.start_ns + unaffected_ns &&
 		    g->actual.v[k].end_ns < w.end_ns)
 			return true;
 	}
@@ -399,8 +401,8 @@ static bool find_causes(const struct log_analysis *l, struct window stall, struc
 
 	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++) {
 		const size_t first = windows__after(&f->actual, stall.start_ns);
-		const bool is_outage = (f->partition || (f->processes_of.n && !f->command)) &&
-				       hits_known_server(l, f);
+		const bool is_outage =
+			history_fault__is_outage(f) && !f->command && hits_known_server(l, f);
 
 		for (size_t k = first; k < f->actual.n && f->actual.v[k].start_ns < stall.end_ns;
 		     k++) {

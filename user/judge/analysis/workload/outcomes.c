@@ -184,8 +184,7 @@ static int64_t first_disruption(const struct history *h, const struct timing *t)
 		return t->faults.n ? t->first_fault_ns : t->end_ns;
 	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++)
 		if (f->actual.n && f->actual.v[0].start_ns < first_ns &&
-		    (f->partition || f->processes_of.n ||
-		     f->actual.v[0].start_ns > BASELINE_MIN_NS))
+		    (history_fault__is_outage(f) || f->actual.v[0].start_ns > BASELINE_MIN_NS))
 			first_ns = f->actual.v[0].start_ns;
 	return first_ns < t->end_ns ? first_ns : HISTORY_NONE;
 }

@@ -839,7 +839,7 @@ static struct window masked_tail(const struct history *h, const struct timing *t
 			if (!lasts_to_the_end(h, t, *w))
 				tail.start_ns =
 					w->end_ns > tail.start_ns ? w->end_ns : tail.start_ns;
-			else if (f->partition || f->processes_of.n)
+			else if (history_fault__is_outage(f))
 				return (struct window){0, 0};
 			else if (w->start_ns > began_ns)
 				began_ns = w->start_ns;
