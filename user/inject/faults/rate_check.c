@@ -29,12 +29,10 @@
 /* The CPUs are all busy if together they were idle for less than this part of one's time. */
 #define IDLE_RATIO 0.2
 
-/*
- * Consecutive samples below the rate: their number, the run time at their start, and their bytes.
- */
+/* Consecutive samples below the rate: their number, start, total duration and bytes. */
 struct limited_samples {
 	unsigned int n;
-	int64_t from_ns;
+	int64_t from_ns, ns;
 	uint64_t bytes;
 };
 
@@ -110,7 +108,7 @@ static void record_limit(const struct rate_check *c, const struct fault_state *f
 	journal__impair(c->ctx->journal, &event,
 			"%s: requested %.3g Gbit/s; this machine shaped %.2g Gbit/s", fs->f->name,
 			gbit_per_s(requested_rate(fs, s->from_ns, now)),
-			gbit_per_s(per_second(s->bytes, now - s->from_ns)));
+			gbit_per_s(per_second(s->bytes, s->ns)));
 }
 
 /* This is no impairment, because the sender may have had no more to send. */
@@ -120,7 +118,7 @@ static void warn_of_busy_host(const struct rate_check *c, const struct fault_sta
 	journal__note(
 		c->ctx->journal, NOTE_WARNING,
 		"%s: the link carried %.2g of %.3g Gbit/s while all CPUs were busy; this machine may be the limit",
-		fs->f->name, gbit_per_s(per_second(s->bytes, now - s->from_ns)),
+		fs->f->name, gbit_per_s(per_second(s->bytes, s->ns)),
 		gbit_per_s(requested_rate(fs, s->from_ns, now)));
 }
 
@@ -172,7 +170,8 @@ static bool has_other_active_fault(const struct fault_state *faults, const struc
 }
 
 /* Adds a sample to @s, or ends the row. Returns true for the one that completes it. */
-static bool add_sample(struct limited_samples *s, bool limited, int64_t from_ns, uint64_t bytes)
+static bool add_sample(struct limited_samples *s, bool limited, int64_t from_ns, int64_t to_ns,
+		       uint64_t bytes)
 {
 	if (s->n == LIMITED_SAMPLES)
 		return false;
@@ -180,6 +179,7 @@ static bool add_sample(struct limited_samples *s, bool limited, int64_t from_ns,
 		*s = (struct limited_samples){.from_ns = from_ns};
 	if (!limited)
 		return false;
+	s->ns += to_ns - from_ns;
 	s->bytes += bytes;
 	return ++s->n == LIMITED_SAMPLES;
 }
@@ -203,13 +203,12 @@ static void sample_unlimited(struct rate_check *c, const struct fault_state *fs,
 		json_decref(TAKE_PTR(x->links));
 	if (add_sample(&x->without_rate,
 		       measured && per_second(bytes, now - c->sampled_ns) >= SHAPEABLE_BYTES_PER_S,
-		       c->sampled_ns, bytes))
+		       c->sampled_ns, now, bytes))
 		journal__note(
 			c->ctx->journal, NOTE_WARNING,
 			"%s: the link carried %.2g Gbit/s while the delay line was saturated; chaos may be the limit",
 			fs->f->name,
-			gbit_per_s(
-				per_second(x->without_rate.bytes, now - x->without_rate.from_ns)));
+			gbit_per_s(per_second(x->without_rate.bytes, x->without_rate.ns)));
 }
 
 static void sample_fault(struct rate_check *c, const struct fault_state *faults,
@@ -225,16 +224,18 @@ static void sample_fault(struct rate_check *c, const struct fault_state *faults,
 	    fmax(fs->f->rate.bytes_per_s.from, fs->f->rate.bytes_per_s.to) <= SHAPEABLE_BYTES_PER_S)
 		return;
 	bytes = busiest_link(c, fs);
+	/* The samples of short pulses add up. */
+	if (!fs->active || fs->started_ns > c->sampled_ns)
+		return;
 	throughput = per_second(bytes, now - c->sampled_ns);
 	fast = throughput >= SHAPEABLE_BYTES_PER_S;
-	below = fs->active && fs->started_ns <= c->sampled_ns &&
-		requested > SHAPEABLE_BYTES_PER_S && throughput < REACHED_RATIO * requested;
+	below = requested > SHAPEABLE_BYTES_PER_S && throughput < REACHED_RATIO * requested;
 	if (add_sample(&x->by_delay_line,
 		       below && saturated.delay_line &&
 			       (fast || !has_other_active_fault(faults, fs)),
-		       c->sampled_ns, bytes))
+		       c->sampled_ns, now, bytes))
 		record_limit(c, fs, &x->by_delay_line, now);
-	else if (add_sample(&x->on_busy_host, below && saturated.cpus && fast, c->sampled_ns,
+	else if (add_sample(&x->on_busy_host, below && saturated.cpus && fast, c->sampled_ns, now,
 			    bytes))
 		warn_of_busy_host(c, fs, &x->on_busy_host, now);
 }
