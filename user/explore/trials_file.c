@@ -79,6 +79,9 @@ int trials_file__open(const char *out, uint64_t hash, uint64_t *seed, json_t **r
 	if (!file__read_at(AT_FDCWD, path, FILE_MAX, false, &text, &len) &&
 	    read_all(text, hash, &old_seed, trials)) {
 		*seed = old_seed;
+		/* A crash may have left a part of a line, which would swallow the next. */
+		if (text[len - 1] != '\n' && (r = file__write(fd, "\n")))
+			return err__set(err, r, "cannot write %s: %m", path);
 	} else {
 		json_array_clear(trials);
 		r = start_over(fd, hash, *seed);
