@@ -277,6 +277,28 @@ static void test_servers(void **state)
 	assert_int_equal(servers.v[1].ports.v[5], 50051);
 }
 
+static void test_members_by_other_names(void **state)
+{
+	static const char source[] =
+		"apiVersion: netchaos.dev/v1alpha1\nkind: Experiment\nmetadata: {name: x}\n"
+		"spec:\n  duration: 3s\n"
+		"  lab: {nodes: {n1: {run: db}, n2: {run: db}, proxy: {run: proxy}}}\n"
+		"  endpoints: {a: {netns: n1}, b: {netns: n2}}\n"
+		"  observe: {roles: [{resource: r, system: redis, endpoints: [a, b]}]}\n";
+	json_auto_t *control = json_pack("{s:{s:[{s:s,s:[{}]}]}}", "split_brain", "resources",
+					 "resource", "r", "claims");
+	_cleanup_(cleanup_experiment) struct experiment *e = NULL;
+	_cleanup_(servers__reset) struct trial_servers servers = {0};
+	struct error err = {0};
+
+	(void)state;
+	if (experiment__parse("x.yaml", source, strlen(source), 1, &e, &err))
+		fail_msg("%s", err.msg);
+	servers__find(e, control, &servers);
+	assert_string_equal(servers.resource, "r");
+	assert_int_equal(servers.n_members, 2);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -287,6 +309,7 @@ int main(void)
 		cmocka_unit_test_setup_teardown(test_no_recovery_beside_a_loss, set_up, tear_down),
 		cmocka_unit_test(test_times_of_the_file),
 		cmocka_unit_test(test_servers),
+		cmocka_unit_test(test_members_by_other_names),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -63,32 +63,48 @@ static bool had_leader(const json_t *control, const char *resource)
 	return false;
 }
 
+/* A probe may name a node by another endpoint that selects it. */
+static bool is_member(const struct experiment *e, const struct probe_spec *probe, const char *node)
+{
+	for (size_t i = 0; probe && i < probe->n_endpoints; i++) {
+		const struct endpoint *x = experiment__endpoint(e, probe->endpoints[i]);
+
+		for (size_t k = 0; x && k < x->n_selectors; k++)
+			if (x->selectors[k].kind == SELECTOR_NODE &&
+			    !strcmp(x->selectors[k].value, node))
+				return true;
+	}
+	return false;
+}
+
+static size_t count_members(const struct experiment *e, const struct probe_spec *probe)
+{
+	size_t n = 0;
+
+	for (size_t i = 0; i < e->n_nodes; i++)
+		n += e->nodes[i].n_run && is_member(e, probe, e->nodes[i].name);
+	return n;
+}
+
 /*
- * Find the resource with the most servers among those that had a leader. The first one wins a tie.
+ * Find the resource with the most servers in the lab among those that had a leader. The first one
+ * wins a tie.
  */
 static const struct probe_spec *find_resource(const struct experiment *e, const json_t *control)
 {
 	const struct probe_spec *found = NULL;
 
 	for (size_t i = 0; i < e->n_roles; i++)
-		if (had_leader(control, e->roles[i].resource) && e->roles[i].n_endpoints > 1 &&
-		    (!found || e->roles[i].n_endpoints > found->n_endpoints))
+		if (had_leader(control, e->roles[i].resource) &&
+		    count_members(e, &e->roles[i]) > (found ? count_members(e, found) : 1))
 			found = &e->roles[i];
 	return found;
-}
-
-static bool is_member(const struct probe_spec *probe, const char *node)
-{
-	for (size_t i = 0; probe && i < probe->n_endpoints; i++)
-		if (!strcmp(probe->endpoints[i], node))
-			return true;
-	return false;
 }
 
 static bool has_role(const struct experiment *e, const char *node)
 {
 	for (size_t i = 0; i < e->n_roles; i++)
-		if (is_member(&e->roles[i], node))
+		if (is_member(e, &e->roles[i], node))
 			return true;
 	return false;
 }
@@ -105,13 +121,13 @@ void servers__find(const struct experiment *e, const json_t *control, struct tri
 		struct trial_server *x = &p.v[p.n];
 		size_t k = 0;
 
-		p.has_other_nodes |= probe && !is_member(probe, node->name);
+		p.has_other_nodes |= probe && !is_member(e, probe, node->name);
 		if (!node->n_run)
 			continue;
 		while (!are_equivalent(&e->nodes[k], node))
 			k++;
 		/* Its role in another resource may differ from that of its equals. */
-		if (probe && !is_member(probe, node->name) && has_role(e, node->name))
+		if (probe && !is_member(e, probe, node->name) && has_role(e, node->name))
 			k = i;
 		/* Use the class of the first equivalent node, or a new one. */
 		x->class = (unsigned int)p.n_classes;
@@ -119,7 +135,7 @@ void servers__find(const struct experiment *e, const json_t *control, struct tri
 			if (!strcmp(p.v[j].name, e->nodes[k].name))
 				x->class = p.v[j].class;
 		p.n_classes += x->class == p.n_classes;
-		x->member = is_member(probe, node->name);
+		x->member = is_member(e, probe, node->name);
 		x->name = xstrdup(node->name);
 		p.n_members += x->member;
 		p.n++;
