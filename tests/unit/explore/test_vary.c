@@ -297,6 +297,25 @@ static void test_outlier(void **state)
 		result_contains(result, "The runs disagree at x=30, which breaks in 1 of 2 runs"));
 }
 
+/* Only the first run at 20 fails, and all from 36 on. */
+static enum trial_verdict fails_early_once(double x, double y)
+{
+	(void)y;
+	return fails_if(x > 35 || (x == 20 && !limit_x++));
+}
+
+static void test_mixed_value_below_the_threshold(void **state)
+{
+	json_auto_t *result = NULL;
+
+	(void)state;
+	limit_x = 0;
+	result = search(fails_early_once, "x=10..50", NULL, 1, TRIALS_MAX);
+	assert_int_equal(count(result, "thresholds"), 1);
+	assert_true(threshold_at(result, 0, "from", 0) == 19);
+	assert_true(threshold_at(result, 0, "to", 0) == 36);
+}
+
 /* The probability of a failure rises from 0 at 27 to 1 at 34. */
 static enum trial_verdict noisy(double x, double y)
 {
@@ -439,6 +458,7 @@ int main(void)
 		cmocka_unit_test(test_unknown_is_no_failure),
 		cmocka_unit_test(test_invalid_runs),
 		cmocka_unit_test(test_outlier),
+		cmocka_unit_test(test_mixed_value_below_the_threshold),
 		cmocka_unit_test(test_noise),
 		cmocka_unit_test(test_two_variables),
 		cmocka_unit_test(test_limit_of_recovery),

@@ -92,6 +92,25 @@ size_t boundary__lines(const struct boundary_search *b, struct grid_line ret[BOU
 	return n;
 }
 
+/*
+ * Among mixed points, one may be clear by chance. So move @end of a threshold in the direction @step,
+ * to the first clear point beyond the last mixed one.
+ */
+static size_t widen(const struct boundary_search *b, const struct grid_line *line, size_t end,
+		    int step)
+{
+	bool mixed = false;
+
+	for (size_t i = end; i < b->size[line->axis]; i += (size_t)step) {
+		const enum point_verdict v = verdict_at(b, line, i);
+
+		if (mixed && is_clear(v))
+			end = i;
+		mixed = v == POINT_MIXED || (mixed && !is_clear(v));
+	}
+	return end;
+}
+
 size_t boundary__thresholds(const struct boundary_search *b, const struct grid_line *line,
 			    struct threshold ret[AXIS_VALUES_MAX])
 {
@@ -107,6 +126,10 @@ size_t boundary__thresholds(const struct boundary_search *b, const struct grid_l
 			ret[n++] = (struct threshold){last, i};
 		before = v;
 		last = i;
+	}
+	if (n) {
+		ret[0].from = widen(b, line, ret[0].from, -1);
+		ret[n - 1].to = widen(b, line, ret[n - 1].to, 1);
 	}
 	return n;
 }

@@ -67,7 +67,8 @@ size_t boundary__lines(const struct boundary_search *b, struct grid_line ret[BOU
 
 /*
  * Two indexes on a line, @from < @to, of which one passes and the other fails. The points between
- * them are untried, mixed or unknown, so the interval is the uncertainty of the threshold.
+ * them are untried, mixed or unknown, or lie among mixed ones, so the interval is the uncertainty of
+ * the threshold.
  */
 struct threshold {
 	size_t from, to;
