@@ -22,6 +22,8 @@ stream()
 }
 
 like "a rate that no machine reaches" 'this machine (shaped|may be the limit)' "$(stream 400gbit)"
+like "packets that a match spares" 'delay line was saturated' "$("$CHAOS" inject loss --nth 100000 --from "netns:$A" --to "netns:$B" -- \
+	ip netns exec "$A" iperf3 --client 192.0.2.2 --congestion cubic --time 8 --logfile "$tmp/client" 2>&1)"
 for _ in $(seq "$(nproc)"); do
 	timeout 60 nice sh -c 'while :; do :; done' &
 	bg+=($!)

@@ -193,7 +193,10 @@ static void sample_unlimited(struct rate_check *c, const struct fault_state *fs,
 {
 	struct checked_fault *x = &c->faults[fs->i];
 	const bool measured = x->links;
+	/* Packets that `nth` or `first` spare take the delay line too, but are not counted. */
+	const bool counts_all = fs->f->match.nth <= 1 && !fs->f->match.first;
 	uint64_t bytes = 0;
+	bool fast;
 
 	if (x->without_rate.n == LIMITED_SAMPLES)
 		return;
@@ -201,9 +204,14 @@ static void sample_unlimited(struct rate_check *c, const struct fault_state *fs,
 		bytes = busiest_link(c, fs);
 	else
 		json_decref(TAKE_PTR(x->links));
-	if (add_sample(&x->without_rate,
-		       measured && per_second(bytes, now - c->sampled_ns) >= SHAPEABLE_BYTES_PER_S,
-		       c->sampled_ns, now, bytes))
+	fast = !counts_all || per_second(bytes, now - c->sampled_ns) >= SHAPEABLE_BYTES_PER_S;
+	if (!add_sample(&x->without_rate, measured && x->links && fast, c->sampled_ns, now, bytes))
+		return;
+	if (!counts_all)
+		journal__note(c->ctx->journal, NOTE_WARNING,
+			      "%s: the delay line was saturated; chaos may be the limit",
+			      fs->f->name);
+	else
 		journal__note(
 			c->ctx->journal, NOTE_WARNING,
 			"%s: the link carried %.2g Gbit/s while the delay line was saturated; chaos may be the limit",
