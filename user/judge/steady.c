@@ -196,6 +196,24 @@ bool judge__is_steady(const struct history *h)
 	       !needs_more_time(json_object_get(summary, "defaults"), false);
 }
 
+/* requests.failed_excess leaves out up to this much after a fault. */
+#define EXCUSED_NS (10 * NS_PER_S)
+
+bool judge__ends_with_failures(const struct history *h)
+{
+	_cleanup_(analysis__free) struct analysis a = {.h = h};
+	const struct timing *t = &a.timing;
+
+	analysis__run(h, &a);
+	if (t->last_clear_ns == HISTORY_NONE || t->end_ns - t->last_clear_ns > EXCUSED_NS)
+		return false;
+	for (size_t i = 0; i < h->n_ops; i++)
+		if (request__has_failed(a.outcomes.result[i]) &&
+		    history__op(h, i).scheduled_ns > (t->last_clear_ns + t->end_ns) / 2)
+			return true;
+	return false;
+}
+
 /* A link that carries no packet for this long at the end has stopped. */
 #define SILENT_NS (3 * NS_PER_S)
 

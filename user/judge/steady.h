@@ -23,6 +23,12 @@ struct history;
 bool judge__is_steady(const struct history *h);
 
 /*
+ * Returns whether the run @h ended so soon after its faults that they excuse all failures, although
+ * requests still failed in the second half of that time. Only a longer run tells whether that lasts.
+ */
+bool judge__ends_with_failures(const struct history *h);
+
+/*
  * Returns whether each node that called another one before the first fault of the run @h still does
  * so at its end. Otherwise, as with an open circuit breaker, a further fault there would have no
  * effect. Nodes with a role are left out, because their calls change with it.

@@ -208,6 +208,25 @@ static bool needs_fresh_lab(const struct trials *t, const struct trial_entry *en
 	return entry->attempts > 1 || entry->origin == ORIGIN_CORPUS;
 }
 
+/* Returns the record of the last run of trial @id, or NULL. */
+static struct history *load_record(const struct trials *t, size_t id)
+{
+	char name[TRIAL_PATH_SIZE];
+	_cleanup_free_ char *dir = xasprintf("%s/%s", t->o->out,
+					     trial_log__dir(&t->log.v[id], id, name, sizeof(name)));
+	struct error ignored = {0};
+	struct history *h = NULL;
+
+	return history__load(dir, &h, &ignored) ? NULL : h;
+}
+
+static bool ends_with_failures(const struct trials *t, size_t id)
+{
+	_cleanup_(cleanup_history) struct history *h = load_record(t, id);
+
+	return h && judge__ends_with_failures(h);
+}
+
 /*
  * A server that was restarted may not be ready yet, although the others serve all requests. Only a
  * role probe shows that it has rejoined them. A server may also be up, but no longer be called.
@@ -216,9 +235,6 @@ static bool servers_are_back(const struct trials *t, size_t id)
 {
 	const struct trial_entry *entry = &t->log.v[id];
 	_cleanup_(cleanup_history) struct history *h = NULL;
-	_cleanup_free_ char *dir = NULL;
-	struct error ignored = {0};
-	char name[TRIAL_PATH_SIZE];
 	bool restarted = false;
 
 	for (size_t i = 0; i < entry->trial.n; i++) {
@@ -230,8 +246,8 @@ static bool servers_are_back(const struct trials *t, size_t id)
 			return false;
 		restarted = true;
 	}
-	dir = xasprintf("%s/%s", t->o->out, trial_log__dir(entry, id, name, sizeof(name)));
-	if (history__load(dir, &h, &ignored))
+	h = load_record(t, id);
+	if (!h)
 		return !restarted;
 	return judge__calls_have_resumed(h) && (!restarted || judge__is_steady(h));
 }
@@ -381,6 +397,8 @@ int trials__wait(struct trials *t, struct error *err)
 		json_decref(res.summary);
 		if (res.status == POOL_REFUSED)
 			return err__set(err, -EINVAL, "%s", res.message);
+		if (result.verdict == RESULT_PASS || result.verdict == RESULT_UNKNOWN)
+			result.unrecovered |= ends_with_failures(t, res.id);
 		/* An overloaded host can make a run without faults inconclusive or slow. */
 		retry = result.verdict == RESULT_INVALID ||
 			(!t->log.v[res.id].trial.n && result.verdict == RESULT_UNKNOWN) ||

@@ -15,9 +15,8 @@ struct steady_case {
 	struct ev_run run;
 };
 
-static bool is_steady(const struct steady_case *c)
+static struct history *record_of(const struct steady_case *c)
 {
-	_cleanup_(cleanup_history) struct history *h = NULL;
 	struct ev_record e;
 
 	ev__run(&e, c->run);
@@ -49,8 +48,31 @@ static bool is_steady(const struct steady_case *c)
 		ev__add(&e, "n1", t / 20, c->slow_from && t >= c->slow_from ? t - 300 : t, t + 1,
 			t && t == c->failure ? "fail" : "ok");
 	}
-	h = ev__history(&e);
+	return ev__history(&e);
+}
+
+static bool is_steady(const struct steady_case *c)
+{
+	_cleanup_(cleanup_history) struct history *h = record_of(c);
+
 	return judge__is_steady(h);
+}
+
+static bool ends_with_failures(int64_t end, int64_t failure)
+{
+	_cleanup_(cleanup_history) struct history *h =
+		record_of(&(struct steady_case){.end = end, .failure = failure});
+
+	return judge__ends_with_failures(h);
+}
+
+static void test_failures_at_the_end(void **state)
+{
+	(void)state;
+	assert_true(ends_with_failures(24000, 23000));
+	assert_false(ends_with_failures(24000, 21000));
+	/* The verdict can judge this one. */
+	assert_false(ends_with_failures(32000, 31000));
 }
 
 static void test_steady(void **state)
@@ -129,6 +151,7 @@ static void test_calls(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {cmocka_unit_test(test_steady),
+					   cmocka_unit_test(test_failures_at_the_end),
 					   cmocka_unit_test(test_calls)};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
