@@ -98,6 +98,7 @@ static int replay_file(struct trials *t, const char *path, struct error *err)
 	json_auto_t *j = json_load_file(path, 0, NULL);
 	struct trial trial;
 	int64_t missing_ns;
+	bool was_fresh;
 	int r;
 
 	if (trial__from_json(json_object_get(j, "trial"), &trial) < 0 || !trial.n)
@@ -118,11 +119,16 @@ static int replay_file(struct trials *t, const char *path, struct error *err)
 		if (r)
 			return r;
 	}
+	/* It may get only one run, whatever its origin, so that is on fresh servers. */
+	was_fresh = t->fresh;
+	t->fresh = true;
 	/* The findings shrink all trials but those of the corpus. */
-	return trials__start(t, &trial,
-			     json_is_false(json_object_get(j, "minimal")) ? ORIGIN_FOLLOW_UP
-									  : ORIGIN_CORPUS,
-			     err);
+	r = trials__start(t, &trial,
+			  json_is_false(json_object_get(j, "minimal")) ? ORIGIN_FOLLOW_UP
+								       : ORIGIN_CORPUS,
+			  err);
+	t->fresh = was_fresh;
+	return r;
 }
 
 int corpus__replay(struct trials *t, struct error *err)

@@ -108,6 +108,9 @@ static int search(struct trials *t, struct search_findings *found, struct error 
 		else
 			r = trials__wait(t, err);
 	}
+	/* An interrupted replay has had no update yet. */
+	if (r != -ECHILD)
+		update(t, &policy, found);
 	return r == -ECHILD ? 0 : r;
 }
 
