@@ -74,7 +74,8 @@ spec:
   faults:
     - {name: slow, at: 0s, for: 10s, from: client, to: [pg, pool, lenient, maria], delay: 10ms}
     - {name: reset, at: 5s, for: 500ms, from: client, to: [pg, pool, lenient, maria], reset: {}}
-    - {name: wipe, at: 7s, to: pg, command: "psql -h ${ip} -U postgres -c \"delete from chaos_data where workload like '%wiped%'\""}
+    # In a deadlock with a transfer, the transfer must be the one that is aborted.
+    - {name: wipe, at: 7s, to: pg, command: "psql -h ${ip} -U postgres -c \"set deadlock_timeout = 60000; delete from chaos_data where workload like '%wiped%'\""}
   observe:
     workloads:
       - {name: pg-default, system: postgres, target: pg, $bank}
