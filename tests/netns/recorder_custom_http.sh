@@ -43,10 +43,31 @@ spec:
          retry: {policy: fixed, delay: 1s, attempts: 2}}
 END
 (cd "$tmp" && "$CHAOS" run e.yaml --out run >out 2>&1)
+cat >"$tmp/late.yaml" <<'END'
+apiVersion: netchaos.dev/v1alpha1
+kind: Experiment
+spec:
+  duration: 10s
+  lab:
+    nodes:
+      n1: {files: {set.py: {file: sharded_set.py}}, run: python3 set.py localhost, ready: {tcp: 8080, within: 60s}}
+  systems:
+    - name: set
+      workload:
+        set:
+          add: {http: "http://${ip}:8080/commit/${value}"}
+          read: {http: "http://${ip}:8080/has/${value}", ok: '^true$', none: '^false$'}
+          list: {http: "http://${ip}:8080/list", value: '([0-9]+)'}
+  observe:
+    workloads: [{name: set, system: set, check: set, endpoints: [n1], clients: 8, rate: 10/s, reads: 0, timeout: 30s}]
+END
+(cd "$tmp" && "$CHAOS" run late.yaml --out late >late.out 2>&1)
 summary() { jq "$1" "$tmp/run/summary.json"; }
 events() { jq -s "$1" "$tmp/run/events.jsonl"; }
 
 is "the replicas converge only with their last shard" true "$(summary '.availability.replicas_equal_s >= 3')" || diag "$(cat "$tmp/out")"
+check "single writes that later ones overtake are stale" jq -e '.reads.max_staleness_s > 2.5' "$tmp/late/summary.json" ||
+	diag "$(cat "$tmp/late.out")"
 is "a group in \`ok\` may list the responses that mean yes" true \
 	"$(events 'map(select(.type == "replica")) | any(.has_until_ns > 8e9)')"
 is "a custom system counts its statuses" "$(events 'map(select(.type == "op" and .workload == "broken")) | length')" \

@@ -2,6 +2,7 @@
 """sharded_set.py PEER: a set over HTTP that sends its values to PEER. After an outage, one shard of 16 follows 4 s late.
 
 /flaky/ID fails the first attempt of each ID, and /status/N responds with that status.
+/commit/V adds to the local set in groups, twice a second. The first value of three groups is visible only 5 s later.
 """
 import http.server
 import sys
@@ -10,6 +11,7 @@ import time
 import urllib.request
 
 values, unsent, attempted = set(), set(), set()
+groups = {}
 
 
 def replicate():
@@ -23,6 +25,17 @@ def replicate():
             hold_until, held = time.time() + 4, {v for v in set(unsent) if int(v) % 16 == 5}
 
 
+def commit(value):
+    group = int(time.monotonic() * 2) + 1
+    is_late = groups.setdefault(group, value) == value and 4 <= len(groups) <= 6
+    # The first is acknowledged before the others, so that it is never the newest write for long.
+    time.sleep(max(0, group / 2 + (0 if is_late else 0.005) - time.monotonic()))
+    if is_late:
+        threading.Timer(5, values.add, [value]).start()
+    else:
+        values.add(value)
+
+
 class Handler(http.server.BaseHTTPRequestHandler):
     def do_GET(self):
         verb, _, argument = self.path[1:].partition("/")
@@ -31,6 +44,8 @@ class Handler(http.server.BaseHTTPRequestHandler):
             values.update(filter(None, argument.split(",")))
         if verb == "add":
             unsent.add(argument)
+        elif verb == "commit":
+            commit(argument)
         elif verb == "has":
             body = str(argument in values).lower()
         elif verb == "list":

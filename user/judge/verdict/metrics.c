@@ -805,8 +805,8 @@ static const struct metric_list links = {.names = NAMES_EDGES}; /* see explore/l
 		&need_workloads, &need_requests \
 	}
 #define WHOLE_FINAL "the final reads cover the whole run"
-#define SAMPLED_IN_ORDER \
-	"Not every write is read, so a single one that later writes overtake may go unnoticed."
+#define SAMPLED_WRITES \
+	"Above 100 writes per second, or on a slow server, not every write is read, so a few that later ones overtake may go unnoticed."
 #define FROM_FAULT "it is measured from the start or the end of the fault"
 #define COUNTED "it is counted over the whole run"
 #define AGAINST_BASELINE "it compares the time after the faults with the baseline"
@@ -1058,7 +1058,7 @@ const struct metric metric_table[] = {
 	 .field = OF(replication.staleness.ns),
 	 .at_least = OF(replication.staleness.at_least),
 	 .at_most = OF(replication.staleness.at_most),
-	 .help = "Highest age of the oldest acknowledged write that a replica still lacked, sampled every 100 ms until the clients stop; lost writes do not count. A sample reads the newest write, so a few that arrive later than the rest can go unnoticed. The replicas are the servers that the clients use, so with a `target` there is one. " SAMPLED_IN_ORDER,
+	 .help = "Highest age of the oldest acknowledged write that a replica still lacked, sampled every 100 ms until the clients stop; lost writes do not count. The replicas are the servers that the clients use, so with a `target` there is one. " SAMPLED_WRITES,
 	 .finite = true,
 	 .needs = {&need_workloads, &need_sets},
 	 .if_absent = "no write was acknowledged, or no replica was read",
@@ -1399,7 +1399,7 @@ const struct metric metric_table[] = {
 	 .field = OF(replication.convergence.ns),
 	 .at_least = OF(replication.convergence.at_least),
 	 .at_most = OF(replication.convergence.at_most),
-	 .help = "Longest time from a heal until every replica had all writes that were acknowledged before it. The replicas are the servers that the clients use. With a check other than `set`, only the final reads show it, which gives an upper bound. " SAMPLED_IN_ORDER,
+	 .help = "Longest time from a heal until every replica had all writes that were acknowledged before it. The replicas are the servers that the clients use. With a check other than `set`, only the final reads show it, which gives an upper bound. " SAMPLED_WRITES,
 	 .needs = {&need_workloads, &need_checked_workloads, &need_faults},
 	 .if_absent = "no fault has ended, no write was acknowledged, or no replica was read; clients with a `target` read only that server, and those of a bank only its total",
 	 .worse = WORSE_HIGHER,

@@ -12,6 +12,7 @@
 #define VALUES (1LL << 28)
 #define BATCH_NS (50 * NS_PER_MS)
 #define BATCHES (1U << 16) /* at least 54 minutes */
+#define WRITES (1U << 16)
 #define INDETERMINATE 16
 #define KEYS 8
 
@@ -21,6 +22,8 @@ struct batch_ring {
 	_Atomic int64_t last_ns, last_in_order, last_value;
 	_Atomic int64_t known_until_ns;
 	struct write_batch v[BATCHES];
+	_Atomic uint64_t n_writes;
+	struct acked_write writes[WRITES];
 };
 
 struct ledger_memory {
@@ -109,6 +112,13 @@ bool ledger__includes(const struct ledger *g, const struct ledger *other, bool o
 	return true;
 }
 
+/* Readers need no lock, because a write is complete when it is counted. */
+static void add_write(struct batch_ring *r, int64_t value, int64_t acked_ns)
+{
+	r->writes[r->n_writes % WRITES] = (struct acked_write){value, acked_ns};
+	r->n_writes++;
+}
+
 static void add_to_batch(struct ledger *g, struct batch_ring *r, int64_t value, bool retried)
 {
 	struct write_batch *b;
@@ -128,6 +138,7 @@ static void add_to_batch(struct ledger *g, struct batch_ring *r, int64_t value, 
 	r->last_ns = now;
 	r->last_in_order = in_order;
 	r->last_value = value;
+	add_write(r, value, now);
 	pthread_mutex_unlock(&g->m->lock);
 }
 
@@ -155,6 +166,7 @@ void ledger__record_remote(struct ledger *g, size_t instance, struct write_batch
 			last.first_ns = r->known_until_ns;
 		r->v[n % BATCHES] = last;
 		r->n = n + 1;
+		add_write(r, last.value, last.last_ns);
 	}
 	r->known_until_ns = as_of_ns;
 }
@@ -238,6 +250,38 @@ struct write_batch ledger__batch(struct ledger *g, size_t instance, uint64_t i)
 	b = r->v[(r->n - i > BATCHES ? r->n : i) % BATCHES];
 	pthread_mutex_unlock(&g->m->lock);
 	return b;
+}
+
+/* The margin keeps a reader away from the entries that are being overwritten. */
+static uint64_t oldest_write(const struct batch_ring *r)
+{
+	const uint64_t n = r->n_writes, stored = WRITES - WRITES / 16;
+
+	return n > stored ? n - stored : 0;
+}
+
+uint64_t ledger__writes_before(const struct ledger *g, size_t instance, int64_t ns)
+{
+	const struct batch_ring *r = &g->m->rings[instance];
+	uint64_t lo = oldest_write(r), hi = r->n_writes;
+
+	while (lo < hi) {
+		const uint64_t i = lo + (hi - lo) / 2;
+
+		if (r->writes[i % WRITES].acked_ns < ns)
+			lo = i + 1;
+		else
+			hi = i;
+	}
+	return lo;
+}
+
+struct acked_write ledger__write(const struct ledger *g, size_t instance, uint64_t i)
+{
+	const struct batch_ring *r = &g->m->rings[instance];
+	const uint64_t oldest = oldest_write(r);
+
+	return r->writes[(i > oldest ? i : oldest) % WRITES];
 }
 
 int64_t ledger__next_indeterminate(const struct ledger *g, uint64_t *cursor)

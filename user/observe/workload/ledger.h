@@ -23,6 +23,10 @@ struct write_batch {
 	int64_t in_order;
 };
 
+struct acked_write {
+	int64_t value, acked_ns;
+};
+
 struct ledger;
 
 /* @base is the lowest value that may be written. */
@@ -63,6 +67,13 @@ bool ledger__has_indeterminate_pop(const struct ledger *g);
 uint64_t ledger__batches(const struct ledger *g, size_t instance);
 /* Return batch @i of @instance, or the oldest that is still stored. */
 struct write_batch ledger__batch(struct ledger *g, size_t instance, uint64_t i);
+/*
+ * Return the number of writes to a set that were acknowledged at @instance before @ns. For a remote
+ * instance, only those count that were relayed.
+ */
+uint64_t ledger__writes_before(const struct ledger *g, size_t instance, int64_t ns);
+/* Return write @i of those, or the oldest that is still stored. */
+struct acked_write ledger__write(const struct ledger *g, size_t instance, uint64_t i);
 /*
  * Return the value of the next recent write to a set whose outcome is unknown, or NO_VALUE. @cursor
  * starts at 0.

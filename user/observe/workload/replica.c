@@ -3,20 +3,23 @@
  * replica.c: samples how far the server of an instance lags behind the acknowledged writes to a
  * set. Each sample is a "replica" event, from which the judge computes staleness and convergence.
  *
- * Reading every value from every replica would multiply the load. So this assumes that the writes
- * which were acknowledged at one instance reach a replica in that order: if it has a write, it has
- * the earlier ones. A sample of an up-to-date replica is then one read: the newest write of one
- * instance, chosen round-robin. If that is missing, a binary search finds the oldest missing write,
- * which is read until it arrives. The judge notices if other reads contradict the assumption.
+ * A search finds a lag quickly. It assumes that the writes which were acknowledged at one instance
+ * reach a replica in that order: if it has a write, it has the earlier ones. For an up-to-date
+ * replica it is then one read: the newest write of one instance, chosen round-robin. If that is
+ * missing, a binary search finds the oldest missing write, which is read until it arrives.
+ *
+ * An audit follows the search, because writes may arrive out of order, as by shard. It reads each
+ * write that the search has passed, from the oldest on, and waits at one that is missing. Its load is
+ * limited, so at a high write rate or on a slow server it reads a random subset.
  *
  * A replica that restarts may have the newest writes before it has fetched the old ones again, so
- * every fifth sample also reads the oldest write. One that catches up may do so out of order, as by
- * shard, so up to 64 of the writes that the search has skipped then are read too.
+ * every fifth sample also reads the oldest write.
  *
  * A sample also looks for a value whose write got no response. Once read, it must not disappear.
  */
 #include "lib/algo/rng.h"
 #include "lib/cleanup.h"
+#include "lib/compare.h"
 #include "lib/memory.h"
 #include "record/fields.h"
 #include "observe/workload/state.h"
@@ -29,12 +32,13 @@
 #define INSTANCES_AT_FULL_RATE 5
 /* A server that does not respond is sampled less often, so as not to add to a reconnect flood. */
 #define BACKOFF 3
-#define SAMPLES_PER_AUDIT 5
-/* If one in 16 of the skipped writes is missing, this many reads find one 98 times in 100. */
-#define AUDIT_READS 64
-#define AUDIT_READS_PER_SAMPLE 8
-/* A replica that advances by more batches than this in one sample has caught up. */
-#define CATCH_UP_BATCHES 4
+#define SAMPLES_PER_OLDEST 5
+#define AUDIT_READS_PER_SAMPLE 10
+/* The audit may wait for the server for one part in this many of the time, and save up a burst. */
+#define AUDIT_TIME_DIVISOR 10
+#define AUDIT_BURST_NS NS_PER_S
+/* The audit skips writes if it could not read them all within this many samples. */
+#define AUDIT_BACKLOG_SAMPLES 10
 
 /* What the replica is known to have of the writes of one instance. */
 struct position {
@@ -43,8 +47,15 @@ struct position {
 	int64_t newest;	    /* the newest value that was found, or NO_VALUE */
 	int64_t missing_ns; /* when the read began that did not find @missing; 0: none is missing */
 	struct write_batch missing;
-	uint64_t skipped_from, skipped_to; /* the batches that it passed while it caught up */
-	uint64_t audited;		   /* the reads of those so far */
+	uint64_t audited; /* the writes before this one were read or skipped by the audit */
+};
+
+struct audit {
+	int64_t credit_ns, credited_ns; /* the time that its reads may take, and as of when */
+	struct rng rng;
+	struct acked_write missing;
+	size_t instance;    /* at which @missing was acknowledged */
+	int64_t missing_ns; /* as in struct position */
 };
 
 struct replica_reader {
@@ -56,10 +67,10 @@ struct replica_reader {
 	uint64_t indeterminate;	    /* for ledger__next_indeterminate() */
 	uint64_t samples;
 	int64_t reads; /* since the last sample that was recorded */
-	struct rng rng;
-	bool was_down;	 /* the sample before this one has failed */
-	int64_t read_ns; /* when the last read began */
-	bool failed;	 /* a read of this sample has failed */
+	struct audit audit;
+	int64_t read_ns;    /* when the last read began */
+	int64_t latency_ns; /* of the last read */
+	bool failed;	    /* a read of this sample has failed */
 };
 
 /* Return whether the replica has @value. After a failure, nothing is read and it has none. */
@@ -74,6 +85,7 @@ static bool has(struct replica_reader *r, int64_t value)
 	r->reads++;
 	r->read_ns = clock__now();
 	resp = store__execute(r->store, &rq, r->read_ns + r->load->cfg.w.timeout_ns);
+	r->latency_ns = clock__now() - r->read_ns;
 	r->failed = resp.outcome != OUTCOME_OK;
 	return !r->failed && resp.found;
 }
@@ -95,30 +107,15 @@ static bool has_batch(struct replica_reader *r, size_t instance, uint64_t i, str
 	return false;
 }
 
-/* The server has caught up with a write of its own instance, which it lacked at @before. */
-static void note_visibility(struct replica_reader *r, const struct position *before)
+/* The server has caught up with a write of @instance, which it had lacked for @ns. */
+static void note_visibility(struct replica_reader *r, size_t instance, int64_t ns)
 {
 	_Atomic int64_t *longest = &r->load->common->visibility_ns;
-	const int64_t ns = before->missing_ns - before->missing.last_ns;
 
+	if (&r->load->instances[instance] != r->owner)
+		return;
 	for (int64_t old = *longest; old < ns && !atomic_compare_exchange_weak(longest, &old, ns);)
 		;
-}
-
-static uint64_t audit_reads(const struct position *p)
-{
-	const uint64_t n = p->skipped_to - p->skipped_from;
-
-	return n < AUDIT_READS ? n : AUDIT_READS;
-}
-
-/* Add the batches from @p->next until @to to those that are audited. */
-static void note_skipped(struct position *p, uint64_t to)
-{
-	if (p->audited == audit_reads(p) || p->next < p->skipped_from)
-		p->skipped_from = p->next;
-	p->skipped_to = to;
-	p->audited = 0;
 }
 
 /* Return the time until which the ledger has all writes of @instance. */
@@ -133,7 +130,8 @@ static int64_t known_until(const struct load *l, size_t instance, int64_t now)
 static void locate(struct replica_reader *r, size_t instance)
 {
 	struct ledger *g = r->load->ledger;
-	struct position p = r->positions[instance];
+	const struct position *before = &r->positions[instance];
+	struct position p = *before;
 	const int64_t known_ns = known_until(r->load, instance, clock__now());
 	const uint64_t n = ledger__batches(g, instance);
 	/* The oldest missing batch is one of lo to hi; n stands for none. */
@@ -165,10 +163,8 @@ static void locate(struct replica_reader *r, size_t instance)
 		}
 	if (r->failed)
 		return;
-	if (lagged && hi > p.next && &r->load->instances[instance] == r->owner)
-		note_visibility(r, &r->positions[instance]);
-	if ((lagged || r->was_down) && hi > p.next + CATCH_UP_BATCHES)
-		note_skipped(&p, hi);
+	if (lagged && hi > p.next)
+		note_visibility(r, instance, before->missing_ns - before->missing.last_ns);
 	/* The newest batch may still grow, so it is read again. */
 	p.next = hi < n || !n ? hi : n - 1;
 	p.until_ns = hi < n ? p.missing.first_ns : known_ns;
@@ -227,41 +223,127 @@ static void update_positions(struct replica_reader *r, bool all)
 	}
 }
 
-/* Move the position in the writes of @instance back to batch @i, if that is missing. */
-static void audit(struct replica_reader *r, size_t instance, uint64_t i)
+/* Move the position in the writes of one instance back to the start, if its oldest is missing. */
+static void check_oldest(struct replica_reader *r)
 {
+	const size_t instance = r->samples / SAMPLES_PER_OLDEST % r->load->n_instances;
 	struct position p = r->positions[instance];
 
-	if (i >= p.next || has_batch(r, instance, i, &p) || r->failed)
+	if (p.missing_ns || !p.next || has_batch(r, instance, 0, &p) || r->failed)
 		return;
-	p.next = i;
+	p.next = 0;
 	p.until_ns = p.missing.first_ns;
 	r->positions[instance] = p;
 }
 
-static void audit_oldest(struct replica_reader *r)
+/* Return the number of writes of @instance that the search has passed, but not the audit. */
+static uint64_t audit_backlog(struct replica_reader *r, size_t instance)
 {
-	const size_t instance = r->samples / SAMPLES_PER_AUDIT % r->load->n_instances;
+	struct position *p = &r->positions[instance];
+	const uint64_t passed = ledger__writes_before(r->load->ledger, instance, p->until_ns);
 
-	if (!r->positions[instance].missing_ns)
-		audit(r, instance, 0);
+	/* The search has moved back, so the replica has lost writes, and may regain any first. */
+	if (p->audited > passed)
+		p->audited = passed;
+	return passed - p->audited;
 }
 
-/* Read one random batch of each equal part of the skipped ones, from the oldest on. */
-static void audit_skipped(struct replica_reader *r)
+/* Return the number of reads that the audit can afford in AUDIT_BACKLOG_SAMPLES samples. */
+static uint64_t audit_capacity(const struct replica_reader *r)
 {
-	int left = AUDIT_READS_PER_SAMPLE;
+	const int64_t ns =
+		r->audit.credit_ns + AUDIT_BACKLOG_SAMPLES * SAMPLE_EVERY_NS / AUDIT_TIME_DIVISOR;
+
+	return (uint64_t)CLAMP(ns / (r->latency_ns + 1), 1,
+			       (int64_t)AUDIT_BACKLOG_SAMPLES * AUDIT_READS_PER_SAMPLE);
+}
+
+/* Choose the next write for the audit, and pass it. Returns false if none is left. */
+static bool next_to_audit(struct replica_reader *r, size_t *ret_instance, struct acked_write *ret)
+{
+	const struct ledger *g = r->load->ledger;
+	const uint64_t capacity = audit_capacity(r);
+	uint64_t total = 0, backlog = 0, skip;
+	int64_t oldest_ns = INT64_MAX;
+	struct position *p;
 
 	for (size_t i = 0; i < r->load->n_instances; i++) {
-		struct position *p = &r->positions[i];
-		const uint64_t n = p->skipped_to - p->skipped_from, parts = audit_reads(p);
+		const uint64_t n = audit_backlog(r, i);
+		const int64_t ns = n ? ledger__write(g, i, r->positions[i].audited).acked_ns : 0;
 
-		for (; left && p->audited < parts && !r->failed; left--) {
-			audit(r, i,
-			      p->skipped_from + (p->audited * n + rng__below(&r->rng, n)) / parts);
-			p->audited += !r->failed;
+		total += n;
+		if (n && ns < oldest_ns) {
+			oldest_ns = ns;
+			backlog = n;
+			*ret_instance = i;
 		}
 	}
+	if (!backlog)
+		return false;
+	/* A fixed stride could miss a shard whose values have the same period. */
+	skip = total > capacity ? rng__below(&r->audit.rng, 2 * (total - capacity) / capacity + 1)
+				: 0;
+	p = &r->positions[*ret_instance];
+	p->audited += skip < backlog ? skip : backlog - 1;
+	*ret = ledger__write(g, *ret_instance, p->audited++);
+	return true;
+}
+
+/* Return whether the replica has the write at which the audit waits, if there is one. */
+static bool has_awaited_write(struct replica_reader *r)
+{
+	struct audit *a = &r->audit;
+
+	if (!a->missing_ns)
+		return true;
+	if (has(r, a->missing.value)) {
+		note_visibility(r, a->instance, a->missing_ns - a->missing.acked_ns);
+		a->missing_ns = 0;
+	} else if (!r->failed) {
+		a->missing_ns = r->read_ns;
+	}
+	return !a->missing_ns;
+}
+
+static void audit(struct replica_reader *r)
+{
+	struct audit *a = &r->audit;
+	const int64_t start = clock__now();
+
+	a->credit_ns += (start - a->credited_ns) / AUDIT_TIME_DIVISOR;
+	a->credit_ns = a->credit_ns < AUDIT_BURST_NS ? a->credit_ns : AUDIT_BURST_NS;
+	a->credited_ns = start;
+	if (r->failed || !has_awaited_write(r))
+		return;
+	/* A sample that took much longer than its interval would look like a silent replica. */
+	for (int n = 0; n < AUDIT_READS_PER_SAMPLE && a->credit_ns > 0 &&
+			clock__now() + r->latency_ns - start < SAMPLE_EVERY_NS &&
+			next_to_audit(r, &a->instance, &a->missing);
+	     n++) {
+		struct position *p = &r->positions[a->instance];
+		bool found;
+
+		if (a->missing.value == p->newest)
+			continue;
+		found = has(r, a->missing.value);
+		if (r->failed) {
+			p->audited--;
+			return;
+		}
+		/* A read that an outage has delayed must not use up the audit of the catch-up. */
+		a->credit_ns -= CLAMP(r->latency_ns, 0, SAMPLE_EVERY_NS);
+		if (!found) {
+			a->missing_ns = r->read_ns;
+			return;
+		}
+	}
+}
+
+static void add_missing(json_t *o, struct acked_write w, int64_t missing_ns, int64_t t0)
+{
+	fields__int(o, "lacks_from_ns", w.acked_ns - t0);
+	fields__int(o, "lacks", w.value);
+	fields__int(o, "lacked_ns", missing_ns - t0);
 }
 
 static void record(const struct replica_reader *r, int64_t start_ns, int64_t found)
@@ -269,8 +351,10 @@ static void record(const struct replica_reader *r, int64_t start_ns, int64_t fou
 	const struct load *l = r->load;
 	const struct position *behind = furthest_behind(r);
 	const int64_t t0 = journal__shared_t0(l->journal), now = clock__now();
+	const bool lags = behind && behind->missing_ns >= start_ns;
+	const struct audit *a = &r->audit;
 	json_t *o = json_object();
-	int64_t until = INT64_MAX, known = now;
+	int64_t until = a->missing_ns ? a->missing.acked_ns : INT64_MAX, known = now;
 
 	for (size_t i = 0; i < l->n_instances; i++) {
 		const int64_t ns = known_until(l, i, now);
@@ -283,11 +367,11 @@ static void record(const struct replica_reader *r, int64_t start_ns, int64_t fou
 	fields__int(o, "has_until_ns", until > t0 ? until - t0 : 0);
 	if (l->cfg.peers.exchange)
 		fields__int(o, "known_until_ns", known > t0 ? known - t0 : 0);
-	if (behind && behind->missing_ns >= start_ns) {
-		fields__int(o, "lacks_from_ns", behind->missing.last_ns - t0);
-		fields__int(o, "lacks", behind->missing.value);
-		fields__int(o, "lacked_ns", behind->missing_ns - t0);
-	}
+	if (a->missing_ns && !(lags && behind->missing.last_ns < a->missing.acked_ns))
+		add_missing(o, a->missing, a->missing_ns, t0);
+	else if (lags)
+		add_missing(o, (struct acked_write){behind->missing.value, behind->missing.last_ns},
+			    behind->missing_ns, t0);
 	if (found != NO_VALUE)
 		fields__int(o, "found", found);
 	fields__int(o, "reads", r->reads);
@@ -300,12 +384,11 @@ static bool sample(struct replica_reader *r, bool all)
 	const int64_t start = clock__now();
 	int64_t value;
 
-	r->was_down = r->failed;
 	r->failed = false;
-	if (++r->samples % SAMPLES_PER_AUDIT == 0)
-		audit_oldest(r);
-	audit_skipped(r);
+	if (++r->samples % SAMPLES_PER_OLDEST == 0)
+		check_oldest(r);
 	update_positions(r, all);
+	audit(r);
 	if (r->failed)
 		return false;
 	value = ledger__next_indeterminate(r->load->ledger, &r->indeterminate);
@@ -335,7 +418,10 @@ void *replica__sample(void *worker)
 	const struct store_spec spec =
 		load__spec(l, p, (int)(l->cfg.w.max_clients + (size_t)(p - l->instances)));
 	_cleanup_free_ struct position *positions = xcalloc(n, sizeof(*positions));
-	struct replica_reader r = {.load = l, .owner = p, .positions = positions};
+	struct replica_reader r = {.load = l,
+				   .owner = p,
+				   .positions = positions,
+				   .audit.credited_ns = l->pacing.start_ns};
 	int64_t every = SAMPLE_EVERY_NS, due = l->pacing.start_ns;
 	bool responded = false;
 
