@@ -5,9 +5,9 @@
 
 #include "lib/compare.h"
 #include "lib/text.h"
+#include "spec/options/yaml.h"
 #include "systems/transport/grpc.h"
 
-#include <ctype.h>
 #include <string.h>
 
 /*
@@ -71,19 +71,6 @@ static const struct argp_option options[] = {
 
 /* ---- parts of the file ---- */
 
-/* Appends @s as a YAML scalar. A JSON string is one, and needs no further escaping. */
-static void add_scalar(struct text *t, const char *s)
-{
-	json_auto_t *string = json_string(s);
-	_cleanup_free_ char *quoted = json_dumps(string, JSON_ENCODE_ANY);
-	bool plain =
-		isalpha((unsigned char)*s) && s[strlen(s) - 1] != ':' && strcasecmp(s, "null") != 0;
-
-	for (const char *p = s; *p; p++)
-		plain &= isalnum((unsigned char)*p) || strchr(":/._-@", *p);
-	text__add(t, "%s", plain ? s : quoted ?: "\"\"");
-}
-
 static bool is_relevant(const struct survey *v, const struct app_service *x)
 {
 	return x && v->relevant[x - v->services.v];
@@ -105,7 +92,7 @@ static void add_endpoint(struct text *t, const struct survey *v, const struct ap
 	_cleanup_(cleanup_text) struct text callers = {0};
 
 	text__add(t, "    %s: ", x->name);
-	add_scalar(t, x->selector);
+	yaml__write_scalar(t, x->selector);
 	if (x->n_ports)
 		text__add(t, "  # %s%sport", x->known ? x->known->name : "", x->known ? ", " : "");
 	for (size_t i = 0; i < x->n_ports; i++)
@@ -331,13 +318,13 @@ static void add_http_workload(struct text *t, const struct survey *v)
 {
 	text__add(t, "      - name: users\n        system: %s\n        url: ",
 		  v->grpc ? "grpc" : "http");
-	add_scalar(t, v->url);
+	yaml__write_scalar(t, v->url);
 	text__add(t, "%s\n", v->guessed ? "  # a guess; `chaos init --url URL` takes yours" : "");
 	if (v->body)
 		text__add(t, "        method: POST\n");
 	if (v->body && *v->body) {
 		text__add(t, "        body: ");
-		add_scalar(t, v->body);
+		yaml__write_scalar(t, v->body);
 		text__add(t, "\n");
 	}
 	if (v->grpc)

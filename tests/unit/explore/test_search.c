@@ -589,6 +589,18 @@ static void test_lost_responses(void **state)
 	assert_non_null(strstr(faults.v, "from: q, loss: 100%}"));
 }
 
+static void test_names_are_quoted(void **state)
+{
+	struct trial_server node = {.name = (char *)"null"};
+	const struct trial_servers single = {.v = &node, .n = 1, .n_classes = 1};
+	_cleanup_(cleanup_text) struct text faults = {0};
+
+	(void)state;
+	trial__write_faults(&(struct trial){.n = 1, .v = {{.target = VICTIM_NODE}}}, &single, "",
+			    &faults);
+	assert_non_null(strstr(faults.v, "{isolate: \"null\"}"));
+}
+
 static void test_runs_that_need_more_time(void **state)
 {
 	static const struct {
@@ -635,6 +647,7 @@ int main(void)
 		cmocka_unit_test(test_counts_in_phases),
 		cmocka_unit_test(test_corpus_replaces_no_trial),
 		cmocka_unit_test(test_lost_responses),
+		cmocka_unit_test(test_names_are_quoted),
 		cmocka_unit_test(test_runs_that_need_more_time),
 		cmocka_unit_test(test_first_trials),
 		cmocka_unit_test(test_text_is_kept),

@@ -211,7 +211,7 @@ int cli__explore_search(const struct experiment *e, const struct explore_options
 
 	r = explore__search(e, o, &progress_ui, &result, &err);
 	clear_status();
-	if (result.report)
+	if (result.report && result.n_trials)
 		print_search(&result, o->out);
 	if (r && result.outcome == SEARCH_FOUND)
 		printf("The findings have not yet been compared with runs without faults.\n");

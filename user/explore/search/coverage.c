@@ -160,7 +160,7 @@ static json_t *describe_classes(const struct strategy *s, const struct trial_fau
 	list_classes("Not applicable to the roles, ports and disks of these servers",
 		     all & ~applicable & ~ended, &t);
 	add_sentence(list, &t);
-	if (untried) {
+	if (untried && n_kinds > 1) {
 		text__add(&t,
 			  "Of the %zu single faults, counted by type and target, %zu %s not tried.",
 			  n_kinds, untried, untried == 1 ? "was" : "were");

@@ -4,6 +4,7 @@
 #include "lib/algo/hash.h"
 #include "lib/json.h"
 #include "lib/units.h"
+#include "spec/options/yaml.h"
 
 #include <errno.h>
 #include <string.h>
@@ -108,7 +109,8 @@ static void write_members(const struct trial_servers *p, size_t from, size_t to,
 	for (size_t i = 0; i < p->n; i++) {
 		if (!p->v[i].member || n++ < from || n > to)
 			continue;
-		text__add(out, "%s%s", any ? ", " : "", p->v[i].name);
+		text__add(out, "%s", any ? ", " : "");
+		yaml__write_scalar(out, p->v[i].name);
 		any = true;
 	}
 	text__add(out, "]");
@@ -126,15 +128,17 @@ static void write_target(const struct trial_fault *f, bool peer, const struct tr
 	if (target == VICTIM_MEMBERS)
 		return write_members(p, 0, p->n, out);
 	if (target == VICTIM_NODE || target == VICTIM_OTHER) {
-		text__add(out, "%s",
-			  node_of(p, peer && target == VICTIM_NODE ? f->peer_class : f->class,
-				  target == VICTIM_OTHER));
+		yaml__write_scalar(
+			out, node_of(p, peer && target == VICTIM_NODE ? f->peer_class : f->class,
+				     target == VICTIM_OTHER));
 		return;
 	}
 	text__add(out, "{role: %s", target == VICTIM_LEADER ? "leader" : "follower");
 	/* Name the resource only once in a fault. */
-	if (p->several_resources && p->resource && (!peer || f->target == VICTIM_NODE))
-		text__add(out, ", resource: %s", p->resource);
+	if (p->several_resources && p->resource && (!peer || f->target == VICTIM_NODE)) {
+		text__add(out, ", resource: ");
+		yaml__write_scalar(out, p->resource);
+	}
 	if (n_random)
 		text__add(out, ", random: %zu", n_random);
 	text__add(out, "}");
@@ -168,9 +172,9 @@ static void write_trigger(const struct trial *t, size_t i, const struct trial_se
 		char first[32];
 
 		/* A change before the first fault does not count. */
-		text__add(out, "at: %s, after: {leader_change: %s",
-			  units__format_duration(t->v[0].wait_ns, first, sizeof(first)),
-			  p->resource);
+		text__add(out, "at: %s, after: {leader_change: ",
+			  units__format_duration(t->v[0].wait_ns, first, sizeof(first)));
+		yaml__write_scalar(out, p->resource ?: "");
 		if (f->wait_ns)
 			text__add(out, ", wait: %s", time);
 	} else {

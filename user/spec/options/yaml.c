@@ -677,3 +677,16 @@ void yaml__put_json(struct yaml *y, struct yaml_node *map, const char *key, stru
 	if (value)
 		yaml__put(y, map, key, yaml__from_json(y, pos, value));
 }
+
+/* A JSON string is a YAML scalar, and needs no further escaping. */
+void yaml__write_scalar(struct text *t, const char *s)
+{
+	json_auto_t *string = json_string(s);
+	_cleanup_free_ char *quoted = json_dumps(string, JSON_ENCODE_ANY);
+	bool plain =
+		isalpha((unsigned char)*s) && s[strlen(s) - 1] != ':' && strcasecmp(s, "null") != 0;
+
+	for (const char *p = s; *p; p++)
+		plain &= isalnum((unsigned char)*p) || strchr(":/._-@", *p);
+	text__add(t, "%s", plain ? s : quoted ?: "\"\"");
+}

@@ -8,6 +8,7 @@
 #define CHAOS_YAML_H
 
 #include "lib/error.h"
+#include "lib/text.h"
 
 #include <jansson.h>
 #include <stdbool.h>
@@ -87,5 +88,7 @@ void yaml__prepend(struct yaml *y, struct yaml_node *map, const char *key, struc
 
 /* Serializes the tree as YAML, with aliases expanded. The caller frees the result. */
 char *yaml__emit(const struct yaml_node *root);
+/* Appends @s to @t as a scalar, with quotes if it needs them. */
+void yaml__write_scalar(struct text *t, const char *s);
 
 #endif
