@@ -25,19 +25,29 @@
  * is another fault, that is the likely cause.
  */
 #define SHAPEABLE_BYTES_PER_S 12.5e6
+/* The cost of the delay line is mostly per packet, so small ones saturate it at a lower rate. */
+#define SHAPEABLE_PACKETS_PER_S (SHAPEABLE_BYTES_PER_S / 1500)
+/* A link has carried what entered it, unless this part of the packets has stayed in the queue. */
+#define BACKLOG_RATIO 0.05
 
 /* The CPUs are all busy if together they were idle for less than this part of one's time. */
 #define IDLE_RATIO 0.2
 
-/* Consecutive samples below the rate: their number, start, total duration and bytes. */
+/* What has entered a link. */
+struct link_traffic {
+	uint64_t bytes, packets;
+};
+
+/* Consecutive samples below the rate: their number, start, total duration and traffic. */
 struct limited_samples {
 	unsigned int n;
 	int64_t from_ns, ns;
-	uint64_t bytes;
+	struct link_traffic traffic;
+	struct dp_delay_line_stats line; /* at @from_ns */
 };
 
 struct checked_fault {
-	json_t *links; /* the bytes that each link had carried at the last sample */
+	json_t *links; /* [bytes, packets] of each link at the last sample, or NULL */
 	struct limited_samples by_delay_line, on_busy_host, without_rate;
 };
 
@@ -50,7 +60,7 @@ struct rate_check {
 	const struct inject_context *ctx;
 	struct checked_fault *faults;
 	int64_t sampled_ns;
-	uint64_t overdue_ns;
+	struct dp_delay_line_stats before, line; /* at the last sample, and at this one */
 	double idle_s;
 };
 
@@ -76,6 +86,9 @@ struct rate_check *rate_check__new(const struct inject_context *ctx)
 
 	c->ctx = ctx;
 	c->faults = xcalloc(ctx->e->n_faults + 1, sizeof(*c->faults));
+	/* All counters begin at 0, so the first sample has a predecessor. */
+	for (size_t i = 0; i < ctx->e->n_faults; i++)
+		c->faults[i].links = json_object();
 	return c;
 }
 
@@ -97,6 +110,29 @@ static double gbit_per_s(double bytes_per_s)
 	return bytes_per_s * 8 / 1e9;
 }
 
+/* Returns whether @t in @ns is enough load to explain a saturated delay line. */
+static bool is_heavy(struct link_traffic t, int64_t ns)
+{
+	return per_second(t.bytes, ns) >= SHAPEABLE_BYTES_PER_S ||
+	       per_second(t.packets, ns) >= SHAPEABLE_PACKETS_PER_S;
+}
+
+/* Packets are counted when they enter the delay line, so this qualifies a number of @s. */
+static const char *bound_of(const struct rate_check *c, const struct limited_samples *s)
+{
+	const double backlog = (double)c->line.queued - (double)s->line.queued;
+
+	return c->line.overflowed > s->line.overflowed ||
+			       backlog > BACKLOG_RATIO * (double)s->traffic.packets
+		       ? "at most "
+		       : "";
+}
+
+static double throughput_of(const struct limited_samples *s)
+{
+	return gbit_per_s(per_second(s->traffic.bytes, s->ns));
+}
+
 static void record_limit(const struct rate_check *c, const struct fault_state *fs,
 			 const struct limited_samples *s, int64_t now)
 {
@@ -106,9 +142,9 @@ static void record_limit(const struct rate_check *c, const struct fault_state *f
 					 .to_ns = now};
 
 	journal__impair(c->ctx->journal, &event,
-			"%s: requested %.3g Gbit/s; this machine shaped %.2g Gbit/s", fs->f->name,
-			gbit_per_s(requested_rate(fs, s->from_ns, now)),
-			gbit_per_s(per_second(s->bytes, s->ns)));
+			"%s: requested %.3g Gbit/s; this machine shaped %s%.2g Gbit/s", fs->f->name,
+			gbit_per_s(requested_rate(fs, s->from_ns, now)), bound_of(c, s),
+			throughput_of(s));
 }
 
 /* This is no impairment, because the sender may have had no more to send. */
@@ -117,8 +153,8 @@ static void warn_of_busy_host(const struct rate_check *c, const struct fault_sta
 {
 	journal__note(
 		c->ctx->journal, NOTE_WARNING,
-		"%s: the link carried %.2g of %.3g Gbit/s while all CPUs were busy; this machine may be the limit",
-		fs->f->name, gbit_per_s(per_second(s->bytes, s->ns)),
+		"%s: the link carried %s%.2g of %.3g Gbit/s while all CPUs were busy; this machine may be the limit",
+		fs->f->name, bound_of(c, s), throughput_of(s),
 		gbit_per_s(requested_rate(fs, s->from_ns, now)));
 }
 
@@ -133,32 +169,60 @@ static double idle_seconds(void)
 	return strtod(strchr(text, ' '), NULL);
 }
 
+static struct link_traffic traffic_in(const json_t *links, const char *link)
+{
+	const json_t *pair = json_object_get(links, link);
+
+	return (struct link_traffic){(uint64_t)json_integer_value(json_array_get(pair, 0)),
+				     (uint64_t)json_integer_value(json_array_get(pair, 1))};
+}
+
 /*
- * Returns the most bytes that one link of @fs has carried since the last call. Each has the whole
- * rate, so their sum says nothing about it.
+ * Returns the traffic of the link of @fs that has had the most bytes since the last call. Each has
+ * the whole rate, so their sum says nothing about it.
  */
-static uint64_t busiest_link(const struct rate_check *c, const struct fault_state *fs)
+static struct link_traffic busiest_link(const struct rate_check *c, const struct fault_state *fs)
 {
 	struct checked_fault *s = &c->faults[fs->i];
 	_cleanup_free_ struct dp_edge_hits *edges = NULL;
 	json_auto_t *before = s->links;
-	json_int_t most = 0;
+	struct link_traffic most = {0};
 	size_t n = 0;
 
 	s->links = json_object();
 	if (dataplane__hits(c->ctx->dp, fs->i, &edges, &n))
-		return 0;
+		return most;
 	for (const struct dp_edge_hits *x = edges; x < edges + n; x++) {
 		_cleanup_free_ char *link = xasprintf(
 			"%s>%s", x->from, fs->f->rate.per == RATE_PER_SENDER ? "" : x->to);
-		const json_int_t bytes =
-			json__integer(s->links, link, 0) + (json_int_t)x->counts.matched_bytes;
+		const struct link_traffic old = traffic_in(before, link);
+		struct link_traffic t = traffic_in(s->links, link);
 
-		json_object_set_new(s->links, link, json_integer(bytes));
-		if (bytes - json__integer(before, link, 0) > most)
-			most = bytes - json__integer(before, link, 0);
+		t.bytes += x->counts.matched_bytes;
+		t.packets += x->counts.matched;
+		json_object_set_new(s->links, link,
+				    json_pack("[I,I]", (json_int_t)t.bytes, (json_int_t)t.packets));
+		if (t.bytes > old.bytes + most.bytes)
+			most = (struct link_traffic){t.bytes - old.bytes, t.packets - old.packets};
 	}
-	return (uint64_t)most;
+	return most;
+}
+
+/*
+ * Like busiest_link(), but only if @needed, since a fault may have thousands of links. Returns
+ * false and no traffic unless they were read at the last sample too.
+ */
+static bool measure(const struct rate_check *c, const struct fault_state *fs, bool needed,
+		    struct link_traffic *ret)
+{
+	struct checked_fault *x = &c->faults[fs->i];
+	const bool was_read = x->links;
+	const struct link_traffic t = needed ? busiest_link(c, fs) : (struct link_traffic){0};
+
+	if (!needed)
+		json_decref(TAKE_PTR(x->links));
+	*ret = was_read ? t : (struct link_traffic){0};
+	return needed && was_read;
 }
 
 static bool has_other_active_fault(const struct fault_state *faults, const struct fault_state *own)
@@ -170,42 +234,36 @@ static bool has_other_active_fault(const struct fault_state *faults, const struc
 }
 
 /* Adds a sample to @s, or ends the row. Returns true for the one that completes it. */
-static bool add_sample(struct limited_samples *s, bool limited, int64_t from_ns, int64_t to_ns,
-		       uint64_t bytes)
+static bool add_sample(const struct rate_check *c, struct limited_samples *s, bool limited,
+		       int64_t now, struct link_traffic t)
 {
 	if (s->n == LIMITED_SAMPLES)
 		return false;
 	if (!limited || !s->n)
-		*s = (struct limited_samples){.from_ns = from_ns};
+		*s = (struct limited_samples){.from_ns = c->sampled_ns, .line = c->before};
 	if (!limited)
 		return false;
-	s->ns += to_ns - from_ns;
-	s->bytes += bytes;
+	s->ns += now - c->sampled_ns;
+	s->traffic.bytes += t.bytes;
+	s->traffic.packets += t.packets;
 	return ++s->n == LIMITED_SAMPLES;
 }
 
-/*
- * A fault without a rate promises no bandwidth, but a stream that it slows down measures chaos. The
- * links are read only while the delay line is saturated, since a fault may have thousands.
- */
+/* A fault without a rate promises no bandwidth, but a stream that it slows down measures chaos. */
 static void sample_unlimited(struct rate_check *c, const struct fault_state *fs, bool saturated,
 			     int64_t now)
 {
-	struct checked_fault *x = &c->faults[fs->i];
-	const bool measured = x->links;
+	struct limited_samples *s = &c->faults[fs->i].without_rate;
 	/* Packets that `nth` or `first` spare take the delay line too, but are not counted. */
 	const bool counts_all = fs->f->match.nth <= 1 && !fs->f->match.first;
-	uint64_t bytes = 0;
-	bool fast;
+	struct link_traffic t;
+	bool limited;
 
-	if (x->without_rate.n == LIMITED_SAMPLES)
+	if (s->n == LIMITED_SAMPLES)
 		return;
-	if (saturated && fs->active)
-		bytes = busiest_link(c, fs);
-	else
-		json_decref(TAKE_PTR(x->links));
-	fast = !counts_all || per_second(bytes, now - c->sampled_ns) >= SHAPEABLE_BYTES_PER_S;
-	if (!add_sample(&x->without_rate, measured && x->links && fast, c->sampled_ns, now, bytes))
+	limited = measure(c, fs, saturated && fs->active, &t) &&
+		  (!counts_all || is_heavy(t, now - c->sampled_ns));
+	if (!add_sample(c, s, limited, now, t))
 		return;
 	if (!counts_all)
 		journal__note(c->ctx->journal, NOTE_WARNING,
@@ -214,9 +272,8 @@ static void sample_unlimited(struct rate_check *c, const struct fault_state *fs,
 	else
 		journal__note(
 			c->ctx->journal, NOTE_WARNING,
-			"%s: the link carried %.2g Gbit/s while the delay line was saturated; chaos may be the limit",
-			fs->f->name,
-			gbit_per_s(per_second(x->without_rate.bytes, x->without_rate.ns)));
+			"%s: the link carried %s%.2g Gbit/s while the delay line was saturated; chaos may be the limit",
+			fs->f->name, bound_of(c, s), throughput_of(s));
 }
 
 static void sample_fault(struct rate_check *c, const struct fault_state *faults,
@@ -224,42 +281,40 @@ static void sample_fault(struct rate_check *c, const struct fault_state *faults,
 {
 	struct checked_fault *x = &c->faults[fs->i];
 	const double requested = requested_rate(fs, c->sampled_ns, now);
-	bool below, fast;
-	uint64_t bytes;
+	const bool may_be_high = fmax(fs->f->rate.bytes_per_s.from, fs->f->rate.bytes_per_s.to) >
+				 SHAPEABLE_BYTES_PER_S;
+	struct link_traffic t;
+	bool below, is_cause;
 	double throughput;
 
-	if (x->by_delay_line.n == LIMITED_SAMPLES ||
-	    fmax(fs->f->rate.bytes_per_s.from, fs->f->rate.bytes_per_s.to) <= SHAPEABLE_BYTES_PER_S)
+	if (x->by_delay_line.n == LIMITED_SAMPLES)
 		return;
-	bytes = busiest_link(c, fs);
+	measure(c, fs, may_be_high || saturated.delay_line, &t);
 	/* The samples of short pulses add up. */
 	if (!fs->active || fs->started_ns > c->sampled_ns)
 		return;
-	throughput = per_second(bytes, now - c->sampled_ns);
-	fast = throughput >= SHAPEABLE_BYTES_PER_S;
-	below = requested > SHAPEABLE_BYTES_PER_S && throughput < REACHED_RATIO * requested;
-	if (add_sample(&x->by_delay_line,
-		       below && saturated.delay_line &&
-			       (fast || !has_other_active_fault(faults, fs)),
-		       c->sampled_ns, now, bytes))
+	throughput = per_second(t.bytes, now - c->sampled_ns);
+	below = throughput < REACHED_RATIO * requested;
+	is_cause = is_heavy(t, now - c->sampled_ns) ||
+		   (requested > SHAPEABLE_BYTES_PER_S && !has_other_active_fault(faults, fs));
+	if (add_sample(c, &x->by_delay_line, below && saturated.delay_line && is_cause, now, t))
 		record_limit(c, fs, &x->by_delay_line, now);
-	else if (add_sample(&x->on_busy_host, below && saturated.cpus && fast, c->sampled_ns, now,
-			    bytes))
+	else if (add_sample(c, &x->on_busy_host,
+			    below && saturated.cpus && throughput >= SHAPEABLE_BYTES_PER_S, now, t))
 		warn_of_busy_host(c, fs, &x->on_busy_host, now);
 }
 
 void rate_check__tick(struct rate_check *c, const struct fault_state *faults, int64_t now)
 {
 	const double elapsed_ns = (double)(now - c->sampled_ns);
-	struct dp_delay_line_stats line;
 	struct saturation saturated;
 	double idle_s;
 
-	if (now - c->sampled_ns < SAMPLE_NS || dataplane__delay_line_stats(c->ctx->dp, &line))
+	if (now - c->sampled_ns < SAMPLE_NS || dataplane__delay_line_stats(c->ctx->dp, &c->line))
 		return;
 	idle_s = idle_seconds();
 	saturated.delay_line =
-		(double)(line.overdue_ns - c->overdue_ns) >= OVERDUE_RATIO * elapsed_ns;
+		(double)(c->line.overdue_ns - c->before.overdue_ns) >= OVERDUE_RATIO * elapsed_ns;
 	saturated.cpus = (idle_s - c->idle_s) * NS_PER_S < IDLE_RATIO * elapsed_ns;
 	for (const struct fault_state *fs = faults; fs->f; fs++)
 		if (fs->f->rate.bytes_per_s.to)
@@ -267,6 +322,6 @@ void rate_check__tick(struct rate_check *c, const struct fault_state *faults, in
 		else if (!fault__is_process(fs->f) && !(fs->f->types & CHAOS_BIT_PARTITION))
 			sample_unlimited(c, fs, saturated.delay_line, now);
 	c->sampled_ns = now;
-	c->overdue_ns = line.overdue_ns;
+	c->before = c->line;
 	c->idle_s = idle_s;
 }
