@@ -113,6 +113,31 @@ static void test_session(void **state)
 	json_decref(all);
 }
 
+/* The program is restarted after a response without a role, and its next is no greeting. */
+static void test_session_after_errors(void **state)
+{
+	char file[] = "/tmp/test_live-XXXXXX";
+	_cleanup_close_ int fd = mkstemp(file);
+	_cleanup_free_ char *command = xasprintf(
+		"while read -r q; do echo >>%s; case $(wc -l <%s) in 2|3) echo down;; *) echo leads;; esac; done",
+		file, file);
+	struct custom_system session = {.name = (char *)"mine",
+					.kind = EXCHANGE_SESSION,
+					.command = command,
+					.send = (char *)"role?\n",
+					.leader_re = (char *)"^leads",
+					.follower_re = (char *)"^follows"};
+	struct probe_config cfg = {
+		.system = "mine", .custom = &session, .timeout_ns = 500 * NS_PER_MS};
+	struct probe_state st;
+
+	(void)state;
+	assert_true(fd >= 0);
+	probe(&cfg, 24, &st);
+	unlink(file);
+	assert_string_equal(st.role, "leader");
+}
+
 static void test_session_without_match(void **state)
 {
 	struct probe_state st;
@@ -406,6 +431,7 @@ int main(void)
 		with_env(test_command_fails),
 		with_env(test_command_long),
 		with_env(test_session),
+		with_env(test_session_after_errors),
 		with_env(test_session_without_match),
 		with_env(test_command_hangs),
 		with_env(test_tcp),

@@ -30,6 +30,8 @@
 #define PAUSE_MIN_NS (2 * NS_PER_MS)
 /* Timeout for the first response of a session program, and for a server that was paused. */
 #define SESSION_TIMEOUT_NS (30 * NS_PER_S)
+/* A program that is started again may take this many times as long as before, and a second more. */
+#define RESTART_FACTOR 4
 
 struct custom_probe {
 	struct role_probe role;
@@ -38,8 +40,9 @@ struct custom_probe {
 	struct pattern *leader, *epoch, *candidate, *follower; /* NULL: there is none */
 	struct http http;
 	struct program session;
-	int64_t sent_ns; /* session: when the outstanding request was sent; 0: none */
-	bool responded;	 /* session: the program has responded before */
+	int64_t sent_ns;    /* session: when the outstanding request was sent; 0: none */
+	bool responded;	    /* session: the program has responded before */
+	int64_t startup_ns; /* session: the longest time until a first response; 0: none came yet */
 	char response[RESPONSE_MAX + 32];
 	size_t len;
 };
@@ -293,21 +296,32 @@ static int session_exchange(struct custom_probe *p, int64_t deadline_ns)
 	return read_session(p, deadline_ns);
 }
 
+/* Returns how long the outstanding request may take. Output may be a greeting only at the start. */
+static int64_t session_timeout(const struct custom_probe *p)
+{
+	const int64_t restart_ns = RESTART_FACTOR * p->startup_ns + NS_PER_S;
+
+	if (p->len && p->responded)
+		return 0;
+	return p->len && p->startup_ns && restart_ns < SESSION_TIMEOUT_NS ? restart_ns
+									  : SESSION_TIMEOUT_NS;
+}
+
 static void query_session(struct custom_probe *p, int64_t deadline_ns, struct sample *s)
 {
 	const bool late = p->sent_ns;
 	int r = session_exchange(p, deadline_ns);
 
 	if (!r) {
+		if (!p->responded && clock__now() - p->sent_ns > p->startup_ns)
+			p->startup_ns = clock__now() - p->sent_ns;
 		p->sent_ns = 0;
 		p->responded = true;
 		if (late)
 			sample__fail(s, CAUSE_TIMEOUT, "the last response came too late");
 		return;
 	}
-	/* Output before the first response may be a greeting, so wait longer. */
-	if (r == -ETIMEDOUT && (!p->len || !p->responded) &&
-	    clock__now() - p->sent_ns < SESSION_TIMEOUT_NS)
+	if (r == -ETIMEDOUT && clock__now() - p->sent_ns < session_timeout(p))
 		return p->responded
 			       ? sample__errno(s, r)
 			       : sample__fail(s, CAUSE_OTHER, "the program has not responded yet");
