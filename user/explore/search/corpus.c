@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "explore/search/corpus.h"
 
+#include "lib/algo/hash.h"
 #include "lib/cleanup.h"
 #include "lib/file.h"
 #include "lib/json.h"
@@ -11,9 +12,11 @@
 #include <string.h>
 #include <sys/stat.h>
 
-static void corpus_path(const struct trials *t, const struct trial *trial, char *buf, size_t size)
+/* Writes the path for @hash to @buf, and returns what that file has now, or NULL. */
+static json_t *load_entry(const struct trials *t, uint64_t hash, char *buf, size_t size)
 {
-	snprintf(buf, size, "%s/corpus/%016" PRIx64 ".json", t->o->out, trial__hash(trial));
+	snprintf(buf, size, "%s/corpus/%016" PRIx64 ".json", t->o->out, hash);
+	return json_load_file(buf, 0, NULL);
 }
 
 /* A trial names a server by its class, which is only an index. So the file has a name for each. */
@@ -68,9 +71,15 @@ int corpus__add(const struct trials *t, const struct trial *trial, bool is_minim
 
 	snprintf(path, sizeof(path), "%s/corpus", t->o->out);
 	mkdir(path, 0777);
-	corpus_path(t, trial, path, sizeof(path));
+	old = load_entry(t, trial__hash(trial), path, sizeof(path));
+	/* The hash has the index of a class, which may have been that of another server. */
+	if (old && strcmp(json__text(old, "words", ""), description) != 0) {
+		json_decref(old);
+		old = load_entry(t,
+				 hash__update(trial__hash(trial), description, strlen(description)),
+				 path, sizeof(path));
+	}
 	/* Each replay would otherwise add its own margins to the duration. */
-	old = json_load_file(path, 0, NULL);
 	if (json_object_get(old, "duration_ns"))
 		json_object_set(j, "duration_ns", json_object_get(old, "duration_ns"));
 	return file__replace_json(AT_FDCWD, path, 0666, j);
