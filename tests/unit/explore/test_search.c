@@ -17,6 +17,7 @@
 
 #include <glob.h>
 #include <stdlib.h>
+#include <netinet/in.h>
 #include <string.h>
 
 #define S NS_PER_S
@@ -33,7 +34,7 @@ static const struct trial_servers replicas = {.v = nodes,
 					      .resource = (char *)"r",
 					      .several_resources = true,
 					      .has_other_nodes = true,
-					      .member_ports = {(uint16_t[]){2888, 3888}, 2}},
+					      .member_ports = {(unsigned int[]){2888, 3888}, 2}},
 				  servers = {.v = nodes + 5,
 					     .n = 3,
 					     .n_classes = 3,
@@ -601,6 +602,24 @@ static void test_names_are_quoted(void **state)
 	assert_non_null(strstr(faults.v, "{isolate: \"null\"}"));
 }
 
+static void test_port_with_protocol(void **state)
+{
+	const struct trial_servers single = {.v = nodes + 7, .n = 1, .n_classes = 3};
+	const struct trial t = {.n = 1,
+				.v = {{.target = VICTIM_NODE,
+				       .class = nodes[7].class,
+				       .port = PORT_OF(7946, IPPROTO_UDP),
+				       .for_ns = NS_PER_S}}};
+	_cleanup_(cleanup_text) struct text faults = {0};
+	json_auto_t *j = trial__to_json(&t);
+	struct trial copy;
+
+	(void)state;
+	assert_int_equal(trial__from_json(j, &copy), 0);
+	trial__write_faults(&copy, &single, "", &faults);
+	assert_non_null(strstr(faults.v, "match: {proto: udp, ports: [7946]}"));
+}
+
 static void test_runs_that_need_more_time(void **state)
 {
 	static const struct {
@@ -647,6 +666,7 @@ int main(void)
 		cmocka_unit_test(test_counts_in_phases),
 		cmocka_unit_test(test_corpus_replaces_no_trial),
 		cmocka_unit_test(test_lost_responses),
+		cmocka_unit_test(test_port_with_protocol),
 		cmocka_unit_test(test_names_are_quoted),
 		cmocka_unit_test(test_runs_that_need_more_time),
 		cmocka_unit_test(test_first_trials),

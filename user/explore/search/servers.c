@@ -6,6 +6,7 @@
 #include "lib/cleanup.h"
 #include "lib/json.h"
 
+#include <netinet/in.h>
 #include <string.h>
 
 void servers__reset(struct trial_servers *p)
@@ -151,7 +152,7 @@ static struct trial_server *find_server(const struct trial_servers *p, const cha
 	return NULL;
 }
 
-static void add_port(struct server_ports *ports, uint16_t port)
+static void add_port(struct server_ports *ports, unsigned int port)
 {
 	for (size_t i = 0; i < ports->n; i++)
 		if (ports->v[i] == port)
@@ -179,6 +180,22 @@ static bool is_service_port(const struct history *h, uint16_t port)
 	return false;
 }
 
+/* With only one port, its protocols may still separate the replication from the heartbeats. */
+static void split_by_protocol(struct server_ports *ports, const struct history *h)
+{
+	const unsigned int port = ports->n == 1 ? ports->v[0] : 0;
+	bool tcp = false, udp = false;
+
+	for (size_t i = 0; port && i < h->n_bins; i++) {
+		tcp |= h->bins[i].port == (int)port && h->bins[i].proto == IPPROTO_TCP;
+		udp |= h->bins[i].port == (int)port && h->bins[i].proto == IPPROTO_UDP;
+	}
+	if (!tcp || !udp)
+		return;
+	ports->v[0] = PORT_OF(port, IPPROTO_TCP);
+	add_port(ports, PORT_OF(port, IPPROTO_UDP));
+}
+
 void servers__add_ports(struct trial_servers *p, const struct history *h, const json_t *links)
 {
 	const json_t *link, *x;
@@ -201,4 +218,7 @@ void servers__add_ports(struct trial_servers *p, const struct history *h, const 
 				add_port(&p->member_ports, port);
 		}
 	}
+	for (i = 0; i < p->n; i++)
+		split_by_protocol(&p->v[i].ports, h);
+	split_by_protocol(&p->member_ports, h);
 }

@@ -12,9 +12,14 @@
 
 #include <jansson.h>
 
+/* A port of a search has its number in the low 16 bits, and above them IPPROTO_*, or 0 for any. */
+#define PORT_OF(number, proto) ((unsigned int)(number) | (unsigned int)(proto) << 16)
+#define PORT_NUMBER(port) ((port)&0xffff)
+#define PORT_PROTO(port) ((port) >> 16)
+
 /* The ports of the connections between servers. */
 struct server_ports {
-	uint16_t *v;
+	unsigned int *v;
 	size_t n;
 };
 

@@ -7,6 +7,7 @@
 #include "spec/options/yaml.h"
 
 #include <errno.h>
+#include <netinet/in.h>
 #include <string.h>
 
 const char *const trial_action_names[] = {"partition", "pause", "kill", "restart",   "delay",
@@ -186,6 +187,11 @@ static void write_trigger(const struct trial *t, size_t i, const struct trial_se
 	text__add(out, "}");
 }
 
+static const char *proto_name(unsigned int port)
+{
+	return PORT_PROTO(port) == IPPROTO_TCP ? "tcp" : "udp";
+}
+
 static void write_partition(const struct trial_fault *f, const struct trial_servers *p,
 			    struct text *out)
 {
@@ -215,7 +221,10 @@ static void write_partition(const struct trial_fault *f, const struct trial_serv
 		text__add(out, "}");
 	}
 	text__add(out, "}");
-	if (f->port)
+	if (PORT_PROTO(f->port))
+		text__add(out, ", match: {proto: %s, ports: [%u]}", proto_name(f->port),
+			  PORT_NUMBER(f->port));
+	else if (f->port)
 		text__add(out, ", match: {ports: [%u]}", f->port);
 }
 
@@ -317,7 +326,9 @@ static void describe_action(const struct trial_fault *f, const struct trial_serv
 	}
 	text__add(out, "%s", directions[f->direction]);
 	if (f->port)
-		text__add(out, " on port %u", f->port);
+		text__add(out, " on port %u", PORT_NUMBER(f->port));
+	if (PORT_PROTO(f->port))
+		text__add(out, "/%s", proto_name(f->port));
 }
 
 void trial__describe(const struct trial *t, const struct trial_servers *p, struct text *out)
@@ -401,14 +412,15 @@ json_t *trial__to_json(const struct trial *t)
 		const struct trial_fault *f = &t->v[i];
 
 		json_array_append_new(
-			list, json_pack("{s:s,s:s,s:i,s:s,s:i,s:s,s:s,s:s,s:I,s:I,s:i}", "action",
-					trial_action_names[f->action], "who",
-					victim_names[f->target], "class", (int)f->class, "peer",
-					victim_names[f->peer], "peer_class", (int)f->peer_class,
-					"way", direction_names[f->direction], "moment",
-					trigger_names[f->trigger], "span", span_names[f->span],
-					"wait_ns", (json_int_t)f->wait_ns, "for_ns",
-					(json_int_t)f->for_ns, "port", (int)f->port));
+			list,
+			json_pack("{s:s,s:s,s:i,s:s,s:i,s:s,s:s,s:s,s:I,s:I,s:i,s:i}", "action",
+				  trial_action_names[f->action], "who", victim_names[f->target],
+				  "class", (int)f->class, "peer", victim_names[f->peer],
+				  "peer_class", (int)f->peer_class, "way",
+				  direction_names[f->direction], "moment",
+				  trigger_names[f->trigger], "span", span_names[f->span], "wait_ns",
+				  (json_int_t)f->wait_ns, "for_ns", (json_int_t)f->for_ns, "port",
+				  (int)PORT_NUMBER(f->port), "proto", (int)PORT_PROTO(f->port)));
 	}
 	return json_pack("{s:o,s:I}", "faults", list, "tail_ns", (json_int_t)t->tail_ns);
 }
@@ -448,7 +460,8 @@ int trial__from_json(const json_t *j, struct trial *ret)
 		f->span = (enum trial_span)parse_enum(x, "span", span_names, &r);
 		f->class = (unsigned int)json__integer(x, "class", 0);
 		f->peer_class = (unsigned int)json__integer(x, "peer_class", 0);
-		f->port = (uint16_t)json__integer(x, "port", 0);
+		f->port = PORT_OF((uint16_t)json__integer(x, "port", 0),
+				  (uint8_t)json__integer(x, "proto", 0));
 		f->wait_ns = json__integer(x, "wait_ns", 0);
 		f->for_ns = json__integer(x, "for_ns", 0);
 		if (f->wait_ns < 0 || f->for_ns <= 0)

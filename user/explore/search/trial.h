@@ -65,7 +65,7 @@ struct trial_fault {
 	enum victim target, peer;
 	unsigned int class, peer_class; /* for VICTIM_NODE */
 	enum trial_direction direction;
-	unsigned int port; /* a partition affects only this one; 0: all */
+	unsigned int port; /* a partition affects only this PORT_OF(); 0: all */
 	enum trial_trigger trigger;
 	enum trial_span span;
 	int64_t wait_ns; /* after the trigger */
