@@ -292,6 +292,41 @@ static void a_longer_partition_hides_no_heal(void **state)
 	assert_number(s, "recovery.time_s", 6);
 }
 
+/* The server responds at once or at its next tick, and in no second before the fault as late as after. */
+static void a_short_baseline_is_only_a_sample(void **state)
+{
+	_cleanup_json_ json_t *s = NULL;
+	struct ev_record e;
+
+	(void)state;
+	ev__run(&e, (struct ev_run){.resources = ""});
+	ev__armed(&e, "cut", 3000);
+	ev__cleared(&e, "cut", 6000, 5);
+	for (int i = 0, ms = 0; ms < 15000; i++, ms += 200) {
+		const bool waits = ms < 3000 ? ms > 1200 && ms < 2000 : ms / 1000 % 3 < 2;
+
+		ev__add(&e, "n2", i, ms, waits ? ms / 1000 * 1000 + 1000 : ms + 2, "ok");
+	}
+	s = ev__until(&e, 15000, "final");
+	assert_number(s, "recovery.time_s", 0);
+}
+
+/* There is a request every 2.5 s. The third after the heal takes 300 ms. */
+static void one_slow_response_of_few_is_no_relapse(void **state)
+{
+	_cleanup_json_ json_t *s = NULL;
+	struct ev_record e;
+
+	(void)state;
+	ev__run(&e, (struct ev_run){.resources = ""});
+	ev__armed(&e, "cut", 10100);
+	ev__cleared(&e, "cut", 11000, 5);
+	for (int i = 0, ms = 0; ms < 22000; i++, ms += 2500)
+		ev__add(&e, "n2", i, ms, ms + (ms == 17500 ? 300 : 2), "ok");
+	s = ev__until(&e, 22000, "final");
+	assert_true(json_number_value(at(s, "recovery.time_s")) <= 1.5);
+}
+
 /* The service is back 6 s after the first heal, but a second fault begins after 2 s. */
 static void the_next_fault_makes_recovery_a_lower_bound(void **state)
 {
@@ -498,6 +533,8 @@ int main(void)
 		cmocka_unit_test(a_later_fault_excuses_only_the_last_writes),
 		cmocka_unit_test(names_the_fault_that_ended_the_service),
 		cmocka_unit_test(a_latency_tail_hides_no_outage),
+		cmocka_unit_test(one_slow_response_of_few_is_no_relapse),
+		cmocka_unit_test(a_short_baseline_is_only_a_sample),
 		cmocka_unit_test(the_next_fault_makes_recovery_a_lower_bound),
 		cmocka_unit_test(the_drain_is_no_recovery),
 		cmocka_unit_test(the_wait_for_another_workload_is_no_outage),

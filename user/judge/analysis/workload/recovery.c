@@ -11,7 +11,8 @@
  * 10 s the recovery is final: what begins later is no longer an effect of the fault.
  *
  * Any busy host pauses now and then. So a service that has recovered, and has served every request
- * since, may exceed the limit by the requests of 1 s, for at most 2 s.
+ * since, may exceed the limit by the requests of 1 s, for at most 2 s. An open loop may always
+ * exceed it by one request.
  *
  * If the run ends first, the recovery time is "never", or a lower bound if that is too soon to tell.
  * If the next fault begins first, the time until then is a lower bound, provided that the service
@@ -69,6 +70,10 @@
 #define P_VALUE_DOWN 0.01
 #define PROOF_MAX 30 /* this many successes always suffice */
 
+/* A response may take this many times as long as the slowest of a short baseline. */
+#define SLOWEST_FACTOR 2
+#define SHORT_BASELINE 100 /* responses */
+
 #define BIN_NS (10 * NS_PER_MS)
 #define BINS_MAX 1000000 /* of all series together */
 
@@ -86,6 +91,7 @@ struct latency_tail {
 	int64_t from_ns; /* a response that takes longer is slow; 0: there is no baseline */
 	double rate;	 /* tokens for each response */
 	double used, depth;
+	bool short_baseline;
 };
 
 struct goodput_series {
@@ -147,11 +153,21 @@ static void spread(const struct goodput_bins *b, struct goodput_series *s, struc
 	}
 }
 
-/* Returns whether the response @o is within what @tail admits. */
-static bool tail__admit(struct latency_tail *tail, const struct history_op *o)
+/*
+ * Returns the response time of the success @o. Reads and writes share the clients, so it omits a wait
+ * for a free one that is no longer than the usual time of the other kind.
+ */
+static int64_t own_time(const struct outcomes *x, const struct history_op *o)
+{
+	return o->return_ns - o->scheduled_ns -
+	       CLAMP(o->invoke_ns - o->scheduled_ns, 0, x->series[request__series(o) ^ 1].usual_ns);
+}
+
+/* Returns whether a response that took @ns is within what @tail admits. */
+static bool tail__admit(struct latency_tail *tail, int64_t ns)
 {
 	tail->used = fmax(0, tail->used - tail->rate);
-	if (!tail->from_ns || o->return_ns - o->scheduled_ns <= tail->from_ns)
+	if (!tail->from_ns || ns <= tail->from_ns)
 		return true;
 	if (tail->used + 1 > tail->depth)
 		return false;
@@ -185,18 +201,29 @@ static struct latency_tail tail__measure(const struct history *h, const struct o
 	struct history_op o;
 
 	for (size_t at = 0; next_in_baseline(h, x, i, &at, &o);)
-		hist__add(times, o.return_ns - o.scheduled_ns);
+		hist__add(times, own_time(x, &o));
 	if (!times->n)
 		return tail;
 	tail.from_ns = 2 * hist__quantile(times, 0.5) + IN_FLIGHT_MARGIN_NS;
 	for (size_t at = 0; next_in_baseline(h, x, i, &at, &o);)
-		slow += o.return_ns - o.scheduled_ns > tail.from_ns;
-	tail.rate = 2 * slow / (double)times->n;
+		slow += own_time(x, &o) > tail.from_ns;
+	tail.rate = slow / (double)times->n;
 	for (size_t at = 0; next_in_baseline(h, x, i, &at, &o);) {
-		tail__admit(&tail, &o);
+		tail__admit(&tail, own_time(x, &o));
 		needed = fmax(needed, tail.used);
 	}
-	return (struct latency_tail){tail.from_ns, tail.rate, .depth = 2 * needed};
+	return (struct latency_tail){tail.from_ns, 2 * tail.rate, .depth = 2 * needed,
+				     .short_baseline = times->n < SHORT_BASELINE};
+}
+
+/* The response @o has succeeded. This uses a token of @tail if it is slow. */
+static bool is_late(struct latency_tail *tail, const struct outcomes *x, const struct history_op *o)
+{
+	const int64_t usual_ns = outcomes__usual_time(x, o) - IN_FLIGHT_MARGIN_NS;
+	const int64_t limit_ns =
+		usual_ns * (tail->short_baseline ? SLOWEST_FACTOR : 1) + IN_FLIGHT_MARGIN_NS;
+
+	return own_time(x, o) > limit_ns || !tail__admit(tail, own_time(x, o));
 }
 
 /*
@@ -211,8 +238,7 @@ static void add_request(struct goodput_bins *b, const struct timing *t, const st
 	struct goodput_series *s = &b->v[request__series(o)];
 	const double weight = served ? outcomes__weight(x, o) : fmax(1, outcomes__weight(x, o));
 	const int64_t last_ns = (s->load_end_ns < t->end_ns ? s->load_end_ns : t->end_ns) - 1;
-	const bool late =
-		!is_test && (outcomes__is_late(x, o) || (served && !tail__admit(&s->tail, o)));
+	const bool late = !is_test && (served ? is_late(&s->tail, x, o) : outcomes__is_late(x, o));
 
 	s->all++;
 	s->max_in_flight_ns = outcomes__max_in_flight(x, o);
@@ -327,7 +353,7 @@ static struct cusum cusum__init(const struct goodput_series *s, bool closed, str
 
 	c.need = ratio * (closed || is_saturated(s) ? RECOVERED_CLOSED : RECOVERED);
 	c.limit = fmax(LIMIT_REQUESTS + LIMIT_PER_ERROR_RATE * (1 - ratio), LIMIT_S * per_s);
-	c.pause = PAUSE_S * per_s;
+	c.pause = fmax(closed ? 0 : 1, PAUSE_S * per_s);
 	c.deficit = c.limit;
 	return c;
 }
@@ -342,7 +368,7 @@ static void cusum__add(struct cusum *c, const struct goodput_bin *b, int64_t at)
 	c->failed |= b->failed;
 	c->healthy &= !b->failed;
 	c->doubtful |= b->doubtful && !c->healthy;
-	if (c->deficit + change <= c->limit)
+	if (fmin(c->deficit, c->deficit + change) <= c->limit)
 		c->within_ns = at;
 	if (c->deficit + change <= c->limit ||
 	    (c->healthy && c->deficit + change <= c->limit + c->pause &&
@@ -470,9 +496,7 @@ static struct recovery_time after_heal(const struct goodput_bins *b, const struc
 #define SIGNIFICANT 3
 /* With f degrees of freedom, Student's t needs about 1 + STUDENT / f times as many. */
 #define STUDENT 3
-/* A response may take this many times as long as the slowest of a short baseline. */
-#define SLOWEST_FACTOR 2
-/* One that takes this many times as long is significant, however few there are. */
+/* A response that takes this many times as long is significant, however few there are. */
 #define STUCK_FACTOR 10
 
 /* Of the weights of requests (outcomes__weight()). */
