@@ -27,7 +27,7 @@ static const struct trial_servers servers = {.v = nodes,
 					     .n_members = 3,
 					     .resource = (char *)"r",
 					     .has_other_nodes = true,
-					     .member_ports = {(uint16_t[]){9092, 9093}, 2}};
+					     .member_ports = {(unsigned int[]){9092, 9093}, 2}};
 
 /* Adds the violations of a run of @t to @r. */
 typedef void system_fn(const struct trial *t, struct trial_result *r);

@@ -299,6 +299,29 @@ static void test_members_by_other_names(void **state)
 	assert_int_equal(servers.n_members, 2);
 }
 
+static void test_nodes_that_are_singled_out(void **state)
+{
+	static const char source[] =
+		"apiVersion: netchaos.dev/v1alpha1\nkind: Experiment\nmetadata: {name: x}\n"
+		"spec:\n  duration: 3s\n"
+		"  lab: {nodes: {n1: &n {run: db}, n2: *n, n3: *n, n10: *n, n5: *n, app: {}}}\n"
+		"  observe:\n    workloads:\n"
+		"    - {name: a, system: redis, check: set, endpoints: [app], target: n3}\n"
+		"    - {name: b, system: http, url: 'http://n10/', endpoints: [app]}\n"
+		"  expect: ['requests.endpoints[n5].failed == 0']\n";
+	static const unsigned int classes[] = {0, 0, 1, 2, 3};
+	_cleanup_(cleanup_experiment) struct experiment *e = NULL;
+	_cleanup_(servers__reset) struct trial_servers servers = {0};
+	struct error err = {0};
+
+	(void)state;
+	if (experiment__parse("x.yaml", source, strlen(source), 1, &e, &err))
+		fail_msg("%s", err.msg);
+	servers__find(e, NULL, &servers);
+	for (size_t i = 0; i < ARRAY_SIZE(classes); i++)
+		assert_int_equal(servers.v[i].class, classes[i]);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -309,6 +332,7 @@ int main(void)
 		cmocka_unit_test_setup_teardown(test_no_recovery_beside_a_loss, set_up, tear_down),
 		cmocka_unit_test(test_times_of_the_file),
 		cmocka_unit_test(test_servers),
+		cmocka_unit_test(test_nodes_that_are_singled_out),
 		cmocka_unit_test(test_members_by_other_names),
 	};
 

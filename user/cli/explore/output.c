@@ -137,7 +137,8 @@ static void print_search(const struct search_result *r, const char *dir)
 	printf("\n%s in %s",
 	       n			      ? as_plural((int64_t)n, "finding", "findings").v
 	       : json_array_size(unconfirmed) ? "Nothing confirmed"
-					      : "Nothing found",
+	       : r->outcome == SEARCH_CONTROL_FAILED ? "No finding that needs a fault"
+						     : "Nothing found",
 	       as_plural((int64_t)r->n_trials, "trial", "trials").v);
 	if (r->n_inconclusive)
 		printf(", %zu of them inconclusive", r->n_inconclusive);

@@ -6,6 +6,7 @@
 #include "lib/cleanup.h"
 #include "lib/json.h"
 
+#include <ctype.h>
 #include <netinet/in.h>
 #include <string.h>
 
@@ -64,11 +65,11 @@ static bool had_leader(const json_t *control, const char *resource)
 	return false;
 }
 
-/* A probe may name a node by another endpoint that selects it. */
-static bool is_member(const struct experiment *e, const struct probe_spec *probe, const char *node)
+/* True if one of the @n @endpoints selects @node. It need not have the name of the node. */
+static bool selects(const struct experiment *e, char *const *endpoints, size_t n, const char *node)
 {
-	for (size_t i = 0; probe && i < probe->n_endpoints; i++) {
-		const struct endpoint *x = experiment__endpoint(e, probe->endpoints[i]);
+	for (size_t i = 0; i < n && endpoints[i]; i++) {
+		const struct endpoint *x = experiment__endpoint(e, endpoints[i]);
 
 		for (size_t k = 0; x && k < x->n_selectors; k++)
 			if (x->selectors[k].kind == SELECTOR_NODE &&
@@ -76,6 +77,43 @@ static bool is_member(const struct experiment *e, const struct probe_spec *probe
 				return true;
 	}
 	return false;
+}
+
+static bool is_member(const struct experiment *e, const struct probe_spec *probe, const char *node)
+{
+	return probe && selects(e, probe->endpoints, probe->n_endpoints, node);
+}
+
+static bool is_name_char(char c)
+{
+	return isalnum((unsigned char)c) || c == '-' || c == '_';
+}
+
+static bool mentions(const char *text, const char *node)
+{
+	for (const char *p = text; p && (p = strstr(p, node)); p++)
+		if ((p == text || !is_name_char(p[-1])) && !is_name_char(p[strlen(node)]))
+			return true;
+	return false;
+}
+
+/* True if no workload and no expectation tells the nodes @a and @b apart. */
+static bool are_used_alike(const struct experiment *e, const char *a, const char *b)
+{
+	bool same = true;
+
+	for (const struct workload *w = e->workloads; w < e->workloads + e->n_workloads; w++) {
+		char *const servers[] = {w->target, w->read_from, w->resource};
+
+		for (size_t i = 0; i < ARRAY_SIZE(servers); i++)
+			same &= selects(e, servers + i, 1, a) == selects(e, servers + i, 1, b);
+		same &= selects(e, w->endpoints, w->n_endpoints, a) ==
+			selects(e, w->endpoints, w->n_endpoints, b);
+		same &= mentions(w->http.url, a) == mentions(w->http.url, b);
+	}
+	for (size_t i = 0; i < e->n_expect; i++)
+		same &= mentions(e->expect[i].text, a) == mentions(e->expect[i].text, b);
+	return same;
 }
 
 static size_t count_members(const struct experiment *e, const struct probe_spec *probe)
@@ -125,7 +163,8 @@ void servers__find(const struct experiment *e, const json_t *control, struct tri
 		p.has_other_nodes |= probe && !is_member(e, probe, node->name);
 		if (!node->n_run)
 			continue;
-		while (!are_equivalent(&e->nodes[k], node))
+		while (!are_equivalent(&e->nodes[k], node) ||
+		       !are_used_alike(e, e->nodes[k].name, node->name))
 			k++;
 		/* Its role in another resource may differ from that of its equals. */
 		if (probe && !is_member(e, probe, node->name) && has_role(e, node->name))

@@ -120,11 +120,16 @@ static bool is_first_of_class(const struct trial_servers *p, size_t i)
 	return !p->v[i].member;
 }
 
+static bool needs_process(enum trial_action action)
+{
+	return action == TRIAL_PAUSE || action == TRIAL_KILL || action == TRIAL_RESTART ||
+	       action >= TRIAL_DISK;
+}
+
 /* Add @f for each kind of server. */
 static void add_for_each(struct fault_kinds *k, const struct trial_servers *p, struct trial_fault f)
 {
-	const bool process = f.action == TRIAL_PAUSE || f.action == TRIAL_KILL ||
-			     f.action == TRIAL_RESTART || f.action >= TRIAL_DISK;
+	const bool process = needs_process(f.action);
 
 	if (p->resource) {
 		f.target = VICTIM_LEADER;
@@ -395,6 +400,15 @@ static bool was_novel(const struct strategy *s, size_t i)
 	return true;
 }
 
+/* True if @f needs a process, and the server that it targets is dead during @previous. */
+static bool finds_no_process(const struct trial_fault *f, const struct trial_fault *previous)
+{
+	return needs_process(f->action) && previous->action == TRIAL_KILL &&
+	       f->target == previous->target &&
+	       (f->target == VICTIM_MEMBERS ||
+		(f->target == VICTIM_NODE && f->class == previous->class));
+}
+
 /* Consider trial @i with one more fault, which hits the state that the others left. */
 static void extend(struct trial_choice *c, size_t i, const struct fault_kinds *kinds)
 {
@@ -422,6 +436,8 @@ static void extend(struct trial_choice *c, size_t i, const struct fault_kinds *k
 		 */
 		for (enum trial_trigger m = TRIGGER_LEADER; m < TRIGGERS; m++) {
 			if (m == TRIGGER_LEADER && (!before->result.changes || t.n > 2))
+				continue;
+			if (m == TRIGGER_FAULT_START && finds_no_process(f, f - 1))
 				continue;
 			f->trigger = m;
 			f->wait_ns = m == TRIGGER_LEADER      ? 0
