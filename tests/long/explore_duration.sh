@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 900
 #
-# The length of a trial of `chaos explore` follows the system: it ends early only in a class that has passed, and it is
+# The length of a trial of `chaos explore` follows the system: it ends early only after its faults have passed, and it is
 # extended if the system has not recovered. Servers that were killed are used again once they are back.
 . "$(dirname "$0")/../lib/tap.sh"
 need_root
@@ -41,7 +41,7 @@ spec:
 YAML
 explore steady --faults reset --trials 3
 is "a reset loses nothing" 0 $? || diag "$(cat "$tmp/output")"
-is "the first trial of a class runs to its end" false "$(trials steady '.[0].ended_early')"
+is "the first trial of a fault runs to its end" false "$(trials steady '.[0].ended_early')"
 is "a later one ends early, also in a lab that is reused" true "$(trials steady 'any(.ended_early and .reused)')" ||
 	diag "$(trials steady 'map({words, reused, ended_early})')"
 like "the result says so" 'trials? ended early' "$(cat "$tmp/output")"

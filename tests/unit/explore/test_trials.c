@@ -22,7 +22,7 @@ static struct {
 	struct explore_options options;
 	struct trials trials;
 	struct pool pool;
-	size_t id;
+	size_t id, previous_id;
 	unsigned int lab_runs;
 	const char
 		*verdicts; /* of the next runs: `p`ass, `f`ail, `u`nknown, `d`own, or also `l`ost */
@@ -33,6 +33,7 @@ static int start_shared(struct pool *p, const char *dir, const char *yaml, size_
 			struct error *err)
 {
 	(void)p, (void)dir, (void)yaml, (void)err;
+	x.previous_id = x.id;
 	x.id = id;
 	x.lab_runs = fresh ? 1 : x.lab_runs + 1;
 	x.labs[strlen(x.labs)] = x.lab_runs > 1 ? 'r' : 'n';
@@ -60,6 +61,7 @@ static int finish(struct pool *p, int64_t timeout_ns, int wake_fd, struct pool_r
 	assert_true(verdict);
 	*ret = (struct pool_result){.id = x.id,
 				    .lab_runs = x.lab_runs,
+				    .previous_id = x.previous_id,
 				    .summary =
 					    json_pack("{s:s,s:s}", "status", "complete", "verdict",
 						      verdict == 'p'   ? "pass"
@@ -179,6 +181,36 @@ static void test_inconclusive_runs(void **state)
 	/* The second one in a row ends the reuse. */
 	assert_string_equal(run(TRIAL_PAUSE, 4, ORIGIN_SEARCH, "up"), "rn");
 	assert_string_equal(run(TRIAL_PAUSE, 5, ORIGIN_SEARCH, "p"), "n");
+}
+
+static void test_late_effect_of_the_previous_trial(void **state)
+{
+	struct error err = {0};
+
+	(void)state;
+	run(TRIAL_PAUSE, 9, ORIGIN_SEARCH, "p");
+	assert_string_equal(run(TRIAL_DELAY, 4, ORIGIN_SEARCH, "f"), "r");
+	trials__suspect_previous(&x.trials, 2);
+	assert_int_equal(trials__next_suspect(&x.trials), 1);
+	x.verdicts = "p";
+	assert_int_equal(trials__repeat_suspect(&x.trials, 1, &err), 0);
+	assert_int_equal(trials__wait(&x.trials, &err), 0);
+	assert_string_equal(x.labs, "rn");
+	assert_int_equal(x.trials.log.v[1].duration_ns, 13 * NS_PER_S);
+	/* Once is enough. */
+	trials__suspect_previous(&x.trials, 2);
+	assert_int_equal(trials__next_suspect(&x.trials), 0);
+}
+
+static void test_early_end_needs_the_same_fault(void **state)
+{
+	(void)state;
+	run(TRIAL_PAUSE, 9, ORIGIN_SEARCH, "p");
+	run(TRIAL_PAUSE, 2, ORIGIN_SEARCH, "p");
+	assert_true(x.trials.log.v[2].may_end_early);
+	x.trials.log.v[1].trial.v[0].target = VICTIM_FOLLOWER;
+	run(TRIAL_PAUSE, 3, ORIGIN_SEARCH, "p");
+	assert_false(x.trials.log.v[3].may_end_early);
 }
 
 static void test_time_to_recover(void **state)
@@ -328,6 +360,10 @@ int main(void)
 		cmocka_unit_test_setup_teardown(test_only_first_runs_reuse, set_up, tear_down),
 		cmocka_unit_test_setup_teardown(test_labs_that_are_not_kept, set_up, tear_down),
 		cmocka_unit_test_setup_teardown(test_inconclusive_runs, set_up, tear_down),
+		cmocka_unit_test_setup_teardown(test_late_effect_of_the_previous_trial, set_up,
+						tear_down),
+		cmocka_unit_test_setup_teardown(test_early_end_needs_the_same_fault, set_up,
+						tear_down),
 		cmocka_unit_test_setup_teardown(test_time_to_recover, set_up, tear_down),
 		cmocka_unit_test_setup_teardown(test_no_recovery_beside_a_loss, set_up, tear_down),
 		cmocka_unit_test(test_times_of_the_file),

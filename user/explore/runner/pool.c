@@ -26,6 +26,7 @@ struct local_run {
 	int sock;  /* standard input of a process that reuses its lab, or -1 */
 	unsigned int lab_runs;
 	size_t id; /* of the current or the last run */
+	size_t previous_id;
 	char *dir; /* NULL: the run has ended, and the process waits for the next */
 };
 
@@ -141,6 +142,7 @@ static bool reuse_lab(struct local_pool *local, const char *dir, size_t id)
 			reap(j);
 			continue;
 		}
+		j->previous_id = j->id;
 		j->id = id;
 		j->dir = xstrdup(dir);
 		j->lab_runs++;
@@ -229,6 +231,7 @@ static void finish(struct local_run *j, int status, struct pool_result *ret)
 	*ret = (struct pool_result){.id = j->id,
 				    .status = status,
 				    .lab_runs = j->lab_runs,
+				    .previous_id = j->previous_id,
 				    .summary = json_load_file(summary, 0, NULL)};
 	if (ret->summary) {
 		/* The run directory has the experiment and the messages. */

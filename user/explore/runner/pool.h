@@ -27,6 +27,7 @@ struct pool_result {
 	json_t *summary;       /* summary.json, freed by the caller; NULL: none was written */
 	char message[1024];    /* the last line of its output, if it failed */
 	unsigned int lab_runs; /* runs in its lab, including this one; 0 if that is not shared */
+	size_t previous_id;    /* of the run before it in that lab, if there was one */
 };
 
 /*

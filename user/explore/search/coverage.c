@@ -6,14 +6,6 @@
 
 #include <string.h>
 
-static bool is_kind(const struct trial_fault *f, const struct trial_fault *kind)
-{
-	return f->action == kind->action && f->target == kind->target && f->peer == kind->peer &&
-	       f->direction == kind->direction && f->port == kind->port &&
-	       (f->target != VICTIM_NODE || f->class == kind->class) &&
-	       (f->peer != VICTIM_NODE || f->peer_class == kind->peer_class);
-}
-
 static json_t *write_faults(const struct trial *t, const struct trial_fault *kinds, size_t n)
 {
 	static const char *const triggers[] = {[TRIGGER_START] = "alone",
@@ -26,7 +18,7 @@ static json_t *write_faults(const struct trial *t, const struct trial_fault *kin
 		const struct trial_fault *f = &t->v[i];
 		size_t k = 0;
 
-		while (k < n && !is_kind(f, &kinds[k]))
+		while (k < n && !trial_fault__is_kind(f, &kinds[k]))
 			k++;
 		json_array_append_new(list, json_pack("{s:I,s:s,s:f,s:f}", "kind", (json_int_t)k,
 						      "moment", triggers[f->trigger], "for_s",
@@ -102,7 +94,7 @@ static size_t count_untried(const struct strategy *s, const struct trial_fault *
 			tried |= s->v[i].trial.n == 1 && s->v[i].result.verdict != RESULT_RUNNING &&
 				 s->v[i].result.verdict != RESULT_INVALID &&
 				 s->v[i].origin != ORIGIN_CORPUS &&
-				 is_kind(&s->v[i].trial.v[0], &kinds[k]);
+				 trial_fault__is_kind(&s->v[i].trial.v[0], &kinds[k]);
 		untried += !tried;
 	}
 	return untried;

@@ -256,7 +256,8 @@ static bool advance(const struct strategy *s, const struct search_findings *all,
 static void add(const struct strategy *s, const struct trial_tally *host,
 		const struct trial_entry *x, const struct violation *v, struct search_findings *all)
 {
-	struct search_finding f = {.violation = *v, .trial = x->trial};
+	struct search_finding f = {
+		.violation = *v, .trial = x->trial, .from_corpus = x->origin == ORIGIN_CORPUS};
 
 	if (v->availability && host->ended < HOST_CHECK_RUNS)
 		request_run(&f, &(struct trial){.tail_ns = trial__duration(&x->trial, 0)},
@@ -358,7 +359,8 @@ static const struct search_finding *most_urgent(const struct search_findings *al
 		if (!f->wants_run)
 			continue;
 		rank = ranks[f->stage][is_new(all, i)];
-		if (out_of_time && rank)
+		/* A regression must not count as seen only once for lack of time. */
+		if (out_of_time && rank && !(f->from_corpus && f->stage == STAGE_CONFIRM))
 			continue;
 		rank = 2 * rank + f->violation.availability;
 		if (!best || rank < best_rank) {

@@ -34,6 +34,7 @@ struct search_finding {
 	struct trial trial; /* the smallest one that is known to show it */
 	struct trial
 		passes; /* the same with a shorter fault, which passes; .n == 0: none is known */
+	bool from_corpus;
 	bool wants_run; /* @next should start now */
 	struct trial next;
 };

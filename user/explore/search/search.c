@@ -85,9 +85,12 @@ static void update(struct trials *t, struct search_policy *policy, struct search
 	 */
 	for (size_t i = 0; i < found->n; i++) {
 		const struct search_finding *f = &found->v[i];
+		const size_t id = findings__count(&s, &f->trial, &f->violation).last_failed;
 
-		t->fresh |= f->stage == STAGE_FLAKY &&
-			    s.v[findings__count(&s, &f->trial, &f->violation).last_failed].reused;
+		if (f->stage != STAGE_FLAKY || !s.v[id].reused)
+			continue;
+		t->fresh = true;
+		trials__suspect_previous(t, id);
 	}
 }
 
@@ -103,7 +106,9 @@ static int search(struct trials *t, struct search_findings *found, struct error 
 		struct trial_entry next;
 
 		update(t, &policy, found);
-		if (pool__has_slot(t->pool) && findings__next(&s, &policy, found, &next))
+		if (pool__has_slot(t->pool) && trials__next_suspect(t))
+			r = trials__repeat_suspect(t, trials__next_suspect(t), err);
+		else if (pool__has_slot(t->pool) && findings__next(&s, &policy, found, &next))
 			r = trials__start(t, &next.trial, next.origin, err);
 		else
 			r = trials__wait(t, err);
@@ -309,6 +314,27 @@ static void describe_failed_control(const struct trials *t, json_t *list)
 					   trial_log__dir(&t->log.v[id], id, dir, sizeof(dir))));
 }
 
+/* Add each loss of the values of earlier trials to @list, unless one of those has reproduced it. */
+static void add_lost_old_values(const struct trials *t, json_t *list)
+{
+	for (size_t id = 0; id < t->log.n; id++) {
+		const struct trial_entry *x = &t->log.v[id];
+		_cleanup_free_ char *description = NULL;
+		char dir[TRIAL_PATH_SIZE];
+
+		if (!x->lost_old_values || x->result.verdict == RESULT_FAIL ||
+		    t->log.v[x->previous].result.verdict == RESULT_FAIL)
+			continue;
+		description = trials__describe(t, &x->trial);
+		trial_log__dir(&(struct trial_entry){.attempts = 1}, id, dir, sizeof(dir));
+		json_array_append_new(list,
+				      json_pack("{s:s,s:b,s:{s:s,s:s,s:i,s:i}}", "broke",
+						"values that earlier trials wrote have disappeared",
+						"reused", true, "breaks", "words", description,
+						"dir", dir, "n", 1, "runs", (int)x->attempts));
+	}
+}
+
 /* Write the minimal files and explore.html. @ret is search_result.report. */
 static int write_result(const struct trials *t, const struct search_findings *found, bool to_corpus,
 			json_t **ret, struct error *err)
@@ -329,6 +355,7 @@ static int write_result(const struct trials *t, const struct search_findings *fo
 			if (r)
 				return r;
 		}
+	add_lost_old_values(t, json_object_get(report, "unconfirmed"));
 	n = json_array_size(json_object_get(report, "found"));
 	if (n)
 		remove_old_minimals(t, n);

@@ -26,7 +26,11 @@ struct trial_entry {
 	struct trial_result result;
 	unsigned int attempts; /* number of runs; more than 1 if host load invalidated some */
 	enum trial_origin origin;
-	bool reused;			 /* the last attempt ran in the lab of an earlier trial */
+	bool reused;	      /* the last attempt ran in the lab of an earlier trial */
+	size_t previous;      /* the trial before its first attempt in that lab, or 0 */
+	bool lost_old_values; /* that attempt has missed values of earlier trials */
+	/* It has passed, but something failed later in its lab. So it runs again, for longer. */
+	enum { SUSPECT_NO, SUSPECT_PENDING, SUSPECT_REPEATED } suspect;
 	bool may_end_early, ended_early; /* because the system was steady again */
 	int64_t duration_ns;		 /* that the last attempt was given */
 	int64_t warmup_ns, min_tail_ns;	 /* see struct trials */

@@ -61,6 +61,14 @@ const char *trial_class__name(enum trial_class c)
 	return names[c] ?: trial_action_names[c - CLASS_ACTION];
 }
 
+bool trial_fault__is_kind(const struct trial_fault *f, const struct trial_fault *kind)
+{
+	return f->action == kind->action && f->target == kind->target && f->peer == kind->peer &&
+	       f->direction == kind->direction && f->port == kind->port &&
+	       (f->target != VICTIM_NODE || f->class == kind->class) &&
+	       (f->peer != VICTIM_NODE || f->peer_class == kind->peer_class);
+}
+
 /* ---- timing ---- */
 
 static int64_t start_of(const struct trial *t, size_t i, int64_t elect_ns)

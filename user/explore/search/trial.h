@@ -93,6 +93,8 @@ enum trial_class {
 /* @t must have a fault. */
 enum trial_class trial__class(const struct trial *t);
 const char *trial_class__name(enum trial_class c);
+/* Returns whether @f and @kind differ only in their times and triggers. */
+bool trial_fault__is_kind(const struct trial_fault *f, const struct trial_fault *kind);
 
 /* Return the duration of the run. @elect_ns is an upper bound for the election time. */
 int64_t trial__duration(const struct trial *t, int64_t elect_ns);

@@ -23,6 +23,7 @@ static void read_trial(struct trial_log *r, const json_t *line)
 	trial_result__from_json(json_object_get(line, "seen"), &t.result);
 	t.attempts = (unsigned int)json__integer(line, "attempts", 1);
 	t.reused = json_is_true(json_object_get(line, "reused"));
+	t.lost_old_values = json_is_true(json_object_get(line, "lost_old_values"));
 	t.ended_early = json_is_true(json_object_get(line, "ended_early"));
 	t.warmup_ns = json__integer(line, "warmup_ns", 0);
 	t.min_tail_ns = json__integer(line, "min_tail_ns", 0);
@@ -80,12 +81,13 @@ int trial_log__complete(struct trial_log *r, size_t id, const struct trial_resul
 	struct trial_entry *t = &r->v[id];
 	char dir[TRIAL_PATH_SIZE];
 	json_auto_t *line = json_pack(
-		"{s:I,s:s,s:i,s:s,s:o,s:o,s:s,s:I,s:b,s:b,s:I,s:I}", "id", (json_int_t)id, "dir",
-		trial_log__dir(t, id, dir, sizeof(dir)), "attempts", (int)t->attempts, "words",
-		description, "trial", trial__to_json(&t->trial), "seen",
+		"{s:I,s:s,s:i,s:s,s:o,s:o,s:s,s:I,s:b,s:b,s:b,s:I,s:I}", "id", (json_int_t)id,
+		"dir", trial_log__dir(t, id, dir, sizeof(dir)), "attempts", (int)t->attempts,
+		"words", description, "trial", trial__to_json(&t->trial), "seen",
 		trial_result__to_json(result), "origin", origin_names[t->origin], "wall_ns",
-		(json_int_t)t->wall_ns, "reused", t->reused, "ended_early", t->ended_early,
-		"warmup_ns", (json_int_t)t->warmup_ns, "min_tail_ns", (json_int_t)t->min_tail_ns);
+		(json_int_t)t->wall_ns, "reused", t->reused, "lost_old_values", t->lost_old_values,
+		"ended_early", t->ended_early, "warmup_ns", (json_int_t)t->warmup_ns, "min_tail_ns",
+		(json_int_t)t->min_tail_ns);
 
 	t->result = *result;
 	return trials_file__append(r->fd, line);

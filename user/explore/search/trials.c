@@ -7,6 +7,7 @@
 #include "lib/clock.h"
 #include "lib/algo/hash.h"
 #include "lib/json.h"
+#include "record/events.h"
 #include "record/reader/history.h"
 #include "run/run.h"
 
@@ -259,6 +260,27 @@ static bool leaves_lab_reusable(const struct trials *t, size_t id,
 	       !result->server_exited && !result->allowed_violation && servers_are_back(t, id);
 }
 
+static bool has_lost_old_values(const struct trials *t, size_t id)
+{
+	_cleanup_(cleanup_history) struct history *h = load_record(t, id);
+
+	for (size_t i = 0; h && i < h->n_finals; i++)
+		if (!strcmp(h->finals[i].error ?: "", FINAL_OLD_VALUES_GONE))
+			return true;
+	return false;
+}
+
+void trials__suspect_previous(struct trials *t, size_t id)
+{
+	struct trial_entry *x = &t->log.v[t->log.v[id].previous];
+
+	if (!x->trial.n || x->origin != ORIGIN_SEARCH || x->result.verdict != RESULT_PASS ||
+	    x->suspect)
+		return;
+	x->suspect = SUSPECT_PENDING;
+	x->trial.tail_ns += t->log.v[id].duration_ns;
+}
+
 /* Reuse or destroy the lab of a run that has ended. Returns true if the trial needs a fresh one. */
 static bool release_lab(struct trials *t, const struct pool_result *res,
 			const struct trial_result *result)
@@ -268,6 +290,12 @@ static bool release_lab(struct trials *t, const struct pool_result *res,
 		result->verdict == RESULT_UNKNOWN || result->verdict == RESULT_INVALID;
 
 	entry->reused = res->lab_runs > 1;
+	if (entry->reused) {
+		entry->previous = res->previous_id;
+		entry->lost_old_values = inconclusive && has_lost_old_values(t, res->id);
+		if (entry->lost_old_values)
+			trials__suspect_previous(t, res->id);
+	}
 	/*
 	 * Some systems cannot be tested twice, for example because their setup fails the second
 	 * time. A conclusive run shows that this one can, and that earlier ones had other causes.
@@ -280,20 +308,29 @@ static bool release_lab(struct trials *t, const struct pool_result *res,
 	return entry->reused && inconclusive;
 }
 
+static bool has_passed_in_full(const struct trials *t, const struct trial_fault *kind)
+{
+	for (const struct trial_entry *x = t->log.v; x < t->log.v + t->log.n; x++)
+		for (size_t i = 0; i < x->trial.n; i++)
+			if (x->result.verdict == RESULT_PASS && !x->ended_early &&
+			    trial_fault__is_kind(&x->trial.v[i], kind))
+				return true;
+	return false;
+}
+
 /*
- * A system may look steady and fail later. So a trial may end early only if another one of its class
- * has passed, and never if it is repeated, or confirms or shrinks a finding.
+ * A system may look steady and fail later. So a trial may end early only if each of its faults has
+ * passed in a trial of full length, and never if it is repeated, or confirms or shrinks a finding.
  */
 static bool may_end_early(const struct trials *t, const struct trial_entry *entry)
 {
 	if (t->o->fresh || entry->origin != ORIGIN_SEARCH || !entry->trial.n ||
 	    entry->attempts > 1 || needs_own_duration(t->e))
 		return false;
-	for (const struct trial_entry *x = t->log.v; x < t->log.v + t->log.n; x++)
-		if (x->trial.n && x->result.verdict == RESULT_PASS &&
-		    trial__class(&x->trial) == trial__class(&entry->trial))
-			return true;
-	return false;
+	for (size_t i = 0; i < entry->trial.n; i++)
+		if (!has_passed_in_full(t, &entry->trial.v[i]))
+			return false;
+	return true;
 }
 
 static int run(struct trials *t, size_t id, struct error *err)
@@ -331,6 +368,21 @@ int trials__start(struct trials *t, const struct trial *trial, enum trial_origin
 	 */
 	if (trial->n && origin != ORIGIN_FOLLOW_UP)
 		t->log.v[id].trial.tail_ns = MAX(t->log.v[id].trial.tail_ns, t->min_tail_ns);
+	return run(t, id, err);
+}
+
+size_t trials__next_suspect(const struct trials *t)
+{
+	for (size_t id = 0; id < t->log.n; id++)
+		if (t->log.v[id].suspect == SUSPECT_PENDING)
+			return id;
+	return 0;
+}
+
+int trials__repeat_suspect(struct trials *t, size_t id, struct error *err)
+{
+	t->log.v[id].suspect = SUSPECT_REPEATED;
+	t->log.v[id].result = (struct trial_result){.verdict = RESULT_RUNNING};
 	return run(t, id, err);
 }
 

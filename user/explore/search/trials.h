@@ -54,6 +54,16 @@ int trials__start(struct trials *t, const struct trial *trial, enum trial_origin
  */
 int trials__wait(struct trials *t, struct error *err);
 
+/*
+ * What trial @id has shown in a reused lab may be a late effect of the trial before it. So mark that
+ * one for a repetition which is longer by the duration of @id.
+ */
+void trials__suspect_previous(struct trials *t, size_t id);
+/* Return a trial that awaits this repetition, or 0. */
+size_t trials__next_suspect(const struct trials *t);
+/* Start it in a fresh lab; its result replaces the earlier one. The pool must have a free slot. */
+int trials__repeat_suspect(struct trials *t, size_t id, struct error *err);
+
 /* Return the input of strategy.h and findings.h. It is valid until the next trial starts. */
 struct strategy trials__strategy(const struct trials *t);
 

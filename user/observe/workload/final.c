@@ -25,6 +25,7 @@
 #include "lib/compare.h"
 #include "lib/json.h"
 #include "lib/memory.h"
+#include "record/events.h"
 #include "record/fields.h"
 #include "systems/transport/http.h"
 #include "observe/workload/state.h"
@@ -216,7 +217,7 @@ static struct response read_store(struct final_reader *rd)
 	if (rd->attempt && resp.outcome == OUTCOME_OK &&
 	    rd->report->listed - rd->values.n < l->old_values &&
 	    !ledger__missing(l->ledger, &rd->values))
-		response__error(&resp, OUTCOME_FAIL, "values that it had before the run are gone");
+		response__error(&resp, OUTCOME_FAIL, FINAL_OLD_VALUES_GONE);
 	return resp;
 }
 

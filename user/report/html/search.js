@@ -30,7 +30,7 @@
 			f.shrinking && el('li', {}, 'Shrinking has not finished: a smaller fault may break the system too.'),
 			f.reused && el('li', {}, 'That run had the servers and the data of earlier trials.'),
 			f.file && el('li', {}, 'Reproduce it: ', el('code', {}, 'chaos run ' + f.file))),
-		el('pre', {}, f.faults));
+		f.faults && el('pre', {}, f.faults));
 
 	const nothing = (S.unconfirmed || []).length ? 'nothing confirmed' : 'nothing found';
 	document.title = S.name + ': ' + (found ? 'a fault breaks it' : nothing);
