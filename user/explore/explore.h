@@ -63,7 +63,7 @@ struct search_result {
 	char control_dir[64];	     /* its directory, relative to that of the search */
 	/*
 	 * The data of explore.html (search/coverage.h), or NULL. It also has `found`, and `unconfirmed`
-	 * for violations that were seen only once: [{broke, others, file, faults, shrinking, reused, breaks,
+	 * for violations that were seen only once: [{broke, others, file, faults, shrinking, may_be_late, reused, breaks,
 	 * passes}]. The last two are {words, dir, n, runs}: some faults, and how many of their runs
 	 * broke the system or passed. `shrinking` is true if a smaller fault may break it too, and `reused` if the failing run had the lab of an earlier trial.
 	 */

@@ -119,6 +119,8 @@ static void print_findings(const char *label, const json_t *list, const char *di
 			printf("  It also violates: %s\n", json__text(f, "others", ""));
 		if (json_is_true(json_object_get(f, "shrinking")))
 			printf("  Shrinking has not finished: a smaller fault may break the system too\n");
+		if (json_is_true(json_object_get(f, "may_be_late")))
+			printf("  The last writes are among the lost ones; if they may only be late, set a longer `settle`\n");
 		if (json_is_true(json_object_get(f, "reused")))
 			printf("  That run had the servers and the data of earlier trials\n");
 		if (json_object_get(f, "file"))

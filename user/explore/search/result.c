@@ -322,6 +322,15 @@ static void read_anomalies(const json_t *summary, struct trial_result *s)
 	s->fingerprint = hash__update(s->fingerprint, parts, sizeof(parts));
 }
 
+static bool has_lost_last_writes(const json_t *summary)
+{
+	const json_t *until = json_array_get(
+		json_object_get(json_object_get(summary, "writes"), "lost_window_s"), 1);
+
+	return json_is_number(until) &&
+	       json_number_value(until) > json__number(summary, "duration_s", 0) - 1;
+}
+
 void trial_result__from_summary(const json_t *summary, int status, bool only_faults,
 				struct trial_result *ret)
 {
@@ -364,6 +373,7 @@ void trial_result__from_summary(const json_t *summary, int status, bool only_fau
 			 (s.verdict == RESULT_PASS && ends_slow(summary)));
 	json_array_foreach(json_object_get(json_object_get(summary, "servers"), "exits"), i, r)
 		s.server_exited |= !json__text(r, "fault", NULL);
+	s.may_be_late = has_lost_last_writes(summary);
 	s.gap_ns = ns_of(availability, "gap_s");
 	s.tail_ns = ns_of(availability, "heal_tail_s");
 	json_array_foreach(json_object_get(split, "resources"), i, r) {
@@ -406,12 +416,13 @@ json_t *trial_result__to_json(const struct trial_result *s)
 		json_array_append_new(violations,
 				      json_pack("{s:s,s:s,s:b}", "expr", v->expr, "found", v->found,
 						"availability", v->availability));
-	return json_pack("{s:s,s:s,s:b,s:i,s:i,s:I,s:I,s:I,s:b,s:I,s:o}", "verdict",
+	return json_pack("{s:s,s:s,s:b,s:i,s:i,s:I,s:I,s:I,s:b,s:b,s:I,s:o}", "verdict",
 			 trial_verdict_names[s->verdict], "broke", s->reason, "service",
 			 s->availability_only, "level", (int)s->level, "changes", (int)s->changes,
 			 "elect_ns", (json_int_t)s->elect_ns, "gap_ns", (json_int_t)s->gap_ns,
 			 "tail_ns", (json_int_t)s->tail_ns, "unsettled", s->unconverged,
-			 "behaviour", (json_int_t)s->fingerprint, "violations", violations);
+			 "may_be_late", s->may_be_late, "behaviour", (json_int_t)s->fingerprint,
+			 "violations", violations);
 }
 
 static void read_violations(const json_t *list, struct trial_result *s)
@@ -443,6 +454,7 @@ void trial_result__from_json(const json_t *j, struct trial_result *ret)
 				     .availability_only =
 					     json_is_true(json_object_get(j, "service")),
 				     .unconverged = json_is_true(json_object_get(j, "unsettled")),
+				     .may_be_late = json_is_true(json_object_get(j, "may_be_late")),
 				     .fingerprint = (uint64_t)json__integer(j, "behaviour", 0)};
 	for (size_t i = 0; trial_verdict_names[i]; i++)
 		if (!strcmp(trial_verdict_names[i], verdict))

@@ -44,6 +44,7 @@ struct trial_result {
 	bool no_baseline;     /* no request succeeded before the first fault */
 	bool unrecovered;     /* the run ended before the system had recovered */
 	bool unconverged;     /* at the end there were two leaders, or none */
+	bool may_be_late;     /* the last writes are among the lost ones */
 	bool server_exited;   /* by itself */
 	bool allowed_violation; /* its data is wrong or it has not recovered, but `allow` lists that */
 	uint64_t fingerprint; /* equal if the system behaved in the same way, apart from timing */

@@ -223,9 +223,9 @@ static json_t *finding_json(const struct trials *t, const struct search_finding 
 		if (strcmp(result->violations[i].expr, f->violation.expr) != 0)
 			text__add(&others, "%s%s", others.n ? "; " : "",
 				  result->violations[i].expr);
-	return json_pack("{s:s,s:s*,s:s*,s:s,s:b,s:b,s:o*,s:o*}", "broke", violation, "others",
+	return json_pack("{s:s,s:s*,s:s*,s:s,s:b,s:b,s:b,s:o*,s:o*}", "broke", violation, "others",
 			 others.v, "file", file, "faults", faults.v, "shrinking",
-			 f->stage == STAGE_SHRINK, "reused",
+			 f->stage == STAGE_SHRINK, "may_be_late", result->may_be_late, "reused",
 			 t->log.v[count(t, f, &f->trial).last_failed].reused, "breaks",
 			 example_json(t, f, true), "passes", example_json(t, f, false));
 }

@@ -28,6 +28,7 @@
 		el('ul', { class: 'findings' }, example(f.breaks, 'breaks it'), example(f.passes, 'passes'),
 			f.others && el('li', {}, 'It also violates: ' + f.others),
 			f.shrinking && el('li', {}, 'Shrinking has not finished: a smaller fault may break the system too.'),
+			f.may_be_late && el('li', {}, 'The last writes are among the lost ones; if they may only be late, set a longer ', el('code', {}, 'settle'), '.'),
 			f.reused && el('li', {}, 'That run had the servers and the data of earlier trials.'),
 			f.file && el('li', {}, 'Reproduce it: ', el('code', {}, 'chaos run ' + f.file))),
 		f.faults && el('pre', {}, f.faults));
