@@ -62,6 +62,17 @@ bool variant__depends_on_duration(const char *text)
 		e->metric->unit == UNIT_PER_S);
 }
 
+bool variant__is_met_by_length(const char *text)
+{
+	_cleanup_(cleanup_expect) struct expect *e = NULL;
+	struct error err = {0};
+
+	return variant__depends_on_duration(text) && !expect__parse(text, &e, &err) &&
+	       e->phase == IN_WHOLE_RUN &&
+	       (e->metric->unit == UNIT_COUNT || e->metric->unit == UNIT_BYTES) &&
+	       (e->op == EXPECT_GE || e->op == EXPECT_GT);
+}
+
 int64_t variant__time_limit(const char *text)
 {
 	_cleanup_(cleanup_expect) struct expect *e = NULL;

@@ -40,6 +40,9 @@ bool variant__can_expect(const char *text, bool has_faults);
  */
 bool variant__depends_on_duration(const char *text);
 
+/* Returns whether @text is a lower limit on such a count, which any run meets that is long enough. */
+bool variant__is_met_by_length(const char *text);
+
 /*
  * Returns the limit of the expectation @text if it is one on a time, such as that of an outage, or
  * else 0.

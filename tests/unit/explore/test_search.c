@@ -221,6 +221,8 @@ static void test_counts_in_phases(void **state)
 	assert_true(variant__can_expect("requests.failed in fault <= 10", true));
 	/* This is the condition of a guard. */
 	assert_true(variant__can_evaluate("requests.failed in fault > 10", true));
+	assert_true(variant__is_met_by_length("writes.acked >= 165"));
+	assert_false(variant__is_met_by_length("requests.failed <= 5"));
 }
 
 static void test_limits(void **state)

@@ -176,13 +176,18 @@ static bool has_servers(const struct experiment *e)
 	return false;
 }
 
-static void warn_of_phases(const struct experiment *e)
+static void warn_of_lengths(const struct experiment *e)
 {
 	for (size_t i = 0; i < e->n_expect; i++)
 		if (variant__can_evaluate(e->expect[i].text, true) &&
 		    !variant__can_expect(e->expect[i].text, true))
 			fprintf(stderr,
 				"chaos: warning: `%s` is ignored: it depends on the length of its phase, which each trial chooses\n",
+				e->expect[i].text);
+		else if (variant__can_expect(e->expect[i].text, true) &&
+			 variant__is_met_by_length(e->expect[i].text))
+			fprintf(stderr,
+				"chaos: warning: a trial that is longer than `duration` may meet `%s` despite an outage; limit `requests.failed` or `availability.gap` instead\n",
 				e->expect[i].text);
 }
 
@@ -208,7 +213,7 @@ int cli__explore_search(const struct experiment *e, const struct explore_options
 		if (!variant__can_evaluate(e->expect[i].text, true))
 			printf("`%s` is ignored: it is about a link, or a fault of the file\n",
 			       e->expect[i].text);
-	warn_of_phases(e);
+	warn_of_lengths(e);
 	if (explore__reuses_labs(e, o) && !cli_quiet)
 		printf("The servers of a trial that passes are used again; --fresh starts new ones each time\n");
 
@@ -436,7 +441,7 @@ int cli__explore_links(const struct experiment *e, const struct explore_options 
 	if (mkdir(runs, 0777) < 0)
 		return cli__error(EXIT_USAGE, "%s: %s%s", runs, strerror(errno),
 				  errno == EEXIST ? "; choose another directory with --out" : "");
-	warn_of_phases(e);
+	warn_of_lengths(e);
 	r = explore__links(e, o, json ? NULL : print_link, &summary, &err);
 	if (summary && json) {
 		cli__print_json(summary);

@@ -292,6 +292,27 @@ static void describe_missed(const struct trials *t, json_t *list)
 			add_missed(list, "probe", p->resource, first_ns, "Remove its `for`");
 }
 
+/* Add a sentence to @list for each limit that trials may have met only by their length. */
+static void describe_diluted(const struct trials *t, json_t *list)
+{
+	size_t n = 0;
+
+	for (const struct trial_entry *x = t->log.v; x < t->log.v + t->log.n; x++) {
+		const struct trial postponed = trials__postpone(t, &x->trial);
+
+		n += x->trial.n && x->result.verdict == RESULT_PASS &&
+		     trials__duration(t, &postponed) > t->e->duration_ns;
+	}
+	for (size_t i = 0; n && i < t->e->n_expect; i++)
+		if (variant__can_expect(t->e->expect[i].text, true) &&
+		    variant__is_met_by_length(t->e->expect[i].text))
+			json_array_append_new(
+				list,
+				json_sprintf(
+					"Not tested: `%s` in %zu of the trials that passed, which were longer than `duration`.",
+					t->e->expect[i].text, n));
+}
+
 /* Return the first run without faults from @first_id on that has failed, or 0. */
 static size_t first_failed_control(const struct trials *t, size_t first_id)
 {
@@ -345,6 +366,7 @@ static int write_result(const struct trials *t, const struct search_findings *fo
 	int r;
 
 	describe_missed(t, json_object_get(report, "classes"));
+	describe_diluted(t, json_object_get(report, "classes"));
 	describe_failed_control(t, json_object_get(report, "classes"));
 	json_object_update_new(report, json_pack("{s:[],s:[]}", "found", "unconfirmed"));
 	for (int order = 0; order < 4; order++)
