@@ -24,21 +24,6 @@ stream()
 like "a rate that no machine reaches" 'this machine (shaped|may be the limit)' "$(stream 400gbit)"
 like "packets that a match spares" 'delay line was saturated' "$("$CHAOS" inject loss --nth 100000 --from "netns:$A" --to "netns:$B" -- \
 	ip netns exec "$A" iperf3 --client 192.0.2.2 --congestion cubic --time 8 --logfile "$tmp/client" 2>&1)"
-# Offers 85 Mbit/s in frames of 60 bytes, 60 in each GSO packet, and prints whether they were all sent in time.
-small='import socket, time
-s = socket.socket(type=socket.SOCK_DGRAM)
-s.setsockopt(socket.SOL_UDP, 103, 18)  # UDP_SEGMENT
-start = time.monotonic()
-for i in range(12000):
-    s.sendto(bytes(18 * 60), ("192.0.2.2", 9))
-    time.sleep(max(0, start + i / 3000 - time.monotonic()))
-print("in time" if time.monotonic() - start < 4.5 else "late")'
-output=$(taskset -c 0 "$CHAOS" inject rate 100mbit --from "netns:$A" --to "netns:$B" -- ip netns exec "$A" python3 -c "$small" 2>&1)
-if grep -q 'delay line was full' <<<"$output"; then
-	like "small packets that were dropped do not count as shaped" 'this machine shaped at most' "$output"
-else
-	like "small packets under a low rate are carried, or the limit is reported" 'in time|this machine shaped' "$output"
-fi
 for _ in $(seq "$(nproc)"); do
 	timeout 60 nice sh -c 'while :; do :; done' &
 	bg+=($!)

@@ -15,7 +15,9 @@
 #include "lib/file.h"
 #include "lib/memory.h"
 
+#include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 
 #pragma GCC diagnostic ignored "-Wunused-parameter"
 
@@ -26,7 +28,8 @@ static struct dp_delay_line_stats line;
 static struct impairment recorded;
 static int n_recorded, n_warnings;
 static double idle_s;
-static uint64_t bytes;
+static uint64_t bytes, packet_size = 1500, overflows_per_sample;
+static char message[200];
 static struct ramp requested = {REQUESTED, REQUESTED};
 
 int dataplane__delay_line_stats(struct dataplane *dp, struct dp_delay_line_stats *ret)
@@ -40,13 +43,20 @@ int dataplane__hits(struct dataplane *dp, size_t fault, struct dp_edge_hits **re
 {
 	*ret_n = 2;
 	*ret = calloc(2, sizeof(**ret));
-	(*ret)[0] = (struct dp_edge_hits){"a", "b", {.matched_bytes = bytes}};
-	(*ret)[1] = (struct dp_edge_hits){"b", "a", {.matched_bytes = bytes}};
+	(*ret)[0] = (struct dp_edge_hits){
+		"a", "b", {.matched = bytes / packet_size, .matched_bytes = bytes}};
+	(*ret)[1] = (struct dp_edge_hits){
+		"b", "a", {.matched = bytes / packet_size, .matched_bytes = bytes}};
 	return 0;
 }
 
 void journal__impair(struct journal *j, const struct impairment *imp, const char *fmt, ...)
 {
+	va_list ap;
+
+	va_start(ap, fmt);
+	vsnprintf(message, sizeof(message), fmt, ap);
+	va_end(ap);
 	recorded = *imp;
 	n_recorded++;
 }
@@ -83,6 +93,7 @@ static int impairments_of(const char *samples, bool other)
 	for (const char *s = samples; *s; s++) {
 		line.overdue_ns += *s == 'i' ? 0 : *s == 'p' ? STEP_NS / 4 : STEP_NS;
 		bytes += (uint64_t)(REQUESTED / (*s == 'r' ? 2 : *s == 'l' ? 2000 : 4));
+		line.overflowed += overflows_per_sample;
 		idle_s += *s == 'p' ? 0 : 0.5;
 		rate_check__tick(c, states, (s - samples + 1) * STEP_NS);
 	}
@@ -133,6 +144,26 @@ static void a_ramp_is_compared_with_its_present_rate(void **state)
 	assert_int_equal(impairments_of("xxxx", false), 0);
 }
 
+static void small_packets_saturate_a_low_rate(void **state)
+{
+	requested = (struct ramp){REQUESTED / 100, REQUESTED / 100};
+	assert_int_equal(impairments_of("llll", false), 0);
+	packet_size = 60;
+	assert_int_equal(impairments_of("llll", false), 1);
+	packet_size = 1500;
+}
+
+static void dropped_packets_make_the_figure_a_bound(void **state)
+{
+	requested = (struct ramp){REQUESTED, REQUESTED};
+	impairments_of("xxxx", false);
+	assert_non_null(strstr(message, "shaped 4 Gbit/s"));
+	overflows_per_sample = 1000;
+	impairments_of("xxxx", false);
+	assert_non_null(strstr(message, "shaped at most 4 Gbit/s"));
+	overflows_per_sample = 0;
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -141,6 +172,8 @@ int main(void)
 		cmocka_unit_test(a_busy_host_is_warned_of_once),
 		cmocka_unit_test(a_fault_without_a_rate_is_warned_of),
 		cmocka_unit_test(a_ramp_is_compared_with_its_present_rate),
+		cmocka_unit_test(small_packets_saturate_a_low_rate),
+		cmocka_unit_test(dropped_packets_make_the_figure_a_bound),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
