@@ -3369,7 +3369,7 @@ spec:
                           per:
                             type: string
                             enum: [pair, sender]
-                            description: "What has this bandwidth: each pair of a sender and a receiver, like a link, or each sender, like its network device. Default: pair."
+                            description: "What has this bandwidth: each pair of a sender and a receiver, like a link, or each sender, like its network device. Senders and receivers are endpoints, whose members share it. Default: pair."
                         required: [bandwidth]
                         pattern: "^ *[0-9]+(\\.[0-9]+)?([kKmMgGtT][iI]?)?([bB][iI][tT]|[bB][pP][sS])(\\.\\.[0-9]+(\\.[0-9]+)?([kKmMgGtT][iI]?)?([bB][iI][tT]|[bB][pP][sS]))? *$"
                         x-kubernetes-preserve-unknown-fields: true

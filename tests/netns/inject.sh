@@ -167,6 +167,9 @@ check "a port with its protocol" counts '.[0].dropped > 0' reject --port 4433/ud
 like "a partition with one side has no direction" 'give --from and --to' \
 	"$("$CHAOS" inject partition --to netns:b --direction from --dry-run 2>&1)"
 check "two directions" counts 'length == 2 and all(.[]; .hits.shaped > 0)' rate 20mbit --back 5mbit "${ab[@]}"
+like "several senders share a rate" 'members of .from. share one rate' \
+	"$("$CHAOS" inject rate 20mbit --from netns:a --from netns:b --to 203.0.113.1 -- true 2>&1)"
+is "one sender has no such warning" 0 "$("$CHAOS" inject rate 20mbit "${ab[@]}" -- true 2>&1 | grep -c 'share one rate')"
 check "a bare address with a port" counts '.[0].matched > 0' delay 1ms --from netns:a --to 192.0.2.2:80
 check "several selectors on a side" counts '.[0].matched > 0' delay 1ms --from netns:b --from netns:a --to cidr:192.0.2.2 --to cidr:203.0.113.0/24
 # A reset ends the client's connection, so a second attempt needs other TCP packets.

@@ -716,6 +716,35 @@ static const char *rate_on_several_machines(const struct plan *p, size_t fault)
 	return NULL;
 }
 
+/* Several addresses may well be one host, so they do not count. */
+static bool has_several_members(const struct plan *p, size_t endpoint)
+{
+	size_t n = 0;
+
+	for (const struct selection_member *m = p->selection->v;
+	     m < p->selection->v + p->selection->n; m++)
+		if (m->endpoint == endpoint && !m->alias && m->selector->kind != SELECTOR_CIDR &&
+		    m->selector->kind != SELECTOR_HOST)
+			n += m->match.n_netns > 1 && !m->picked ? m->match.n_netns : 1;
+	return n > 1;
+}
+
+/* Returns an endpoint whose members share the rate of @fault, or NULL. */
+static const char *rate_shared_by(const struct plan *p, size_t fault)
+{
+	const struct chaos_rule *rule = &p->dp.faults[fault].rule;
+	const struct edges *edges = &p->edges[fault];
+
+	for (const struct edge *e = edges->v;
+	     e < edges->v + edges->n && rule->types & CHAOS_BIT_RATE; e++) {
+		if (has_several_members(p, e->from))
+			return p->e->endpoints[e->from].name;
+		if (!rule->rate.per_sender && has_several_members(p, e->to))
+			return p->e->endpoints[e->to].name;
+	}
+	return NULL;
+}
+
 char *plan__side_effect(const struct plan *p, size_t fault)
 {
 	const struct selection_member *end = p->selection->v + p->selection->n;
@@ -724,6 +753,10 @@ char *plan__side_effect(const struct plan *p, size_t fault)
 	if (cuts_vrrp_within(p, fault))
 		return xstrdup(
 			"it also drops multicast among the isolated endpoints, such as VRRP advertisements; `halves` does not");
+	if (!p->e->has_ssh && rate_shared_by(p, fault))
+		return xasprintf(
+			"the members of `%s` share one rate; to give each its own, make each an endpoint of an experiment file",
+			rate_shared_by(p, fault));
 	if (!p->e->has_ssh || fault__is_process(&p->e->faults[fault]))
 		return NULL;
 	for (const struct selection_member *m = p->selection->v; m < end; m++)

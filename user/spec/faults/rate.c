@@ -52,7 +52,7 @@ static const struct option_def options[] = {
 	       .pattern = "^ *[0-9]+(\\.[0-9]+)?[a-zA-Z]* *$", .example = "64kb", .def = "1s",
 	       .help = "Queue limit, in bytes or as the maximum queueing delay."),
 	FIELD("per", ENUM, rate_limit, per, .choices = per_names, .def = "pair",
-	      .help = "What has this bandwidth: each pair of a sender and a receiver, like a link, or each sender, like its network device."),
+	      .help = "What has this bandwidth: each pair of a sender and a receiver, like a link, or each sender, like its network device. Senders and receivers are endpoints, whose members share it."),
 };
 
 static void defaults(struct fault *f)
