@@ -10,6 +10,7 @@
 #include "explore/vary/summary.h"
 #include "lib/algo/rng.h"
 #include "lib/cleanup.h"
+#include "lib/clock.h"
 #include "lib/json.h"
 #include "lib/text.h"
 
@@ -96,7 +97,7 @@ static void finish(struct vary_summary *c, system_fn *system, size_t i)
 				    axes[0].v[p.at[0]].number > down_above
 					    ? json_pack("{s:s}", "time_s", "never")
 					    : json_pack("{s:f}", "time_s", 2.0));
-	line = vary_summary__trial(c, i, p, &result, summary);
+	line = vary_summary__trial(c, i, p, &result, summary, 0);
 	assert_true(vary_summary__read_trial(c, line, &trials[i]));
 	json_array_append_new(c->trials, line);
 }
@@ -403,7 +404,7 @@ static void test_metrics(void **state)
 	(void)state;
 	assert_int_equal(axis__parse("x=1..2", &axes[0], NULL), 0);
 	trial = vary_summary__trial(&c, 1, (struct grid_point){0},
-				    &(struct trial_result){RESULT_FAIL}, summary);
+				    &(struct trial_result){RESULT_FAIL}, summary, 0);
 	all = json_object_get(trial, "metrics");
 	assert_int_equal(json_object_size(all), 3);
 	assert_string_equal(json__text(json_object_get(all, "requests.error_rate"), "text", ""),
@@ -422,10 +423,10 @@ static void test_unequal_times(void **state)
 	(void)state;
 	assert_int_equal(axis__parse("x=1..2", &axes[0], NULL), 0);
 	c.boundary = (struct boundary_search){.size = {2, 1}};
-	/* Only the last of these runs stays down with less time than the others. */
+	/* Only the last run stays down with less time than the others. Each waits 9.9 s for requests. */
 	for (size_t i = 0; i < 3; i++) {
 		json_auto_t *summary =
-			json_pack("{s:f,s:[{s:f},{s:f}],s:{s:o}}", "duration_s", 18.0, "faults",
+			json_pack("{s:f,s:[{s:f},{s:f}],s:{s:o}}", "duration_s", 27.9, "faults",
 				  "cleared_at_s", i < 2 ? 3.0 : 11.0, "cleared_at_s", 18.0,
 				  "recovery", "time_s", i ? json_string("never") : json_real(9));
 		json_auto_t *result = NULL;
@@ -434,7 +435,7 @@ static void test_unequal_times(void **state)
 		json_array_append_new(c.trials,
 				      vary_summary__trial(&c, i, (struct grid_point){0},
 							  &(struct trial_result){RESULT_FAIL},
-							  summary));
+							  summary, 18 * NS_PER_S));
 		result = vary_summary__json(&c);
 		all = json_dumps(json_object_get(result, "findings"), 0);
 		assert_int_equal(

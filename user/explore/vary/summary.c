@@ -93,10 +93,14 @@ static json_t *measure(const json_t *summary)
 	return all;
 }
 
-/* Return the seconds from the last heal to the end of the run, or NULL if there was no heal. */
-static json_t *time_after_heal(const json_t *summary)
+/*
+ * Return the seconds from the last heal until the clients stopped, or NULL if there was no heal. The
+ * run goes on while their last requests hang, but nothing asks then whether the system is back.
+ */
+static json_t *time_after_heal(const json_t *summary, int64_t planned_ns)
 {
-	const double end_s = json__number(summary, "duration_s", 0);
+	const double end_s = fmin(json__number(summary, "duration_s", 0),
+				  planned_ns > 0 ? (double)planned_ns / NS_PER_S : INFINITY);
 	double heal_s = -1;
 	const json_t *f;
 	size_t i;
@@ -108,7 +112,8 @@ static json_t *time_after_heal(const json_t *summary)
 }
 
 json_t *vary_summary__trial(const struct vary_summary *c, size_t id, struct grid_point p,
-			    const struct trial_result *result, const json_t *summary)
+			    const struct trial_result *result, const json_t *summary,
+			    int64_t planned_ns)
 {
 	json_t *trial =
 		json_pack("{s:I,s:o}", "id", (json_int_t)id, "dir", json_sprintf("trials/%zu", id));
@@ -118,7 +123,7 @@ json_t *vary_summary__trial(const struct vary_summary *c, size_t id, struct grid
 		trial,
 		json_pack("{s:s,s:o,s:o*,s:o}", "verdict", verdict_names[result->verdict], "reason",
 			  json_utf8(*result->reason ? result->reason : NULL), "after_heal_s",
-			  time_after_heal(summary), "metrics",
+			  time_after_heal(summary, planned_ns), "metrics",
 			  result->verdict == RESULT_INVALID ? json_object() : measure(summary)));
 	return trial;
 }

@@ -31,9 +31,13 @@ struct vary_summary {
 	json_t *trials; /* the completed ones, from vary_summary__trial() */
 };
 
-/* Return an element of `trials`, as a new reference. @summary may be NULL. */
+/*
+ * Return an element of `trials`, as a new reference. @summary may be NULL. @planned_ns is the
+ * `duration` of the trial, or 0.
+ */
 json_t *vary_summary__trial(const struct vary_summary *c, size_t id, struct grid_point p,
-			    const struct trial_result *result, const json_t *summary);
+			    const struct trial_result *result, const json_t *summary,
+			    int64_t planned_ns);
 /* Read such an element. Returns false if it does not belong to the grid of @c. */
 bool vary_summary__read_trial(const struct vary_summary *c, const json_t *trial,
 			      struct boundary_trial *ret);

@@ -47,6 +47,8 @@ struct variation {
 	size_t first_id, n_earlier;
 	char **descriptions; /* of the trials of this process */
 	size_t n_descriptions;
+	int64_t *planned_ns; /* the `duration` of each of those */
+	size_t n_planned;
 };
 
 static void variation__reset(struct variation *v)
@@ -56,6 +58,7 @@ static void variation__reset(struct variation *v)
 	for (size_t i = 0; i < v->n_descriptions; i++)
 		free(v->descriptions[i]);
 	free(v->descriptions);
+	free(v->planned_ns);
 	free(v->summary.boundary.v);
 	json_decref(v->summary.trials);
 }
@@ -223,6 +226,7 @@ static int start_trial(struct variation *v, struct grid_point p, struct error *e
 	ARRAY_ADD(v->summary.boundary.v, v->summary.boundary.n)->point = p;
 	description = axes__describe(v->vary->axes, v->vary->n_axes, p);
 	*ARRAY_ADD(v->descriptions, v->n_descriptions) = description;
+	*ARRAY_ADD(v->planned_ns, v->n_planned) = e->duration_ns;
 	return pool__start(v->pool, dir, e->resolved, description, id, err);
 }
 
@@ -242,7 +246,8 @@ static int finish_trial(struct variation *v, const struct pool_result *res, stru
 		trial_result__require_baseline(&result, res->summary);
 	if (v->corners.moves_faults)
 		trial_result__require_recovery(&result, res->summary);
-	line = vary_summary__trial(&v->summary, res->id, trial->point, &result, res->summary);
+	line = vary_summary__trial(&v->summary, res->id, trial->point, &result, res->summary,
+				   v->planned_ns[res->id - v->first_id]);
 	if (!v->o->cluster.image && getloadavg(&load_average, 1) == 1)
 		json_object_set_new(line, "load_per_cpu", json_real(load_average / get_nprocs()));
 	vary_summary__read_trial(&v->summary, line, trial);
