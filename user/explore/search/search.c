@@ -335,7 +335,12 @@ static void describe_failed_control(const struct trials *t, json_t *list)
 					   trial_log__dir(&t->log.v[id], id, dir, sizeof(dir))));
 }
 
-/* Add each loss of the values of earlier trials to @list, unless one of those has reproduced it. */
+static bool violates_safety(const struct trial_result *r)
+{
+	return r->verdict == RESULT_FAIL && !r->availability_only;
+}
+
+/* Add each loss of the values of earlier trials to @list, unless a repetition violated safety. */
 static void add_lost_old_values(const struct trials *t, json_t *list)
 {
 	for (size_t id = 0; id < t->log.n; id++) {
@@ -343,8 +348,8 @@ static void add_lost_old_values(const struct trials *t, json_t *list)
 		_cleanup_free_ char *description = NULL;
 		char dir[TRIAL_PATH_SIZE];
 
-		if (!x->lost_old_values || x->result.verdict == RESULT_FAIL ||
-		    t->log.v[x->previous].result.verdict == RESULT_FAIL)
+		if (!x->lost_old_values || violates_safety(&x->result) ||
+		    violates_safety(&t->log.v[x->previous].result))
 			continue;
 		description = trials__describe(t, &x->trial);
 		trial_log__dir(&(struct trial_entry){.attempts = 1}, id, dir, sizeof(dir));

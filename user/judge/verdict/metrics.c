@@ -806,7 +806,7 @@ static const struct metric_list links = {.names = NAMES_EDGES}; /* see explore/l
 	}
 #define WHOLE_FINAL "the final reads cover the whole run"
 #define SAMPLED_WRITES \
-	"Above 100 writes per second, or on a slow server, not every write is read, so a few that later ones overtake may go unnoticed."
+	"At a high write rate, on a slow server, after a long lag or on several machines, not every write is read, so a few that later ones overtake may go unnoticed."
 #define FROM_FAULT "it is measured from the start or the end of the fault"
 #define COUNTED "it is counted over the whole run"
 #define AGAINST_BASELINE "it compares the time after the faults with the baseline"

@@ -11,8 +11,8 @@
  * 10 s the recovery is final: what begins later is no longer an effect of the fault.
  *
  * Any busy host pauses now and then. So a service that has recovered, and has served every request
- * since, may exceed the limit by the requests of 1 s, for at most 2 s. An open loop may always
- * exceed it by one request.
+ * since, may exceed the limit by the requests of 1 s, for at most 2 s. In an open loop, that is
+ * at least one request.
  *
  * If the run ends first, the recovery time is "never", or a lower bound if that is too soon to tell.
  * If the next fault begins first, the time until then is a lower bound, provided that the service
