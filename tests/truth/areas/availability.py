@@ -175,14 +175,15 @@ IDLE = 0.25  # a longer time in which no request is due or in flight says nothin
 def waits(t, ops):
     """
     Returns when some client waited for one of `ops`, as sorted and disjoint [from, to]. A request no longer counts once a
-    younger one has succeeded, nor after the end of the load if there was a success in its last second.
+    younger one has succeeded, nor after the end of the load if it fails or there was a success in the last second.
     """
     ends = {w['name']: t.end if 'pauses' in w else active(t, w)[1] for w in t.workloads()}
     times, overtaken, found = successes(t, ops), math.inf, []
     for o in sorted(ops, key=lambda o: (-o[0].due, -o[-1].ended)):
         end, load_end = min(o[-1].ended, overtaken, t.end), ends[o[0].workload]
         recent = bisect_right(times, load_end - 1)
-        if load_end - IDLE <= end == o[-1].ended < load_end or end > load_end and recent < len(times) and times[recent] < o[-1].ended:
+        moot = not served(o) or recent < len(times) and times[recent] < o[-1].ended
+        if load_end - IDLE <= end == o[-1].ended < load_end or end > load_end and moot:
             end = load_end
         found += [[o[0].due, end]] * (o[0].due <= end)
         overtaken = min(overtaken, o[-1].ended) if served(o) else overtaken
@@ -387,7 +388,7 @@ def fault_free_gaps(t, ops, certain=False, cut=False):
     """
     Yields for each fault-free time without a success how long clients certainly waited, whether it follows a heal or the start,
     and how many requests failed in it. In a closed loop or a command, a wait for responses of the usual duration is no outage.
-    With `cut`, it yields only the times that a fault ends while clients go on sending.
+    With `cut`, it yields only the times that no success follows, and those that a fault ends while clients go on sending.
     """
     w = next(w for w in t.workloads() if w['name'] == ops[0][0].workload)
     declined = set(map(id, refusals(t)[certain]))
@@ -406,8 +407,8 @@ def fault_free_gaps(t, ops, certain=False, cut=False):
             if first < end and last > start:
                 parts.append((start, first, healed))
                 start, healed = last, True
-        for a, b, healed in parts + [(start, end, healed)] * (not cut):
-            if cut and not any(o[-1].ended > b + margin(t) * (2 * certain - 1) for o in ops):
+        for a, b, healed in parts + [(start, end, healed)] * (not cut or end == t.end):
+            if cut and end < t.end and not any(o[-1].ended > b + margin(t) * (2 * certain - 1) for o in ops):
                 continue
             if b > a and (unserved := clients.unserved(a, b)):
                 m = margin(t) * (2 * certain - 1) * bool(t.faults)
@@ -435,7 +436,7 @@ def outage(t):
 
 
 def outage_metric(t):
-    """It is a lower bound if a fault began after 5 s or more of an outage."""
+    """It is a lower bound if a fault began or the load ended after 5 s or more of an outage."""
     def is_cut(certain):
         m = 2 * margin(t) * (1 - 2 * certain) + 1e-6 * (1 - 2 * certain)
         return any(x + m >= 5 and (x + m >= min_outage(t, ops) or n >= 2)

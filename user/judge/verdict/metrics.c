@@ -1270,7 +1270,7 @@ const struct metric metric_table[] = {
 	 .help = "Longest time without a successful operation while no fault was active. "
 		 "Idle time, in which no request is due or in flight for over 250 ms, counts only between two failures. "
 		 "An outage counts if it is as long as ten requests take to be due, or two failed in it. "
-		 "It is a lower bound if a fault began after 5 s or more of an outage. "
+		 "It is a lower bound if a fault began or the load ended after 5 s or more of an outage. Requests that time out after the end of the load do not extend it. "
 		 "If even the fastest write or request took 100 ms or more, a gap begins no earlier than that long after a heal, because no response can arrive sooner.",
 	 .needs = {&need_workloads},
 	 .if_absent = "no write or request succeeded",

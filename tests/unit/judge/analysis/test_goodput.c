@@ -216,6 +216,26 @@ static void the_wait_for_another_workload_is_no_outage(void **state)
 	assert_number(s, "availability.outage_s", 3);
 }
 
+static void timeouts_after_the_load_do_not_extend_an_outage(void **state)
+{
+	_cleanup_json_ json_t *s = NULL;
+	struct ev_record e;
+	int64_t v;
+
+	(void)state;
+	ev__run(&e, (struct ev_run){0});
+	ev__armed(&e, "cut", 18000);
+	ev__cleared(&e, "cut", 22000, 5);
+	v = acks(&e, "n2", 0, 0, 18000, 20);
+	/* The load ends at 30 s, and the service may be back at any time after that. */
+	for (int ms = 18000; ms < 30000; ms += 50)
+		ev__add(&e, "n2", v++, ms, ms + 10000, "fail");
+	s = ev__until(&e, 40000, "final");
+	assert_number(s, "availability.outage_s", 8);
+	assert_number(s, "availability.gap_s", 12.05);
+	assert_string_at(s, "recovery.time_s", "never");
+}
+
 static void every_heal_has_a_tail(void **state)
 {
 	_cleanup_json_ json_t *s = NULL;
@@ -538,6 +558,7 @@ int main(void)
 		cmocka_unit_test(the_next_fault_makes_recovery_a_lower_bound),
 		cmocka_unit_test(the_drain_is_no_recovery),
 		cmocka_unit_test(the_wait_for_another_workload_is_no_outage),
+		cmocka_unit_test(timeouts_after_the_load_do_not_extend_an_outage),
 		cmocka_unit_test(every_heal_has_a_tail),
 		cmocka_unit_test(one_slow_request_among_few_is_no_outage),
 		cmocka_unit_test(rare_requests_give_only_a_bound),

@@ -515,7 +515,7 @@ static void an_outage_and_its_fault(void **state)
 	assert_string_at(after, "verdict", "fail");
 }
 
-/* An outage that is short, because the run ended. */
+/* An outage that is short only because the run ended. */
 static void an_outage_until_the_end(void **state)
 {
 	_cleanup_json_ json_t *s = outage("", 23000, 30000);
@@ -523,7 +523,7 @@ static void an_outage_until_the_end(void **state)
 	_cleanup_json_ json_t *later = outage(NULL, 21000, 27000);
 
 	(void)state;
-	assert_default(s, "availability.outage <= 10s", "pass");
+	assert_default(s, "availability.outage <= 10s", "unknown");
 	assert_default(s, "availability.missing_at_end <= 50%", "fail");
 	assert_string_at(s, "verdict", "fail");
 	assert_true(ev__has_finding(

@@ -10,8 +10,8 @@
  *                workload had a success, and only if it is as long as ten requests or two failed in
  *                it. If the clients themselves could not send, nothing is known about the server.
  *                Clients that set their own pace have one only if a request failed or stalled.
- *                If a fault begins after 5 s or more of an outage, the result is a lower bound:
- *                the fault hides the rest, or even ends it. Closer faults act as one, because a
+ *                If a fault begins or the load ends after 5 s or more of an outage, the result is
+ *                a lower bound, because that hides the rest. Closer faults act as one, because a
  *                healthy service may need that long to recover
  *   interrupted  the fraction of the fault-free time that the worst workload spent in repeated
  *                outages of at least a second. The longest outage is excluded, and so are those
@@ -50,6 +50,7 @@ struct outage_state {
 	int64_t late, tried; /* operations since the last success: stalled or dropped; failed */
 	int64_t took_ns;     /* the duration of the last success */
 	bool tail;	     /* the current gap is the first, or is_latency_tail() */
+	bool last;	     /* no success ends the current gap */
 };
 
 /* Accounts for the fault-free parts of [@from, @to), in which nothing succeeded. */
@@ -71,10 +72,12 @@ static void add_outage(const struct windows *faults, int workload, int64_t from,
 		const int64_t silent_ns =
 			window__length(window__intersect(x->demand->silent, part));
 		const bool counts = ns >= x->min_ns || (u.failures >= 2 && !x->tests);
+		const bool is_cut =
+			x->last || (fault && window__length(demand__observed(
+						     x->demand, (struct window){until, to})) > 0);
 
-		if (counts && fault && ns >= RECOVERY_NEVER_NS && !s->outage_cut_ns &&
-		    window__length(demand__observed(x->demand, (struct window){until, to})) > 0)
-			s->outage_cut_ns = until;
+		if (counts && is_cut && ns >= RECOVERY_NEVER_NS && !s->outage_cut_ns)
+			s->outage_cut_ns = u.certain.end_ns;
 		if (counts && ns > s->outage_ns) {
 			s->outage_ns = ns;
 			s->outage_from_ns = u.certain.start_ns;
@@ -230,6 +233,7 @@ static void find_outages(const struct history *h, const struct timing *t,
 		if (last[w] == HISTORY_NONE)
 			continue;
 		state[w].tail = is_latency_tail(&h->workloads[w], x);
+		state[w].last = true;
 		add_success_gap(faults, (int)w, last[w], end_ns, end_ns, &state[w], s);
 		if (fault_free_ns <= 0 ||
 		    (double)(x->sum_ns - x->longest_ns) / (double)fault_free_ns < s->interrupted)

@@ -16,7 +16,7 @@ struct clients {
 	int64_t outage_ns; /* longest time without a success while no fault was active */
 	int64_t outage_from_ns;
 	int64_t max_outage_ns; /* if the requests of a silent command hung (demand.h) */
-	/* When a fault first cut a long outage short, or 0. It makes @outage_ns a lower bound. */
+	/* When a fault or the end first cut a long outage short, or 0. @outage_ns is then a lower bound. */
 	int64_t outage_cut_ns;
 	int outage_workload;
 	double missing; /* fraction of the baseline's successes that is missing at the end */

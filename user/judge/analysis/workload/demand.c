@@ -5,7 +5,7 @@
  * they would show only that nobody else asks:
  *
  * - one that a later request overtakes, when that succeeds;
- * - one that is left when the load ends, if the service had a success just before.
+ * - one that is left when the load ends, if it never succeeds or the service had a success just before.
  *
  * The record has a request only once it has ended. So while clients still run, a silence that is long
  * for their rate is demand. After a command has ended, its silence is idle.
@@ -60,6 +60,7 @@ static void add_request(struct demand *d, struct demand_builder *b, const struct
 {
 	const int64_t load_end_ns = timing__load_end(d->h, t, (size_t)o->workload);
 	const size_t later = windows__after(&b->served, o->scheduled_ns);
+	const bool is_up_at_end = b->success_ns > load_end_ns - DRAIN_NS && b->served.n;
 	struct window w = {o->scheduled_ns, o->return_ns};
 
 	b->n++;
@@ -69,7 +70,7 @@ static void add_request(struct demand *d, struct demand_builder *b, const struct
 	if (result == REQUEST_FAILED || result == REQUEST_REPLICA_REFUSED)
 		*ARRAY_ADD(d->failed, d->n_failed) = (uint32_t)i;
 	if (w.end_ns < load_end_ns ? load_end_ns - w.end_ns <= IDLE_NS
-				   : b->success_ns > load_end_ns - DRAIN_NS && b->served.n)
+				   : result != REQUEST_SUCCEEDED || is_up_at_end)
 		w.end_ns = load_end_ns;
 	w.end_ns = CLAMP(w.end_ns, INT64_MIN, timing__reported_end(d->h, t, (size_t)o->workload));
 	/* The request that overtook it covers the time from when that was due. */
