@@ -33,6 +33,7 @@ YAML
 explore() { "$CHAOS" explore --out "$tmp/out" --jobs 2 "$@" "$tmp/x.yaml" >"$tmp/output" 2>"$tmp/err" </dev/null; }
 result() { jq -c "$1" "$tmp/out/vary.json"; }
 
+like "a pipe cannot be read for each trial" 'expected a regular file' "$("$CHAOS" explore --vary hundreds=2..5 <(cat "$tmp/x.yaml") 2>&1)"
 mkdir -p "$tmp/out/trials/1" && touch "$tmp/out/trials/1/own"
 explore --vary hundreds=2..5
 is "files of the user are not replaced" "2 own" "$? $(ls "$tmp/out/trials/1")"

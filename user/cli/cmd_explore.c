@@ -360,6 +360,7 @@ static int command(int argc, char **argv)
 	struct explore_args a = {.opts.seed = cli__random_seed()};
 	struct experiment_mode mode = {.set = a.set.v};
 	struct error err = {0};
+	struct stat st;
 	int status;
 
 	cli__parse(&argp, argc, argv, &a);
@@ -390,6 +391,11 @@ static int command(int argc, char **argv)
 	a.source = e->source;
 	a.vary.load = load_varied;
 	a.vary.arg = &a;
+	if (a.vary.n_axes && !a.example && !stat(a.file, &st) && !S_ISREG(st.st_mode))
+		return cli__error(
+			EXIT_USAGE,
+			"%s: expected a regular file, because --vary reads it for each trial",
+			a.file);
 	if (a.vary.n_axes && vary_options__check(&a.vary, &err))
 		return cli__fail(EXIT_USAGE, &err);
 	if (a.opts.cluster.image && !e->has_lab)

@@ -168,6 +168,11 @@ static void test_length_of_the_failure(void **state)
 	findings__derive(&s, &(struct search_policy){0}, &found);
 	assert_int_equal(found.v[0].trial.v[0].for_ns, S / 10);
 	assert_int_equal(found.v[0].trial.tail_ns, 16 * S);
+
+	entries[s.n] =
+		(struct trial_entry){.trial = found.v[0].trial, .result.verdict = RESULT_PASS};
+	entries[s.n++].trial.tail_ns = S;
+	assert_int_equal(findings__count(&s, &found.v[0].trial, &found.v[0].violation).runs, 2);
 }
 
 static void test_each_class_first(void **state)

@@ -35,6 +35,9 @@ struct trial_tally findings__count(const struct strategy *s, const struct trial 
 		if (s->v[i].trial.v[0].for_ns != trial->v[0].for_ns ||
 		    trial__hash(&s->v[i].trial) != hash)
 			continue;
+		/* A run that was shorter may have ended before the violation. */
+		if (r->verdict == RESULT_PASS && s->v[i].trial.tail_ns < trial->tail_ns)
+			continue;
 		t.running += r->verdict == RESULT_RUNNING;
 		t.ended += r->verdict != RESULT_RUNNING;
 		if (r->verdict == RESULT_PASS) {
