@@ -235,6 +235,7 @@ static void test_not_monotonic(void **state)
 
 	(void)state;
 	assert_true(result_contains(result, "not monotonic in x: it has 2 thresholds"));
+	assert_true(result_contains(result, "and 28, which passes in 3 of 3 runs. At 27: why."));
 	assert_true(threshold_at(result, 0, "to", 0) == 23 &&
 		    threshold_at(result, 1, "from", 0) == 27);
 }

@@ -367,6 +367,8 @@ static void add_threshold(const struct vary_summary *c, const struct grid_line *
 	describe(low, &t);
 	text__add(&t, ", and %s, which", axis->v[threshold.to].text);
 	describe(high, &t);
+	if (!of_recovery && failing == low)
+		text__add(&t, ". At %s", axis->v[threshold.from].text);
 	if (!of_recovery)
 		text__add(&t, ": %s", json__text(failing, "reason", "?"));
 	if (!of_recovery && json__integer(failing, "stayed_down", 0)) {
