@@ -176,7 +176,9 @@ static int await_responses(struct observer *o, struct error *err)
 	if (r)
 		return r;
 	probe_set__await_responses(o->probes, deadline_ns, wait_s);
-	workload_set__warn_unresponsive(o->workloads, wait_s);
+	/* Values that could not be read would later pass for ones that the system has made up. */
+	if (workload_set__warn_unresponsive(o->workloads, wait_s) && o->cfg.lab_is_reused)
+		return err__set(err, -ETIMEDOUT, "the servers of an earlier run no longer respond");
 	o->gaps = reach__find_gaps(o->cfg.selection, o->instances);
 	return 0;
 }

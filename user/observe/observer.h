@@ -23,7 +23,8 @@ enum final_stage {
 /* All pointers are borrowed for the lifetime of the observer. */
 struct observer_config {
 	const struct experiment *e;
-	struct lab *lab; /* may be NULL */
+	struct lab *lab;    /* may be NULL */
+	bool lab_is_reused; /* it has the data of earlier runs */
 	struct journal *journal;
 	const struct selection *selection;
 	const struct step_time *step_times; /* for each step; the caller keeps them up to date */

@@ -522,11 +522,14 @@ void workload_set__free(struct workload_set *ws)
 	free(ws);
 }
 
-void workload_set__warn_unresponsive(struct workload_set *ws, int timeout_s)
+bool workload_set__warn_unresponsive(struct workload_set *ws, int timeout_s)
 {
+	bool any = false;
+
 	for (size_t i = 0; i < ws->n && !*ws->cfg->cancel; i++) {
 		const char *reason, *instance = load__unresponsive(ws->v[i].load, &reason);
 
+		any |= instance != NULL;
 		if (instance)
 			journal__note(
 				ws->cfg->journal, NOTE_WARNING,
@@ -534,6 +537,7 @@ void workload_set__warn_unresponsive(struct workload_set *ws, int timeout_s)
 				ws->v[i].workload->name, instance, timeout_s, *reason ? ": " : "",
 				reason);
 	}
+	return any;
 }
 
 bool workload_set__check_failed(struct workload_set *ws)

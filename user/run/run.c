@@ -50,6 +50,7 @@ struct run {
 	char id[160];
 	char *dir; /* absolute, or NULL if the run has no directory */
 	int log_fd;
+	bool lab_is_reused;
 
 	/* In the order of their creation. After a failure, the later ones are NULL. */
 	struct journal *journal;
@@ -174,6 +175,7 @@ static int create_injector_and_observer(struct run *run, struct error *err)
 	run->observer = observer__new(&(struct observer_config){
 		.e = run->e,
 		.lab = run->lab,
+		.lab_is_reused = run->lab_is_reused,
 		.journal = run->journal,
 		.selection = injector__plan(run->injector)->selection,
 		.step_times = step_tracker__times(run->steps),
@@ -194,7 +196,6 @@ static int create_injector_and_observer(struct run *run, struct error *err)
 
 static int set_up(struct run *run, struct error *err)
 {
-	const bool lab_is_running = run->opts->shared_lab && *run->opts->shared_lab;
 	struct injector_hooks hooks;
 	int r;
 
@@ -204,7 +205,8 @@ static int set_up(struct run *run, struct error *err)
 	r = register_run(run, err);
 	if (r)
 		return r;
-	if (lab_is_running) {
+	run->lab_is_reused = run->opts->shared_lab && *run->opts->shared_lab;
+	if (run->lab_is_reused) {
 		start_control_thread(run, PHASE_LAB);
 		run->lab = TAKE_PTR(*run->opts->shared_lab);
 	} else if (run->e->has_lab) {
@@ -227,7 +229,7 @@ static int set_up(struct run *run, struct error *err)
 		return r;
 	publish_scope(run);
 
-	if (lab_is_running) {
+	if (run->lab_is_reused) {
 		lab_events__resume(run->lab, run->e, run->journal);
 		return 0;
 	}

@@ -12,6 +12,7 @@
 #include "lib/clock.h"
 #include "run/run.h"
 
+#include <netinet/in.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -24,9 +25,9 @@ static struct {
 	struct pool pool;
 	size_t id, previous_id;
 	unsigned int lab_runs;
-	const char
-		*verdicts; /* of the next runs: `p`ass, `f`ail, `u`nknown, `d`own, or also `l`ost */
-	char labs[8];	   /* of the runs of a trial: `n`ew or `r`eused */
+	/* Of the next runs: `p`ass, `s`low to recover, `f`ail, `u`nknown, `d`own, or also `l`ost. */
+	const char *verdicts;
+	char labs[8]; /* of the runs of a trial: `n`ew or `r`eused */
 } x;
 
 static int start_shared(struct pool *p, const char *dir, const char *yaml, size_t id, bool fresh,
@@ -64,9 +65,11 @@ static int finish(struct pool *p, int64_t timeout_ns, int wake_fd, struct pool_r
 				    .previous_id = x.previous_id,
 				    .summary =
 					    json_pack("{s:s,s:s}", "status", "complete", "verdict",
-						      verdict == 'p'   ? "pass"
-						      : verdict == 'u' ? "unknown"
-								       : "fail")};
+						      strchr("ps", verdict) ? "pass"
+						      : verdict == 'u'	    ? "unknown"
+									    : "fail")};
+	if (verdict == 's')
+		json_object_set_new(ret->summary, "recovery", json_pack("{s:f}", "time_s", 7.0));
 	if (verdict == 'l')
 		json_object_set_new(
 			ret->summary, "expectations",
@@ -226,6 +229,33 @@ static void test_time_to_recover(void **state)
 	assert_int_equal(x.trials.log.v[3].duration_ns, 9 * NS_PER_S);
 }
 
+static void test_failure_that_a_longer_run_lacks(void **state)
+{
+	(void)state;
+	x.e->duration_ns = 60 * NS_PER_S;
+	run(TRIAL_PAUSE, 1, ORIGIN_SEARCH, "p");
+	assert_string_equal(run(TRIAL_PARTITION, 9, ORIGIN_SEARCH, "dp"), "rn");
+	assert_string_equal(x.trials.log.v[2].superseded.violation,
+			    "availability.missing_at_end == 0, found ?");
+	assert_int_equal(trials__next_suspect(&x.trials), 1);
+}
+
+static void test_slow_recovery_explains_a_short_run(void **state)
+{
+	const struct trial trial = {
+		.n = 1,
+		.tail_ns = 6 * NS_PER_S,
+		.v = {{.action = TRIAL_PAUSE, .target = VICTIM_LEADER, .for_ns = NS_PER_S}}};
+	struct error err = {0};
+
+	(void)state;
+	x.verdicts = "ds";
+	if (trials__start(&x.trials, &trial, ORIGIN_SEARCH, &err) || trials__wait(&x.trials, &err))
+		fail_msg("%s", err.msg);
+	assert_int_equal(x.trials.log.v[1].attempts, 2);
+	assert_string_equal(x.trials.log.v[1].superseded.violation, "");
+}
+
 static void test_no_recovery_beside_a_loss(void **state)
 {
 	(void)state;
@@ -309,6 +339,31 @@ static void test_servers(void **state)
 	assert_int_equal(servers.v[1].ports.v[5], 50051);
 }
 
+static void test_multicast_is_a_port(void **state)
+{
+	static const char source[] = "apiVersion: netchaos.dev/v1alpha1\n"
+				     "kind: Experiment\n"
+				     "spec: {duration: 5s, lab: {nodes: {n1: {run: db}}}}\n";
+	_cleanup_(cleanup_experiment) struct experiment *e = NULL;
+	_cleanup_(servers__reset) struct trial_servers servers = {0};
+	struct history_bins bins[] = {
+		{.server = HISTORY_OTHER, .proto = IPPROTO_UDP, .port = 53},
+		{.server = HISTORY_OTHER, .proto = IPPROTO_UDP, .port = 7001}};
+	const struct history h = {.bins = bins,
+				  .n_bins = ARRAY_SIZE(bins),
+				  .nodes = {(const char *[]){"n1"}, 1},
+				  .endpoint_of = (int[]){0}};
+	struct error err = {0};
+
+	(void)state;
+	if (experiment__parse("x.yaml", source, strlen(source), 1, &e, &err))
+		fail_msg("%s", err.msg);
+	servers__find(e, NULL, &servers);
+	servers__add_ports(&servers, &h, NULL);
+	assert_int_equal(servers.v[0].ports.n, 1);
+	assert_int_equal(servers.v[0].ports.v[0], 7001);
+}
+
 static void test_members_by_other_names(void **state)
 {
 	static const char source[] =
@@ -365,6 +420,11 @@ int main(void)
 		cmocka_unit_test_setup_teardown(test_early_end_needs_the_same_fault, set_up,
 						tear_down),
 		cmocka_unit_test_setup_teardown(test_time_to_recover, set_up, tear_down),
+		cmocka_unit_test_setup_teardown(test_failure_that_a_longer_run_lacks, set_up,
+						tear_down),
+		cmocka_unit_test_setup_teardown(test_slow_recovery_explains_a_short_run, set_up,
+						tear_down),
+		cmocka_unit_test_setup_teardown(test_multicast_is_a_port, set_up, tear_down),
 		cmocka_unit_test_setup_teardown(test_no_recovery_beside_a_loss, set_up, tear_down),
 		cmocka_unit_test(test_times_of_the_file),
 		cmocka_unit_test(test_servers),

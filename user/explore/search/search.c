@@ -10,6 +10,7 @@
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 #include "lib/file.h"
+#include "judge/analysis/format.h"
 #include "record/reader/history.h"
 #include "report/report.h"
 
@@ -335,29 +336,32 @@ static void describe_failed_control(const struct trials *t, json_t *list)
 					   trial_log__dir(&t->log.v[id], id, dir, sizeof(dir))));
 }
 
-static bool violates_safety(const struct trial_result *r)
+/* Return true if @r is a failure that is at least as severe as that of @x, and so is reported anyway. */
+static bool covers(const struct trial_result *r, const struct superseded_run *x)
 {
-	return r->verdict == RESULT_FAIL && !r->availability_only;
+	return r->verdict == RESULT_FAIL && (x->availability_only || !r->availability_only);
 }
 
-/* Add each loss of the values of earlier trials to @list, unless a repetition violated safety. */
-static void add_lost_old_values(const struct trials *t, json_t *list)
+/* Add to @list each violation that only an earlier attempt at a trial has shown. */
+static void add_superseded(const struct trials *t, json_t *list)
 {
 	for (size_t id = 0; id < t->log.n; id++) {
 		const struct trial_entry *x = &t->log.v[id];
+		const struct superseded_run *run = &x->superseded;
 		_cleanup_free_ char *description = NULL;
 		char dir[TRIAL_PATH_SIZE];
 
-		if (!x->lost_old_values || violates_safety(&x->result) ||
-		    violates_safety(&t->log.v[x->previous].result))
+		if (!*run->violation || covers(&x->result, run) ||
+		    (run->reused && covers(&t->log.v[x->previous].result, run)))
 			continue;
 		description = trials__describe(t, &x->trial);
-		trial_log__dir(&(struct trial_entry){.attempts = 1}, id, dir, sizeof(dir));
+		trial_log__dir(&(struct trial_entry){.attempts = run->attempt}, id, dir,
+			       sizeof(dir));
 		json_array_append_new(list,
-				      json_pack("{s:s,s:b,s:{s:s,s:s,s:i,s:i}}", "broke",
-						"values that earlier trials wrote have disappeared",
-						"reused", true, "breaks", "words", description,
-						"dir", dir, "n", 1, "runs", (int)x->attempts));
+				      json_pack("{s:o,s:b,s:{s:s,s:s,s:i,s:i}}", "broke",
+						json_utf8(run->violation), "reused", run->reused,
+						"breaks", "words", description, "dir", dir, "n", 1,
+						"runs", (int)x->attempts));
 	}
 }
 
@@ -382,7 +386,7 @@ static int write_result(const struct trials *t, const struct search_findings *fo
 			if (r)
 				return r;
 		}
-	add_lost_old_values(t, json_object_get(report, "unconfirmed"));
+	add_superseded(t, json_object_get(report, "unconfirmed"));
 	n = json_array_size(json_object_get(report, "found"));
 	if (n)
 		remove_old_minimals(t, n);

@@ -6,6 +6,7 @@
 #include "lib/cleanup.h"
 #include "lib/json.h"
 
+#include <arpa/nameser.h>
 #include <ctype.h>
 #include <netinet/in.h>
 #include <string.h>
@@ -235,6 +236,27 @@ static void split_by_protocol(struct server_ports *ports, const struct history *
 	add_port(ports, PORT_OF(port, IPPROTO_UDP));
 }
 
+/*
+ * A lab has no outside, so UDP to an address that is no node is multicast or broadcast, unless it is
+ * for a name server.
+ */
+static void add_multicast_ports(struct trial_servers *p, const struct history *h)
+{
+	for (const struct history_bins *b = h->bins; b && b < h->bins + h->n_bins; b++) {
+		struct trial_server *from;
+
+		if (b->client == HISTORY_OTHER || b->server != HISTORY_OTHER ||
+		    b->proto != IPPROTO_UDP || !b->port || b->port == NS_DEFAULTPORT ||
+		    !is_service_port(h, (uint16_t)b->port))
+			continue;
+		from = find_server(p, history__node(h, h->endpoint_of[b->client]));
+		if (from)
+			add_port(&from->ports, (unsigned int)b->port);
+		if (from && from->member)
+			add_port(&p->member_ports, (unsigned int)b->port);
+	}
+}
+
 void servers__add_ports(struct trial_servers *p, const struct history *h, const json_t *links)
 {
 	const json_t *link, *x;
@@ -257,6 +279,7 @@ void servers__add_ports(struct trial_servers *p, const struct history *h, const 
 				add_port(&p->member_ports, port);
 		}
 	}
+	add_multicast_ports(p, h);
 	for (i = 0; i < p->n; i++)
 		split_by_protocol(&p->v[i].ports, h);
 	split_by_protocol(&p->member_ports, h);

@@ -21,14 +21,22 @@ enum trial_origin {
 	ORIGIN_CORPUS,
 };
 
+/* An attempt that went wrong, and that a later attempt at the same trial has not explained. */
+struct superseded_run {
+	char violation[512]; /* empty if there is none */
+	unsigned int attempt;
+	bool reused, availability_only;
+	int64_t unrecovered_ns; /* if it only did not recover: the time that it had for that */
+};
+
 struct trial_entry {
 	struct trial trial;
 	struct trial_result result;
 	unsigned int attempts; /* number of runs; more than 1 if host load invalidated some */
 	enum trial_origin origin;
-	bool reused;	      /* the last attempt ran in the lab of an earlier trial */
-	size_t previous;      /* the trial before its first attempt in that lab, or 0 */
-	bool lost_old_values; /* that attempt has missed values of earlier trials */
+	bool reused;	 /* the last attempt ran in the lab of an earlier trial */
+	size_t previous; /* the trial before its first attempt in that lab, or 0 */
+	struct superseded_run superseded;
 	/* It has passed, but something failed later in its lab. So it runs again, for longer. */
 	enum { SUSPECT_NO, SUSPECT_PENDING, SUSPECT_REPEATED } suspect;
 	bool may_end_early, ended_early; /* because the system was steady again */

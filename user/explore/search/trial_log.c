@@ -4,13 +4,35 @@
 #include "explore/trials_file.h"
 #include "lib/array.h"
 #include "lib/cleanup.h"
+#include "lib/compare.h"
 #include "lib/json.h"
+#include "judge/analysis/format.h"
 
 #include <stdio.h>
 #include <string.h>
 
 static const char *const origin_names[] = {
 	[ORIGIN_SEARCH] = "search", [ORIGIN_FOLLOW_UP] = "follow-up", [ORIGIN_CORPUS] = "corpus"};
+
+static json_t *superseded_to_json(const struct superseded_run *x)
+{
+	if (!*x->violation)
+		return NULL;
+	return json_pack("{s:o,s:i,s:b,s:b}", "violation", json_utf8(x->violation), "attempt",
+			 (int)x->attempt, "reused", x->reused, "availability_only",
+			 x->availability_only);
+}
+
+static struct superseded_run superseded_from_json(const json_t *j)
+{
+	struct superseded_run x = {.attempt = (unsigned int)json__integer(j, "attempt", 1),
+				   .reused = json_is_true(json_object_get(j, "reused")),
+				   .availability_only =
+					   json_is_true(json_object_get(j, "availability_only"))};
+
+	snprintf(x.violation, sizeof(x.violation), "%s", json__text(j, "violation", ""));
+	return x;
+}
 
 /* Parse one line of an earlier search. An unfinished trial has no line, and is repeated. */
 static void read_trial(struct trial_log *r, const json_t *line)
@@ -23,7 +45,8 @@ static void read_trial(struct trial_log *r, const json_t *line)
 	trial_result__from_json(json_object_get(line, "seen"), &t.result);
 	t.attempts = (unsigned int)json__integer(line, "attempts", 1);
 	t.reused = json_is_true(json_object_get(line, "reused"));
-	t.lost_old_values = json_is_true(json_object_get(line, "lost_old_values"));
+	t.previous = (size_t)CLAMP(json__integer(line, "previous", 0), 0, (int64_t)id);
+	t.superseded = superseded_from_json(json_object_get(line, "superseded"));
 	t.ended_early = json_is_true(json_object_get(line, "ended_early"));
 	t.warmup_ns = json__integer(line, "warmup_ns", 0);
 	t.min_tail_ns = json__integer(line, "min_tail_ns", 0);
@@ -81,13 +104,13 @@ int trial_log__complete(struct trial_log *r, size_t id, const struct trial_resul
 	struct trial_entry *t = &r->v[id];
 	char dir[TRIAL_PATH_SIZE];
 	json_auto_t *line = json_pack(
-		"{s:I,s:s,s:i,s:s,s:o,s:o,s:s,s:I,s:b,s:b,s:b,s:I,s:I}", "id", (json_int_t)id,
+		"{s:I,s:s,s:i,s:s,s:o,s:o,s:s,s:I,s:b,s:I,s:o*,s:b,s:I,s:I}", "id", (json_int_t)id,
 		"dir", trial_log__dir(t, id, dir, sizeof(dir)), "attempts", (int)t->attempts,
 		"words", description, "trial", trial__to_json(&t->trial), "seen",
 		trial_result__to_json(result), "origin", origin_names[t->origin], "wall_ns",
-		(json_int_t)t->wall_ns, "reused", t->reused, "lost_old_values", t->lost_old_values,
-		"ended_early", t->ended_early, "warmup_ns", (json_int_t)t->warmup_ns, "min_tail_ns",
-		(json_int_t)t->min_tail_ns);
+		(json_int_t)t->wall_ns, "reused", t->reused, "previous", (json_int_t)t->previous,
+		"superseded", superseded_to_json(&t->superseded), "ended_early", t->ended_early,
+		"warmup_ns", (json_int_t)t->warmup_ns, "min_tail_ns", (json_int_t)t->min_tail_ns);
 
 	t->result = *result;
 	return trials_file__append(r->fd, line);

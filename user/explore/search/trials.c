@@ -3,6 +3,7 @@
 
 #include "explore/variant.h"
 #include "judge/steady.h"
+#include "judge/verdict/verdict.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 #include "lib/algo/hash.h"
@@ -290,12 +291,11 @@ static bool release_lab(struct trials *t, const struct pool_result *res,
 		result->verdict == RESULT_UNKNOWN || result->verdict == RESULT_INVALID;
 
 	entry->reused = res->lab_runs > 1;
-	if (entry->reused) {
+	if (entry->reused)
 		entry->previous = res->previous_id;
-		entry->lost_old_values = inconclusive && has_lost_old_values(t, res->id);
-		if (entry->lost_old_values)
-			trials__suspect_previous(t, res->id);
-	}
+	/* If the run did not complete, the servers may not even have responded. */
+	if (entry->reused && result->verdict == RESULT_INVALID && res->status > 1)
+		trials__suspect_previous(t, res->id);
 	/*
 	 * Some systems cannot be tested twice, for example because their setup fails the second
 	 * time. A conclusive run shows that this one can, and that earlier ones had other causes.
@@ -419,12 +419,56 @@ static void postpone_recovery(struct trials *t, struct trial_entry entry, struct
 		r->n_violations--;
 }
 
+/*
+ * Return what the run of trial @id with the result @r has shown, in case it is repeated. @failed: it
+ * has failed as a run, if only by requests before the first fault.
+ */
+static struct superseded_run what_went_wrong(const struct trials *t, size_t id,
+					     const struct trial_result *r, bool failed)
+{
+	const struct trial_entry *entry = &t->log.v[id];
+	struct superseded_run x = {.attempt = entry->attempts, .reused = entry->reused};
+
+	if (!entry->trial.n)
+		return x;
+	if (entry->reused && r->verdict != RESULT_FAIL && has_lost_old_values(t, id)) {
+		snprintf(x.violation, sizeof(x.violation),
+			 "values that earlier trials wrote have disappeared");
+		return x;
+	}
+	/* Fresh servers that fail before the first fault may only need a longer warm-up. */
+	if (!failed || r->verdict == RESULT_INVALID ||
+	    (!entry->reused && (r->verdict != RESULT_FAIL || r->no_baseline)))
+		return x;
+	snprintf(x.violation, sizeof(x.violation), "%s",
+		 r->verdict == RESULT_FAIL ? r->reason : "requests failed before the first fault");
+	x.availability_only = true;
+	if (r->verdict == RESULT_FAIL && !r->no_baseline)
+		x.unrecovered_ns = entry->trial.tail_ns;
+	return x;
+}
+
+/* The last run of trial @id has recovered after @recovery_s. Decide what remains of an earlier one. */
+static void review_superseded(struct trials *t, size_t id, double recovery_s)
+{
+	struct superseded_run *x = &t->log.v[id].superseded;
+
+	/* A system that is this slow to recover has merely lacked the time. */
+	if (x->unrecovered_ns && 2 * recovery_s * NS_PER_S >= (double)x->unrecovered_ns)
+		*x = (struct superseded_run){0};
+	if (*x->violation && x->reused &&
+	    (!x->availability_only || t->log.v[id].result.verdict != RESULT_FAIL))
+		trials__suspect_previous(t, id);
+}
+
 int trials__wait(struct trials *t, struct error *err)
 {
 	_cleanup_free_ char *description = NULL;
 	struct pool_result res = {0};
 	struct trial_result result;
-	bool retry, was_short;
+	struct superseded_run wrong;
+	bool retry, was_short, failed;
+	double recovery_s;
 	int r;
 
 	for (;;) {
@@ -446,6 +490,8 @@ int trials__wait(struct trials *t, struct error *err)
 			result.verdict = RESULT_PASS;
 			result.reason[0] = '\0';
 		}
+		failed = summary__verdict(res.summary) == VERDICT_FAIL;
+		recovery_s = json__number(json_object_get(res.summary, "recovery"), "time_s", 0);
 		json_decref(res.summary);
 		if (res.status == POOL_REFUSED)
 			return err__set(err, -EINVAL, "%s", res.message);
@@ -457,6 +503,7 @@ int trials__wait(struct trials *t, struct error *err)
 			(!res.id && result.availability_only);
 		retry |= was_short && result.verdict == RESULT_UNKNOWN;
 		retry |= release_lab(t, &res, &result);
+		wrong = what_went_wrong(t, res.id, &result, failed);
 		/* No request succeeded before the fault, so the clients need a longer warm-up. */
 		if ((result.verdict != RESULT_FAIL || result.availability_only) &&
 		    result.no_baseline &&
@@ -471,10 +518,14 @@ int trials__wait(struct trials *t, struct error *err)
 			retry |= extend_tail(t, &t->log.v[res.id]);
 		if (!retry || t->log.v[res.id].attempts >= ATTEMPTS)
 			break;
+		if (!*t->log.v[res.id].superseded.violation)
+			t->log.v[res.id].superseded = wrong;
 		r = run(t, res.id, err);
 		if (r)
 			return r;
 	}
+	t->log.v[res.id].result = result;
+	review_superseded(t, res.id, recovery_s);
 	t->log.v[res.id].wall_ns = clock__now() - t->log.v[res.id].start_ns;
 	description = trials__describe(t, &t->log.v[res.id].trial);
 	r = trial_log__complete(&t->log, res.id, &result, description);
