@@ -276,7 +276,7 @@ defect('verdict: any expectation removes the defaults', VERDICT,
 defect('verdict: an expectation hides a fault that hit nothing', VERDICT,
        '\tcheck_faults(h, d);', '\tif (!h->expect.n)\n\t\tcheck_faults(h, d);',
        family='weakened', caught_by='weakened_fault_never_passes')
-defect('verdict: a loss that dropped nothing passes', 'user/judge/analysis/fault_hits.c', '!is_limit(&h->faults[fault]) || ', '',
+defect('verdict: a loss that dropped nothing passes', 'user/judge/analysis/fault_hits.c', '!is_only_rate(&h->faults[fault]) || ', '',
        family='weakened', caught_by='weakened_fault_never_passes')
 defect('verdict: impairments are not read', VERDICT, 'i < h->n_impairments; i++', 'i < h->n_impairments && false; i++',
        family='weakened', caught_by='weakened_fault_never_passes')

@@ -58,16 +58,15 @@ static void print_hits(const json_t *faults)
 	}
 }
 
-/* As in a verdict, a matched packet counts even if it stays within an MTU or a rate. */
+/* As in a verdict, a matched packet counts even if it stays within a rate. */
 static bool matched_without_hit(const struct experiment *e, const json_t *fault)
 {
-	const unsigned int limits = CHAOS_BIT_MTU | CHAOS_BIT_RATE;
 	const json_t *hits = json_object_get(fault, "hits");
 
 	for (size_t i = 0; i < HITS; i++)
 		if (json__integer(hits, hit_names[i], 0))
 			return false;
-	return hits && json__integer(fault, "matched", 0) && e->faults[0].types & ~limits;
+	return hits && json__integer(fault, "matched", 0) && e->faults[0].types & ~CHAOS_BIT_RATE;
 }
 
 static bool hit_nothing(const struct experiment *e, const json_t *faults)

@@ -10,11 +10,11 @@
 
 #include <stdio.h>
 
-/* A limit also applies to packets that stay within it, which may be the purpose of a mitigation. */
-static bool is_limit(const struct history_fault *f)
+/* A rate also applies to packets that stay within it: it is the capacity of their link. */
+static bool is_only_rate(const struct history_fault *f)
 {
 	for (size_t i = 0; i < f->types.n; i++)
-		if (strcmp(f->types.v[i], "mtu") != 0 && strcmp(f->types.v[i], "rate") != 0)
+		if (strcmp(f->types.v[i], "rate") != 0)
 			return false;
 	return true;
 }
@@ -47,7 +47,7 @@ bool fault__hit_nothing(const struct history *h, size_t fault)
 			if (e->edges[k].dropped > 0 || e->edges[k].first_hit_ns != HISTORY_NONE)
 				return false;
 	}
-	return !is_limit(&h->faults[fault]) || !has_matched(h, fault);
+	return !is_only_rate(&h->faults[fault]) || !has_matched(h, fault);
 }
 
 static bool is_on_side(int node, int side)

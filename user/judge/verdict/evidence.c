@@ -77,6 +77,22 @@ static int64_t lost_since(const struct history *h)
 	return h->last_ns - SOURCE_LOST_S * NS_PER_S;
 }
 
+/* Returns whether a command has failed, and no workload has run since. */
+static bool last_command_has_died(const struct history *h)
+{
+	bool died = false;
+
+	for (const struct history_workload *w = h->workloads;
+	     w && w < h->workloads + h->n_workloads; w++) {
+		const bool exited = w->command.exists && w->command.status != HISTORY_NONE;
+
+		if ((exited ? w->command.exit_ns : w->active.end_ns) > lost_since(h))
+			return false;
+		died |= exited && w->command.status;
+	}
+	return died;
+}
+
 /* Slow clients may send nothing for long, so only those that could not run count as lost. */
 static bool clients_are_lost(const struct history *h, const char *name)
 {
@@ -96,7 +112,7 @@ static bool clients_are_lost(const struct history *h, const char *name)
 	for (size_t w = 0; w < h->n_workloads; w++)
 		if (recent[w].stalled && !recent[w].ran)
 			return true;
-	return false;
+	return last_command_has_died(h);
 }
 
 const struct evidence need_workloads = {
@@ -186,7 +202,7 @@ static bool has_several_finals(const struct metric_at *at)
 	const struct writes *w = &at->a->writes;
 
 	for (size_t i = 0; i < w->n_workloads; i++)
-		if (w->workloads[i].finals.responded + w->workloads[i].finals.unresponsive > 1)
+		if (finals__are_several(&w->workloads[i].finals))
 			return true;
 	return false;
 }

@@ -1148,7 +1148,8 @@ const struct metric metric_table[] = {
 	 .list = &minorities,
 	 .field = MEMBER(struct minority, acked),
 	 .help = "Writes that a minority of the servers acknowledged while a partition cut it off. "
-		 "With `match`, it may have kept its quorum over other connections.",
+		 "With `match`, it may have kept its quorum over other connections. "
+		 "Without a role probe, the servers are the endpoints of the workload, and unknown if other nodes on the sides of a partition would change the majority.",
 	 .needs = {&need_workloads},
 	 .worse = WORSE_HIGHER},
 	{CLAIM("node"), .unit = UNIT_STRING, .get = claim_node,

@@ -46,7 +46,8 @@ __attribute__((format(printf, 2, 3))) static inline void ev__line(struct ev_reco
 /* The optional members of the run event, each as JSON; NULL selects the default. */
 struct ev_run {
 	const char *faults, *resources, *workloads, *expect;
-	const char *more; /* further members, with a comma before the first */
+	const char *more_nodes; /* beside n1, n2 and n3, each after a comma */
+	const char *more;	/* further members, with a comma before the first */
 };
 
 #define MS_JSON "000000"
@@ -76,12 +77,12 @@ static inline void ev__run(struct ev_record *e, struct ev_run r)
 		 "{\"t_ns\":0,\"type\":\"run\",\"version\":1,\"name\":\"test\",\"seed\":42,"
 		 "\"kernel\":\"6.18\",\"duration_ns\":30000" MS_JSON
 		 ",\"traffic_bin_ns\":100" MS_JSON ","
-		 "\"nodes\":[\"n1\",\"n2\",\"n3\"],\"faults\":[%s],\"resources\":[%s],"
+		 "\"nodes\":[\"n1\",\"n2\",\"n3\"%s],\"faults\":[%s],\"resources\":[%s],"
 		 "\"workloads\":[%s],"
 		 "\"expect\":[%s]%s}",
-		 r.faults ? r.faults : CUT, r.resources ? r.resources : ROLES,
-		 r.workloads ? r.workloads : CLIENTS, r.expect ? r.expect : "",
-		 r.more ? r.more : "");
+		 r.more_nodes ? r.more_nodes : "", r.faults ? r.faults : CUT,
+		 r.resources ? r.resources : ROLES, r.workloads ? r.workloads : CLIENTS,
+		 r.expect ? r.expect : "", r.more ? r.more : "");
 }
 
 static inline void ev__phase(struct ev_record *e, int64_t ms, const char *phase)

@@ -236,6 +236,26 @@ static void timeouts_after_the_load_do_not_extend_an_outage(void **state)
 	assert_string_at(s, "recovery.time_s", "never");
 }
 
+/* The load ends at 30 s. When its last request ends must not decide whether there was a heal. */
+static void a_heal_shortly_before_the_end_counts(void **state)
+{
+	(void)state;
+	for (int end_ms = 30100; end_ms < 32000; end_ms += 1000) {
+		_cleanup_json_ json_t *s = NULL;
+		struct ev_record e;
+
+		ev__run(&e, (struct ev_run){0});
+		ev__armed(&e, "cut", 25000);
+		ev__cleared(&e, "cut", 29400, 5);
+		fails(&e, acks(&e, "n2", 0, 0, 25000, 20), 25000, 30000, 20);
+		s = ev__until(&e, end_ms, "final");
+		assert_string_equal(
+			json_string_value(json_object_get(at(s, "bounds"), "recovery.time_s"))
+				?: "",
+			"at least");
+	}
+}
+
 static void every_heal_has_a_tail(void **state)
 {
 	_cleanup_json_ json_t *s = NULL;
@@ -559,6 +579,7 @@ int main(void)
 		cmocka_unit_test(the_drain_is_no_recovery),
 		cmocka_unit_test(the_wait_for_another_workload_is_no_outage),
 		cmocka_unit_test(timeouts_after_the_load_do_not_extend_an_outage),
+		cmocka_unit_test(a_heal_shortly_before_the_end_counts),
 		cmocka_unit_test(every_heal_has_a_tail),
 		cmocka_unit_test(one_slow_request_among_few_is_no_outage),
 		cmocka_unit_test(rare_requests_give_only_a_bound),

@@ -407,6 +407,67 @@ static void a_load_that_stays_is_no_flood(void **state)
 	assert_true(any_contains(at(s, "findings"), NULL, "peaked at 400/s"));
 }
 
+/* One client waits for its connection throughout the partition, and then catches up. */
+static int backlog(int i)
+{
+	return i == 100 ? 1 : i > 100 && i < 201 ? 0 : i == 201 ? 200 : 2;
+}
+
+static int backlog_served(int i)
+{
+	return i == 100 ? 0 : backlog(i) + (i == 201);
+}
+
+static void the_backlog_of_one_client_is_no_flood(void **state)
+{
+	_cleanup_json_ json_t *s = NULL;
+	struct ev_record e;
+
+	(void)state;
+	start_with_partition(&e, "");
+	bins(&e, (struct herd_series){"n1", "n2", 80, 100, 300, backlog, .closed = backlog_served,
+				      .first_bytes = backlog_served});
+	s = ev__until(&e, 30000, "end");
+	assert_string_at(s, "herd.kind", "none");
+	assert_true(any_contains(at(s, "findings"), NULL,
+				 "after the heal connections to n2:80 peaked"));
+}
+
+static int doubling(int i)
+{
+	return i >= 100 && i < 200 ? 6 : 3;
+}
+
+static int doubling_served(int i)
+{
+	return i >= 100 && i < 200 ? 0 : 3;
+}
+
+static int response_ms;
+
+static int doubling_us(int i)
+{
+	return doubling_served(i) * response_ms * 1000;
+}
+
+/* A closed loop gives up a connection sooner than a slow service would have responded. */
+static void a_short_connect_timeout_is_no_retry(void **state)
+{
+	(void)state;
+	for (response_ms = 30; response_ms <= 300; response_ms *= 10) {
+		_cleanup_json_ json_t *s = NULL;
+		struct ev_record e;
+
+		start_with_partition(&e, "");
+		bins(&e,
+		     (struct herd_series){"n1", "n2", 80, 100, 300, doubling,
+					  .first_us = doubling_us, .first_bytes = doubling_served});
+		s = ev__until(&e, 30000, "end");
+		assert_int_equal(any_contains(at(s, "findings"), NULL, "Retry storm"),
+				 response_ms == 30);
+	}
+}
+
 /* The clients are not chaos's own. A partition lasts from 10 to 12 s. */
 static void a_harmless_fault_changes_no_kind(void **state)
 {
@@ -706,6 +767,8 @@ int main(void)
 		cmocka_unit_test(an_intermediary_retries),
 		cmocka_unit_test(a_harmless_fault_changes_no_kind),
 		cmocka_unit_test(a_load_that_stays_is_no_flood),
+		cmocka_unit_test(the_backlog_of_one_client_is_no_flood),
+		cmocka_unit_test(a_short_connect_timeout_is_no_retry),
 		cmocka_unit_test(the_reads_of_a_replica_are_no_flood),
 		cmocka_unit_test(a_metastable_failure),
 		cmocka_unit_test(slow_requests_are_no_metastable_failure),

@@ -327,6 +327,34 @@ static void an_unsettled_system_proves_nothing(void **state)
 	assert_null_at(t, "writes.diverged");
 }
 
+/* Every other read of n1 lacks a value until @until_ms, as behind a load balancer. */
+static json_t *flapping(int until_ms)
+{
+	struct ev_record e;
+
+	ev__run(&e,
+		(struct ev_run){
+			.faults = "",
+			.resources = "",
+			.workloads =
+				"{\"name\":\"set\",\"system\":\"etcd\",\"check\":\"set\",\"nodes\":[\"n1\"]}"});
+	for (int v = 1; v <= 4; v++)
+		ev__add(&e, "n1", v, 1000, 1010, "ok");
+	for (int i = 0, ms = 30000; ms <= 36000; i++, ms += 500)
+		ev__final(&e, "n1", i, ms, true, i % 2 && ms < until_ms ? "[1,3]" : "[1,4]");
+	return ev__complete(&e, 37000);
+}
+
+static void the_last_of_contradicting_reads_proves_nothing(void **state)
+{
+	_cleanup_json_ json_t *s = flapping(36000), *t = flapping(32000);
+
+	(void)state;
+	assert_number(s, "writes.lost", 0);
+	assert_string_at(t, "verdict", "pass");
+	assert_string_at(s, "verdict", "unknown");
+}
+
 static json_t *n1_is_unresponsive(bool n2_leads)
 {
 	struct ev_record e;
@@ -608,6 +636,7 @@ int main(void)
 		cmocka_unit_test(the_last_attempt_counts),
 		cmocka_unit_test(only_what_no_replica_has_is_lost),
 		cmocka_unit_test(an_unsettled_system_proves_nothing),
+		cmocka_unit_test(the_last_of_contradicting_reads_proves_nothing),
 		cmocka_unit_test(without_a_response_only_the_leader_proves_a_loss),
 		cmocka_unit_test(a_hidden_end_proves_only_earlier_losses),
 		cmocka_unit_test(a_resend_excuses_only_its_own_duplicate),

@@ -473,6 +473,25 @@ static void an_invariant_without_results_is_a_lost_source(void **state)
 	assert_false(is_lost_source("invariants[other].violations > 5", "connection", 23000));
 }
 
+static void a_dead_command_is_a_lost_source(void **state)
+{
+	(void)state;
+	for (int status = 0; status < 2; status++)
+		for (int now_ms = 21000; now_ms <= 23000; now_ms += 2000) {
+			_cleanup_(cleanup_history) struct history *h = NULL;
+			struct ev_record e;
+
+			start(&e, COMMAND(""), "", now_ms);
+			ev__line(
+				&e,
+				"{\"t_ns\":12000000000,\"type\":\"command\",\"workload\":\"web\",\"status\":%d,\"interrupted\":false}",
+				status);
+			h = ev__history(&e);
+			assert_int_equal(expect__has_lost_source("requests.failed > 10", h),
+					 status && now_ms > 22000);
+		}
+}
+
 /* Under load, every second evaluation is false from the heal until @until_ms. */
 static json_t *relapses(int until_ms)
 {
@@ -805,6 +824,7 @@ int main(void)
 		cmocka_unit_test(junit_has_no_phases),
 		cmocka_unit_test(an_invariant_that_alternates),
 		cmocka_unit_test(an_invariant_without_results_is_a_lost_source),
+		cmocka_unit_test(a_dead_command_is_a_lost_source),
 		cmocka_unit_test(within_must_settle_too),
 		cmocka_unit_test(a_background_fault_may_explain_an_outage),
 		cmocka_unit_test(a_fault_until_the_end_has_no_recovery),

@@ -307,7 +307,8 @@ static void a_fault_whose_match_or_server_is_the_reason(void **state)
 
 static void a_fault_that_affected_no_packet(void **state)
 {
-	static const char *const cases[][2] = {{"loss", "unknown"}, {"mtu", "pass"}};
+	static const char *const cases[][2] = {
+		{"loss", "unknown"}, {"mtu", "unknown"}, {"rate", "pass"}};
 
 	(void)state;
 	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
@@ -358,6 +359,36 @@ static void a_partial_cut_has_no_minority(void **state)
 				s, "n1 and n2 could not reach each other during the partition, but "
 				   "other servers connected them"),
 			!isolated);
+	}
+}
+
+/* Only n1, n2 and n3 have clients, and there is no role probe to say what n4 and n5 are. */
+static void nodes_without_clients_may_be_servers(void **state)
+{
+	static const char *const beside_n1[] = {"", ",\"n4\",\"n5\""};
+
+	(void)state;
+	for (int others = 0; others < 2; others++) {
+		_cleanup_free_ char *fault = xasprintf(
+			"{\"name\":\"cut\",\"parts\":[\"partition\"],\"windows\":[],\"edges\":"
+			"[[\"n1\",\"n2\"]],\"sides\":[[\"n1\"%s],[\"n2\",\"n3\"]]}",
+			beside_n1[others]);
+		_cleanup_json_ json_t *s = NULL;
+		struct ev_record e;
+
+		ev__run(&e,
+			(struct ev_run){
+				.more_nodes = beside_n1[1],
+				.resources = "",
+				.faults = fault,
+				.workloads =
+					"{\"name\":\"set\",\"system\":\"kv\",\"check\":\"set\",\"nodes\":[\"n1\",\"n2\",\"n3\"]}"});
+		ev__armed(&e, "cut", 10000);
+		ev__cleared(&e, "cut", 20000, 5);
+		for (int i = 0; i < 30; i++)
+			ev__add(&e, "n1", i, i * 1000, i * 1000 + 5, "ok");
+		s = ev__complete(&e, 31000);
+		assert_int_equal(ev__has_finding(s, "n1, a minority"), !others);
 	}
 }
 
@@ -517,6 +548,7 @@ int main(void)
 		cmocka_unit_test(a_fault_whose_match_or_server_is_the_reason),
 		cmocka_unit_test(a_fault_that_affected_no_packet),
 		cmocka_unit_test(a_partial_cut_has_no_minority),
+		cmocka_unit_test(nodes_without_clients_may_be_servers),
 		cmocka_unit_test(a_cut_port_may_leave_the_quorum),
 		cmocka_unit_test(a_reelected_leader_is_not_a_failover),
 		cmocka_unit_test(a_new_epoch_is_no_stepdown),

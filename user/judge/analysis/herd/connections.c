@@ -12,7 +12,8 @@
  *                     that also stands out from the attempts during the fault; or a burst within
  *                     5 s after many established connections closed at once. Bursts that also occur
  *                     without a fault, such as those of a periodic job, do not count. Neither does
- *                     a rate that stays high while the requests succeed
+ *                     a rate that stays high while the requests succeed, nor the backlog of a
+ *                     client that has waited for one request
  *   connection storm  an accept queue became full during a surge of connections, while the server
  *                     was responding. The queue of a server that hangs fills at any rate
  */
@@ -30,6 +31,8 @@
 #define AFTER_CLOSE_NS (5 * NS_PER_S)
 #define SHORT_NS (2 * NS_PER_S)
 #define BURST_MIN 20
+/* Fewer failed requests or lost connections do not explain a burst. */
+#define CROWD_MIN 5
 #define BINS_MAX 1000000
 
 /* Counts in bins of equal width, from run time 0. */
@@ -303,6 +306,21 @@ static bool is_new_load(const struct history *h, const struct herd *x, const str
 	       herd_metric__health(h, x, c->m, e, &(struct windows){&last, 1}) == HEALTH_SERVED;
 }
 
+/* Returns whether so few requests were sent during @e that there is no crowd to reconnect. */
+static bool few_have_tried(const struct history *h, const struct herd_metric *m,
+			   const struct episode *e)
+{
+	struct service_rates r;
+
+	if (!m->service)
+		return false;
+	r = service__rates_in(h, m->bins, &e->active);
+	return (r.of[BINS_SYN] + r.of[BINS_DATA_PACKETS] - r.of[BINS_RETRANSMITS] +
+		r.of[BINS_CLOSED]) *
+		       (double)windows__length(&e->active) / NS_PER_S <
+	       CROWD_MIN;
+}
+
 /* A burst after the heal of an episode. */
 struct burst {
 	enum herd_sign sign; /* HERD_SIGNS if there is none */
@@ -347,7 +365,8 @@ static struct burst find_burst(const struct history *h, const struct timing *t, 
 	    recurs(&c, b.heal, peak))
 		return b;
 	b.sign = SIGN_BURST;
-	if (!failed_in_fault(h, x, c.m, e) || is_new_load(h, x, &c, e, b.heal, peak))
+	if (!failed_in_fault(h, x, c.m, e) || few_have_tried(h, c.m, e) ||
+	    is_new_load(h, x, &c, e, b.heal, peak))
 		return b;
 	if (window__length(baseline) < HERD_BASELINE_MIN_NS)
 		x->kind_unknown = HERD_NO_BASELINE;
@@ -400,7 +419,7 @@ static void check_mass_close(const struct history *h, struct herd *x, const stru
 	before = (struct window){at + closed.width_ns - SHORT_NS, at + closed.width_ns};
 	after = (struct window){at, at + AFTER_CLOSE_NS};
 	peak = peak_in(&c->herd, after);
-	if (sum_in(&c->all, before) >= most || !is_burst(c, peak) ||
+	if (most - sum_in(&c->all, before) < CROWD_MIN || !is_burst(c, peak) ||
 	    !exceeds(peak, mean_in(&c->herd, after), 1.5, 4) || recurs(c, after, peak))
 		return;
 	text__add(&t, "%.0f connections closed at once at %s, and within 5 s ", most,

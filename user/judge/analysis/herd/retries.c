@@ -39,6 +39,8 @@
 #define ATTEMPTS_MIN 20
 /* A lower rate of new connections is normal among the members of a cluster. */
 #define STORM_PER_S 10
+/* Clients are assumed to wait at least this long for a connection. */
+#define CONNECT_TIMEOUT_MIN_NS (50 * NS_PER_MS)
 
 #define ALREADY_FAILING \
 	"the load rose during a fault, but requests were already failing when it began"
@@ -191,15 +193,19 @@ static double expected_requests(const struct history *h, const struct herd *x,
 }
 
 /*
- * A closed loop whose requests fail at once speeds up by the fraction of time that it used to wait for
- * responses. For a factor of 1.5 that is a third, so a third of a request was in flight on average.
+ * A closed loop whose requests fail sooner than they used to succeed speeds up, at most by the
+ * fraction of time that it used to wait for responses. For a factor of 1.5 that is a third, so a third
+ * of a request was in flight on average.
  */
 static bool may_have_sped_up(const struct service_rates *before, const struct service_rates *fault)
 {
-	return 2 * fault->of[BINS_SYN_RETRANSMITS] < fault->of[BINS_SYN] &&
-	       2 * (fault->of[BINS_REPLY_RST] + fault->of[BINS_FIRST_BYTE_N]) +
-			       fault->of[BINS_REPLY_FIN] >
-		       fault->of[BINS_SYN] &&
+	const double *of = fault->of;
+	const bool fails_at_once =
+		2 * (of[BINS_REPLY_RST] + of[BINS_FIRST_BYTE_N]) + of[BINS_REPLY_FIN] >
+		of[BINS_SYN];
+
+	return 2 * of[BINS_SYN_RETRANSMITS] < of[BINS_SYN] &&
+	       (fails_at_once || before->first_byte_ns > CONNECT_TIMEOUT_MIN_NS) &&
 	       before->first_byte_ns != HISTORY_NONE &&
 	       before->requests * (double)before->first_byte_ns / NS_PER_S > 0.25;
 }

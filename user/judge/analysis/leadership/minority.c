@@ -14,6 +14,34 @@
 #include <stdlib.h>
 #include <string.h>
 
+static size_t count_among(const struct history_nodes *side, const struct history_nodes *servers)
+{
+	size_t n = 0;
+
+	for (size_t i = 0; i < side->n; i++)
+		for (size_t k = 0; k < servers->n; k++)
+			n += side->v[i] == servers->v[k];
+	return n;
+}
+
+/* Returns whether the minorities would be others if all nodes that a partition names were servers. */
+static bool others_may_decide(const struct history *h, const struct history_nodes *servers)
+{
+	for (const struct history_fault *f = h->faults; f && f < h->faults + h->n_faults; f++) {
+		size_t all = servers->n;
+
+		for (size_t s = 0; s < f->n_sides; s++)
+			all += f->sides[s].n - count_among(&f->sides[s], servers);
+		for (size_t s = 0; s < f->n_sides; s++) {
+			const size_t n = count_among(&f->sides[s], servers);
+
+			if (n && (2 * n < servers->n) != (2 * f->sides[s].n < all))
+				return true;
+		}
+	}
+	return false;
+}
+
 /* Returns NULL if the servers are not known. */
 static const struct history_nodes *servers_of(const struct history *h, const struct claims *claims,
 					      size_t w)
@@ -31,7 +59,8 @@ static const struct history_nodes *servers_of(const struct history *h, const str
 			return NULL;
 		found = nodes;
 	}
-	return found || x->routes || x->target >= 0 ? found : &x->nodes;
+	return found || x->routes || x->target >= 0 || others_may_decide(h, &x->nodes) ? found
+										       : &x->nodes;
 }
 
 /* Returns the index of @component in @m, to which it is added if necessary. */

@@ -77,6 +77,9 @@ void range_set__free(struct range_set *s)
 
 /* ---- the final state ---- */
 
+/* A replica has settled if it has lost nothing for this long. */
+#define STABLE_NS (3 * NS_PER_S)
+
 bool finals__agree(const struct history_final *a, const struct history_final *b)
 {
 	return a->ok && b->ok && a->n_ranges == b->n_ranges &&
@@ -338,6 +341,32 @@ static void add_hidden(const struct history *h, const struct history_final *f, s
 	x->hidden_from_ns = from_ns;
 }
 
+/*
+ * If a value of @last, the last read of a node, had come and gone shortly before, its reads may go to
+ * several servers. The read that lacks it then counts as one of another replica.
+ */
+static void add_flapping(const struct history *h, const struct history_final *last,
+			 struct finals *x)
+{
+	_cleanup_(range_set__free) struct range_set seen = {0};
+
+	for (const struct history_final *f = h->finals; f < last; f++) {
+		_cleanup_(range_set__free) struct range_set own = {0};
+
+		if (f->workload != last->workload || f->node != last->node || !f->ok || f->popped ||
+		    f->hidden)
+			continue;
+		range_set__add(&own, f->ranges, f->n_ranges);
+		range_set__intersect(&own, last->ranges, last->n_ranges);
+		range_set__add(&seen, own.v, own.n);
+		if (last->t_ns - f->t_ns >= STABLE_NS ||
+		    range_set__size(&own) == range_set__size(&seen))
+			continue;
+		range_set__intersect(&x->all, own.v, own.n);
+		x->differ = x->changing = true;
+	}
+}
+
 void finals__compute(const struct history *h, size_t workload, const struct claims *claims,
 		     struct finals *ret)
 {
@@ -370,6 +399,8 @@ void finals__compute(const struct history *h, size_t workload, const struct clai
 		add_hidden(h, f, ret);
 		add_replica(ret, f, first);
 		ret->overlapped |= is_overlapped(h, f);
+		if (!strcmp(w->check, "set"))
+			add_flapping(h, f, ret);
 		range_set__add(&ret->duplicates, f->duplicates, f->n_duplicates);
 	}
 	/* The host whose record is missing may have had a replica. */
@@ -378,7 +409,7 @@ void finals__compute(const struct history *h, size_t workload, const struct clai
 		ret->unresponsive = ret->loading = false;
 	ret->leader = leader_final(h, workload, claims, last);
 	join_popped(h, workload, ret);
-	ret->unsettled = w->changing || ret->overlapped || (w->partial && ret->differ);
+	ret->unsettled = ret->changing || ret->overlapped || (w->partial && ret->differ);
 }
 
 void finals__free(struct finals *f)

@@ -56,6 +56,12 @@ int64_t finals__earliest_read(const struct history *h, size_t workload);
  */
 bool finals__is_read_replica(const struct history *h, size_t workload, int node);
 void finals__free(struct finals *f);
+/* Returns whether the reads went to more than one replica. */
+static inline bool finals__are_several(const struct finals *f)
+{
+	return f->responded + f->unresponsive > 1 || f->differ;
+}
+
 /* Returns 1 if the replicas have diverged, 0 if they have not, or -1 if that is unknown. */
 int finals__diverged(const struct finals *f);
 /* Returns whether a value that no final read has is certainly gone. */

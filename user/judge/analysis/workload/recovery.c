@@ -42,8 +42,10 @@
 /* An open loop behaves like a closed one if this fraction of its requests finds no idle client. */
 #define DROPPED_CLOSED 0.1
 #define FINAL_NS (10 * NS_PER_S)
-/* A fault that ends later than this before the end of the run has lasted to the end. */
+/* Without a planned end, a fault that ends later than this before the end has lasted until then. */
 #define TAIL_MIN_NS NS_PER_S
+/* The same with one. */
+#define PLANNED_END_NS (100 * NS_PER_MS)
 /* A shorter outage at the end of the run may be transient. */
 #define DOWN_MIN_NS NS_PER_S
 /* TCP's backoff alone can keep a service down through a shorter interval between two faults. */
@@ -684,8 +686,9 @@ static bool is_recovered(struct recovery_time x)
 /* The timeline goes on after the planned duration, until the last request in flight has ended. */
 static bool lasts_to_the_end(const struct history *h, const struct timing *t, struct window fault)
 {
-	return fault.end_ns > t->end_ns - TAIL_MIN_NS ||
-	       (h->duration_ns > 0 && fault.end_ns >= h->duration_ns);
+	if (h->duration_ns > 0 && t->end_ns >= h->duration_ns)
+		return fault.end_ns > h->duration_ns - PLANNED_END_NS;
+	return fault.end_ns > t->end_ns - TAIL_MIN_NS;
 }
 
 /* Returns the time from heal @k until the next fault or the end of the run. */
