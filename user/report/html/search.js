@@ -26,7 +26,7 @@
 	const example = (x, outcome) => x && el('li', {}, el('a', { href: x.dir + '/report.html' }, x.words), ` ${outcome} in ${x.n} of ${x.runs} runs.`);
 	const finding = (f) => card(f.file ? f.broke : 'Seen only once: ' + f.broke,
 		el('ul', { class: 'findings' }, example(f.breaks, 'breaks it'), example(f.passes, 'passes'),
-			f.others && el('li', {}, 'It also violates: ' + f.others),
+			f.others && el('li', {}, 'The last run that broke also violates: ' + f.others),
 			f.shrinking && el('li', {}, 'Shrinking has not finished: a smaller fault may break the system too.'),
 			f.may_be_late && el('li', {}, 'The last writes are among the lost ones; if they may only be late, set a longer ', el('code', {}, 'settle'), '.'),
 			f.reused && el('li', {}, 'That run had the servers and the data of earlier trials.'),
