@@ -150,6 +150,61 @@ static void test_two_services(void **state)
 	assert_int_equal(found.n, 2);
 }
 
+static void test_sequences_on_two_services(void **state)
+{
+	(void)state;
+	s = (struct strategy){.servers = &servers, .v = entries, .n = 2};
+	for (unsigned int i = 0; i < s.n; i++) {
+		entries[i] = (struct trial_entry){
+			.trial = {.n = 2,
+				  .v = {{.action = TRIAL_PAUSE, .target = VICTIM_NODE, .for_ns = S},
+					{.action = TRIAL_PAUSE,
+					 .target = VICTIM_NODE,
+					 .class = 1 + i,
+					 .trigger = TRIGGER_FAULT_END,
+					 .for_ns = S}}}};
+		violate(&entries[i].result, "writes.lost == 0");
+	}
+	findings__reset(&found);
+	findings__derive(&s, &(struct search_policy){0}, &found);
+	assert_int_equal(found.n, 2);
+}
+
+/* Only the follower that the seed 7 draws has the bug. */
+static void one_bad_follower(const struct trial *t, struct trial_result *r)
+{
+	for (size_t i = 0; i < t->n; i++)
+		if (t->v[i].target == VICTIM_FOLLOWER && t->seed == 7)
+			violate(r, "writes.lost == 0");
+}
+
+static void test_shrinking_keeps_the_follower(void **state)
+{
+	const struct trial_fault follower = {.target = VICTIM_FOLLOWER, .for_ns = S},
+				 leader = {.target = VICTIM_LEADER,
+					   .trigger = TRIGGER_FAULT_END,
+					   .for_ns = S};
+	const struct search_policy policy = {.out_of_trials = true};
+
+	(void)state;
+	s = (struct strategy){.servers = &servers, .v = entries, .n = 3};
+	entries[0] = entries[1] = (struct trial_entry){.trial = {{follower}, 1, 9 * S, 6},
+						       .result.verdict = RESULT_PASS};
+	entries[2] = (struct trial_entry){.trial = {{follower, leader}, 2, S, 7}};
+	violate(&entries[2].result, "writes.lost == 0");
+	for (;; s.n++) {
+		findings__reset(&found);
+		findings__derive(&s, &policy, &found);
+		if (!findings__next(&s, &policy, &found, &entries[s.n]))
+			break;
+		entries[s.n].result.verdict = RESULT_PASS;
+		one_bad_follower(&entries[s.n].trial, &entries[s.n].result);
+	}
+	assert_int_equal(found.v[0].trial.n, 1);
+	assert_int_equal(found.v[0].trial.v[0].for_ns, S / 10);
+	assert_int_equal(trial__duration(&found.v[0].trial, 0), 3 * S);
+}
+
 static void test_length_of_the_failure(void **state)
 {
 	(void)state;
@@ -418,6 +473,8 @@ int main(void)
 		cmocka_unit_test(test_each_class_first),
 		cmocka_unit_test(test_minimal_is_near_threshold),
 		cmocka_unit_test(test_two_services),
+		cmocka_unit_test(test_sequences_on_two_services),
+		cmocka_unit_test(test_shrinking_keeps_the_follower),
 		cmocka_unit_test(test_length_of_the_failure),
 		cmocka_unit_test(test_what_was_not_tried),
 		cmocka_unit_test(test_second_bug),

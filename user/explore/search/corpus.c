@@ -98,7 +98,7 @@ static bool applies(const struct trials *t, const struct trial *trial)
 		    f->trigger == TRIGGER_LEADER)
 			return false;
 	}
-	return !trials__generate(t, trial, 0, &yaml, NULL) &&
+	return !trials__generate(t, trial, &yaml, NULL) &&
 	       !experiment__parse("corpus", yaml, strlen(yaml), t->seed, &e, NULL);
 }
 

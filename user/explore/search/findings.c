@@ -35,8 +35,10 @@ struct trial_tally findings__count(const struct strategy *s, const struct trial 
 		if (s->v[i].trial.v[0].for_ns != trial->v[0].for_ns ||
 		    trial__hash(&s->v[i].trial) != hash)
 			continue;
-		/* A run that was shorter may have ended before the violation. */
-		if (r->verdict == RESULT_PASS && s->v[i].trial.tail_ns < trial->tail_ns)
+		/* A run proves nothing if it may have ended too soon, or have hit other servers. */
+		if (r->verdict == RESULT_PASS &&
+		    (s->v[i].trial.tail_ns < trial->tail_ns ||
+		     (s->v[i].trial.seed != trial->seed && trial__draws_servers(trial))))
 			continue;
 		t.running += r->verdict == RESULT_RUNNING;
 		t.ended += r->verdict != RESULT_RUNNING;
@@ -86,15 +88,6 @@ static enum decision decide(const struct strategy *s, struct search_finding *f,
 	return UNDECIDED;
 }
 
-static unsigned int actions_of(const struct trial *t)
-{
-	unsigned int actions = 0;
-
-	for (size_t i = 0; i < t->n; i++)
-		actions |= 1u << t->v[i].action;
-	return actions;
-}
-
 /* Returns false if a candidate is undecided. */
 static bool simplify(const struct strategy *s, struct search_finding *f)
 {
@@ -107,7 +100,7 @@ static bool simplify(const struct strategy *s, struct search_finding *f)
 		 * Stay within the class: another one gets its own trials, and may show another bug.
 		 */
 		if ((simpler.n < f->trial.n || trial__class(&simpler) == trial__class(&f->trial)) &&
-		    !(actions_of(&simpler) & ~(s->actions | actions_of(&f->trial))))
+		    !(trial__actions(&simpler) & ~(s->actions | trial__actions(&f->trial))))
 			d = decide(s, f, &simpler, PASSES_TO_REJECT);
 		if (d == UNDECIDED)
 			return false;
@@ -116,6 +109,16 @@ static bool simplify(const struct strategy *s, struct search_finding *f)
 		i = d == FAILS ? 0 : i + 1;
 	}
 	return true;
+}
+
+/* A violation may come long after the start of a fault, so the run does not get shorter. */
+static struct trial with_duration(const struct trial *t, size_t i, int64_t ns)
+{
+	struct trial shorter = *t;
+
+	shorter.v[i].for_ns = ns;
+	trial__keep_duration(&shorter, t);
+	return shorter;
 }
 
 /*
@@ -132,9 +135,8 @@ static bool shorten(const struct strategy *s, struct search_finding *f, size_t i
 
 	*ARRAY_ADD(failed_ns, n) = f->trial.v[i].for_ns;
 	while (d != UNDECIDED && (next = shrink__bisect(passes_ns, failed_ns[n - 1]))) {
-		struct trial shorter = f->trial;
+		const struct trial shorter = with_duration(&f->trial, i, next);
 
-		shorter.v[i].for_ns = next;
 		d = decide(s, f, &shorter, PASSES_TO_REJECT);
 		if (d == FAILS)
 			*ARRAY_ADD(failed_ns, n) = next;
@@ -146,12 +148,12 @@ static bool shorten(const struct strategy *s, struct search_finding *f, size_t i
 	}
 	while (n > 1 && failed_ns[n - 1] < passes_ns + passes_ns / 4)
 		n--;
-	f->trial.v[i].for_ns = failed_ns[n - 1];
+	f->trial = with_duration(&f->trial, i, failed_ns[n - 1]);
 	/* The bisection may have tried nothing between that one and the threshold. */
 	if (d != UNDECIDED && passes_ns && failed_ns[n - 1] >= 2 * passes_ns) {
-		struct trial shorter = f->trial;
+		const struct trial shorter =
+			with_duration(&f->trial, i, strategy__round(passes_ns * 3 / 2));
 
-		shorter.v[i].for_ns = strategy__round(passes_ns * 3 / 2);
 		d = decide(s, f, &shorter, PASSES_TO_REJECT);
 		if (d == FAILS)
 			f->trial = shorter;
@@ -173,7 +175,17 @@ static bool target_other_services(const struct trial_fault *a, const struct tria
 	       service_of(a->peer, a->peer_class) != service_of(b->peer, b->peer_class);
 }
 
-/* True if @t is of the class of @known, or has the only fault of @known among its own. */
+/* True if the faults of @part have the services of some of those of @all, in the same order. */
+static bool has_services_of(const struct trial *all, const struct trial *part)
+{
+	size_t n = 0;
+
+	for (size_t i = 0; i < all->n && n < part->n; i++)
+		n += !target_other_services(&all->v[i], &part->v[n]);
+	return n == part->n;
+}
+
+/* True if @t has the class and services of @known, or the only fault of @known among its own. */
 static bool is_similar(const struct trial *t, const struct trial *known)
 {
 	for (size_t i = 0; i < t->n && known->n == 1; i++)
@@ -182,7 +194,8 @@ static bool is_similar(const struct trial *t, const struct trial *known)
 		    t->v[i].direction == known->v[0].direction &&
 		    trial__class(&(struct trial){.n = 1, .v = {t->v[i]}}) == trial__class(known))
 			return true;
-	return trial__class(t) == trial__class(known) && !target_other_services(t->v, known->v);
+	return trial__class(t) == trial__class(known) &&
+	       (has_services_of(t, known) || has_services_of(known, t));
 }
 
 /*

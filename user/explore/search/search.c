@@ -168,7 +168,7 @@ static int write_minimal(const struct trials *t, const struct search_finding *f,
 			    .servers = &t->servers,
 			    .duration_ns = trials__duration(t, &postponed),
 			    /* The seed decides which requests meet a short fault. */
-			    .seed = trials__seed(t, all.last_failed)};
+			    .seed = t->log.v[all.last_failed].trial.seed};
 	int r;
 
 	text__add(&comment, "# Found by `chaos explore`: %s.\n# %s, in %zu of %zu runs.\n",

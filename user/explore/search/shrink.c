@@ -58,6 +58,7 @@ bool shrink__candidate(const struct trial *t, const struct trial_servers *p, siz
 	*ret = *t;
 	if (t->n > 1 && i < t->n) {
 		drop_fault(ret, i);
+		trial__keep_duration(ret, t);
 		return true;
 	}
 	if (t->n > 1)

@@ -424,6 +424,9 @@ static void extend(struct trial_choice *c, size_t i, const struct fault_kinds *k
 	    !(before->result.verdict == RESULT_PASS ||
 	      (before->result.verdict == RESULT_FAIL && before->result.availability_only)))
 		return;
+	/* An earlier session of the search may have had other `--faults`. */
+	if (trial__actions(&t) & ~c->s->actions)
+		return;
 	t.n++;
 	for (size_t k = 0; k < kinds->n; k++) {
 		struct trial_fault *f = &t.v[t.n - 1];
@@ -569,6 +572,7 @@ bool strategy__next(const struct strategy *s, struct trial *ret)
 	if (!c.found)
 		return false;
 	c.best.tail_ns = timing.tail_ns;
+	c.best.seed = 0;
 	*ret = c.best;
 	return true;
 }

@@ -98,6 +98,35 @@ int64_t trial__duration(const struct trial *t, int64_t elect_ns)
 	return end + t->tail_ns;
 }
 
+void trial__keep_duration(struct trial *t, const struct trial *original)
+{
+	const int64_t missing_ns = trial__duration(original, 0) - trial__duration(t, 0);
+
+	t->tail_ns += missing_ns > 0 ? missing_ns : 0;
+}
+
+unsigned int trial__actions(const struct trial *t)
+{
+	unsigned int actions = 0;
+
+	for (size_t i = 0; i < t->n; i++)
+		actions |= 1u << t->v[i].action;
+	return actions;
+}
+
+static bool is_drawn(enum victim v)
+{
+	return v == VICTIM_FOLLOWER || v == VICTIM_MINORITY || v == VICTIM_MAJORITY;
+}
+
+bool trial__draws_servers(const struct trial *t)
+{
+	for (size_t i = 0; i < t->n; i++)
+		if (is_drawn(t->v[i].target) || is_drawn(t->v[i].peer))
+			return true;
+	return false;
+}
+
 /* ---- YAML ---- */
 
 static const char *node_of(const struct trial_servers *p, unsigned int class, size_t nth)
@@ -430,7 +459,8 @@ json_t *trial__to_json(const struct trial *t)
 				  (json_int_t)f->wait_ns, "for_ns", (json_int_t)f->for_ns, "port",
 				  (int)PORT_NUMBER(f->port), "proto", (int)PORT_PROTO(f->port)));
 	}
-	return json_pack("{s:o,s:I}", "faults", list, "tail_ns", (json_int_t)t->tail_ns);
+	return json_pack("{s:o,s:I,s:I}", "faults", list, "tail_ns", (json_int_t)t->tail_ns, "seed",
+			 (json_int_t)t->seed);
 }
 
 /*
@@ -451,8 +481,10 @@ static unsigned int parse_enum(const json_t *j, const char *key, const char *con
 int trial__from_json(const json_t *j, struct trial *ret)
 {
 	const json_t *list = json_object_get(j, "faults"), *x;
-	struct trial t = {.n = json_array_size(list), .tail_ns = json__integer(j, "tail_ns", 0)};
-	int r = t.n <= TRIAL_FAULTS && t.tail_ns >= 0 ? 0 : -EINVAL;
+	struct trial t = {.n = json_array_size(list),
+			  .tail_ns = json__integer(j, "tail_ns", 0),
+			  .seed = (uint64_t)json__integer(j, "seed", 0)};
+	int r = t.n <= TRIAL_FAULTS && t.tail_ns >= 0 && t.seed <= INT64_MAX ? 0 : -EINVAL;
 	size_t i;
 
 	if (r)

@@ -76,6 +76,7 @@ struct trial {
 	struct trial_fault v[TRIAL_FAULTS];
 	size_t n;
 	int64_t tail_ns; /* from the end of the last fault to the end of the run */
+	uint64_t seed;	 /* of its runs, so that they draw the same followers; 0: not chosen yet */
 };
 
 /* Trials of different classes tend to expose different bugs. */
@@ -96,6 +97,13 @@ const char *trial_class__name(enum trial_class c);
 /* Returns whether @f and @kind differ only in their times and triggers. */
 bool trial_fault__is_kind(const struct trial_fault *f, const struct trial_fault *kind);
 
+/* Returns the actions of @t, as a bit mask. */
+unsigned int trial__actions(const struct trial *t);
+/* Returns whether the seed chooses some of the servers that @t affects. */
+bool trial__draws_servers(const struct trial *t);
+
+/* Extend the tail of @t, which is a reduction of @original, so that its run lasts as long. */
+void trial__keep_duration(struct trial *t, const struct trial *original);
 /* Return the duration of the run. @elect_ns is an upper bound for the election time. */
 int64_t trial__duration(const struct trial *t, int64_t elect_ns);
 

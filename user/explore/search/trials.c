@@ -165,36 +165,22 @@ struct trial trials__postpone(const struct trials *t, const struct trial *trial)
 	return postponed;
 }
 
-uint64_t trials__seed(const struct trials *t, size_t id)
-{
-	return (t->seed + id) & EXPERIMENT_SEED_MAX;
-}
-
-int trials__generate(const struct trials *t, const struct trial *trial, size_t id, char **ret,
+int trials__generate(const struct trials *t, const struct trial *trial, char **ret,
 		     struct error *err)
 {
 	const struct trial postponed = trials__postpone(t, trial);
 	_cleanup_(cleanup_text) struct text faults = {0};
-	struct variant v = {.duration_ns = trials__duration(t, &postponed),
-			    .seed = trials__seed(t, id)};
+	struct variant v = {.duration_ns = trials__duration(t, &postponed), .seed = trial->seed};
 
 	trial__write_faults(&postponed, &t->servers, "", &faults);
 	v.faults = faults.v;
 	return variant__generate(t->e->resolved, &v, ret, err);
 }
 
-static bool has_action(const struct trial *trial, unsigned int actions)
-{
-	for (size_t i = 0; i < trial->n; i++)
-		if (actions >> trial->v[i].action & 1)
-			return true;
-	return false;
-}
-
 /* Disk faults must be prepared before the servers start, and that changes their disks for good. */
 static bool may_share_lab(const struct trials *t, const struct trial *trial)
 {
-	return !t->fresh && !has_action(trial, 1u << TRIAL_DISK | 1u << TRIAL_SLOW_DISK);
+	return !t->fresh && !(trial__actions(trial) & (1u << TRIAL_DISK | 1u << TRIAL_SLOW_DISK));
 }
 
 /*
@@ -339,7 +325,7 @@ static int run(struct trials *t, size_t id, struct error *err)
 	const struct trial postponed = trials__postpone(t, &entry->trial);
 	_cleanup_free_ char *yaml = NULL, *faults = trials__describe(t, &entry->trial);
 	char name[TRIAL_PATH_SIZE], dir[4096];
-	int r = trials__generate(t, &entry->trial, id, &yaml, err);
+	int r = trials__generate(t, &entry->trial, &yaml, err);
 
 	if (r)
 		return r;
@@ -363,6 +349,7 @@ int trials__start(struct trials *t, const struct trial *trial, enum trial_origin
 	const size_t id = trial_log__add(&t->log, trial);
 
 	t->log.v[id].origin = origin;
+	t->log.v[id].trial.seed = trial->seed ?: (t->seed + id) & EXPERIMENT_SEED_MAX;
 	/*
 	 * A finding keeps the length with which it was found, since its violation may depend on it.
 	 */

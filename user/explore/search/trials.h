@@ -38,9 +38,8 @@ int64_t trials__duration(const struct trials *t, const struct trial *trial);
 char *trials__describe(const struct trials *t, const struct trial *trial);
 /* Return @trial as it is run: its faults are postponed by warmup_ns. */
 struct trial trials__postpone(const struct trials *t, const struct trial *trial);
-uint64_t trials__seed(const struct trials *t, size_t id);
-/* Generate the YAML of @trial, which is trial number @id. The caller frees @ret. */
-int trials__generate(const struct trials *t, const struct trial *trial, size_t id, char **ret,
+/* Generate the YAML of @trial. The caller frees @ret. */
+int trials__generate(const struct trials *t, const struct trial *trial, char **ret,
 		     struct error *err);
 /*
  * Start @trial. The pool must have a free slot. Its first run may get the lab of a run that has

@@ -722,10 +722,14 @@ void parse_faults(struct reader *r, const struct yaml_node *n, void *obj)
 		reader__error(r, n->pos, "%zu faults; expected at most %d", count, FAULTS_MAX);
 		return;
 	}
-	for (size_t i = 0; i < count; i++) {
-		r->endpoints->rng = rng__fork(e->seed, i);
+	/* A fault without `random` can be added or removed without changing the draws of the others. */
+	for (size_t i = 0, n_random = 0; i < count; i++) {
+		const struct rng unused = rng__fork(e->seed, n_random);
+
+		r->endpoints->rng = unused;
 		parse_client_of_fault(r, reader__item(n, i));
 		add_fault(r, reader__item(n, i));
+		n_random += r->endpoints->rng.state != unused.state;
 		check_name(r, reader__item(n, i), i);
 	}
 	if (!r->n_errors)
