@@ -417,6 +417,29 @@ static void test_metrics(void **state)
 		"at least");
 }
 
+/* A blip has healed, and a cut follows it. */
+static enum trial_verdict after_a_blip(double blip_end_s, double cut_end_s, double error_rate)
+{
+	json_auto_t *summary = json_pack(
+		"{s:{s:f,s:n},s:[{s:s,s:f,s:f},{s:s,s:f,s:f}],s:[{s:[s],s:f}]}", "recovery",
+		"time_s", 0.0, "goodput_after_per_s", "faults", "name", "blip", "armed_at_s", 1.0,
+		"cleared_at_s", blip_end_s, "name", "cut", "armed_at_s", 7.0, "cleared_at_s",
+		cut_end_s, "phases", "faults", "cut", "error_rate", error_rate);
+	struct trial_result r = {.verdict = RESULT_PASS};
+
+	trial_result__require_recovery(&r, summary);
+	return r.verdict;
+}
+
+static void test_last_fault_must_heal(void **state)
+{
+	(void)state;
+	assert_int_equal(after_a_blip(1.5, 17, 1), RESULT_UNKNOWN);
+	assert_int_equal(after_a_blip(1.5, 17, 0), RESULT_PASS);
+	/* The first fault is only the background. */
+	assert_int_equal(after_a_blip(17, 10, 1), RESULT_PASS);
+}
+
 static void test_unequal_times(void **state)
 {
 	struct vary_summary c = {.name = "x", .axes = axes, .n_axes = 1, .trials = json_array()};
@@ -467,6 +490,7 @@ int main(void)
 		cmocka_unit_test(test_uniform_grid),
 		cmocka_unit_test(test_metrics),
 		cmocka_unit_test(test_unequal_times),
+		cmocka_unit_test(test_last_fault_must_heal),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

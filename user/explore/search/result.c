@@ -11,6 +11,7 @@
 #include "lib/json.h"
 #include "lib/str/utf8.h"
 
+#include <math.h>
 #include <string.h>
 
 const char *const trial_verdict_names[] = {"running", "holds",	   "breaks",
@@ -397,11 +398,46 @@ void trial_result__require_baseline(struct trial_result *r, const json_t *summar
 		 "%.0f %% of the requests had failed before the first fault", error_rate * 100);
 }
 
+const json_t *trial_result__unhealed_fault(const json_t *summary)
+{
+	const json_t *f, *last = NULL;
+	double cleared_s = 0;
+	size_t i;
+
+	if (!json_is_null(
+		    json_object_get(json_object_get(summary, "recovery"), "goodput_after_per_s")))
+		return NULL;
+	json_array_foreach(json_object_get(summary, "faults"), i, f) {
+		cleared_s = fmax(cleared_s, json__number(f, "cleared_at_s", 0));
+		if (json__number(f, "armed_at_s", -1) > json__number(last, "armed_at_s", -1))
+			last = f;
+	}
+	/* Faults that last to the end are cleared one after the other. */
+	return json__number(last, "cleared_at_s", cleared_s) > cleared_s - 0.1 ? last : NULL;
+}
+
+static bool requests_failed_in(const json_t *summary, const json_t *fault)
+{
+	const json_t *phase, *name;
+	size_t i, k;
+
+	json_array_foreach(json_object_get(summary, "phases"), i, phase)
+		json_array_foreach(json_object_get(phase, "faults"), k, name)
+			if (json_equal(name, json_object_get(fault, "name")) &&
+			    json__number(phase, "error_rate", 0) > 0)
+				return true;
+	return false;
+}
+
 void trial_result__require_recovery(struct trial_result *r, const json_t *summary)
 {
+	const bool is_unmeasured =
+		json_is_null(json_object_get(json_object_get(summary, "recovery"), "time_s")) &&
+		json__integer(json_object_get(summary, "requests"), "failed", 0);
+
+	/* The recovery from an earlier fault says nothing about the last. */
 	if (r->verdict != RESULT_PASS ||
-	    !json_is_null(json_object_get(json_object_get(summary, "recovery"), "time_s")) ||
-	    !json__integer(json_object_get(summary, "requests"), "failed", 0))
+	    !(is_unmeasured || requests_failed_in(summary, trial_result__unhealed_fault(summary))))
 		return;
 	r->verdict = RESULT_UNKNOWN;
 	snprintf(r->reason, sizeof(r->reason),

@@ -83,6 +83,9 @@ void trial_result__from_summary(const json_t *summary, int status, bool only_fau
  */
 void trial_result__require_baseline(struct trial_result *r, const json_t *summary);
 
+/* Return the element of `faults` of @summary that began last, if no request followed it; or NULL. */
+const json_t *trial_result__unhealed_fault(const json_t *summary);
+
 /*
  * Make @r unknown if it has passed although requests failed and no recovery was judged. Among
  * trials with a recovery to judge, that would look like a threshold.

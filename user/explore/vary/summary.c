@@ -94,7 +94,7 @@ static json_t *measure(const json_t *summary)
 }
 
 /*
- * Return the seconds from the last heal until the clients stopped, or NULL if there was no heal. The
+ * Return the seconds from the last heal until the clients stopped, or NULL if none followed the last fault. The
  * run goes on while their last requests hang, but nothing asks then whether the system is back.
  */
 static json_t *time_after_heal(const json_t *summary, int64_t planned_ns)
@@ -108,7 +108,8 @@ static json_t *time_after_heal(const json_t *summary, int64_t planned_ns)
 	json_array_foreach(json_object_get(summary, "faults"), i, f)
 		if (json__number(f, "cleared_at_s", end_s) < end_s - TIME_NOISE_S)
 			heal_s = fmax(heal_s, json__number(f, "cleared_at_s", 0));
-	return heal_s < 0 ? NULL : json_real(end_s - heal_s);
+	return heal_s < 0 || trial_result__unhealed_fault(summary) ? NULL
+								   : json_real(end_s - heal_s);
 }
 
 json_t *vary_summary__trial(const struct vary_summary *c, size_t id, struct grid_point p,
