@@ -25,7 +25,10 @@ static struct {
 	struct pool pool;
 	size_t id, previous_id;
 	unsigned int lab_runs;
-	/* Of the next runs: `p`ass, `s`low to recover, `f`ail, `u`nknown, `d`own, or also `l`ost. */
+	/*
+	 * Of the next runs: `p`ass, also if `s`low to recover or `c`ut off during its fault; `f`ail,
+	 * `u`nknown, `d`own, or also `l`ost.
+	 */
 	const char *verdicts;
 	char labs[8]; /* of the runs of a trial: `n`ew or `r`eused */
 } x;
@@ -65,9 +68,13 @@ static int finish(struct pool *p, int64_t timeout_ns, int wake_fd, struct pool_r
 				    .previous_id = x.previous_id,
 				    .summary =
 					    json_pack("{s:s,s:s}", "status", "complete", "verdict",
-						      strchr("ps", verdict) ? "pass"
-						      : verdict == 'u'	    ? "unknown"
-									    : "fail")};
+						      strchr("psc", verdict) ? "pass"
+						      : verdict == 'u'	     ? "unknown"
+									     : "fail")};
+	if (verdict == 'c')
+		json_object_set_new(ret->summary, "faults",
+				    json_pack("[{s:f,s:f}]", "armed_at_s", 7.0, "cleared_at_s",
+					      (double)x.trials.log.v[x.id].duration_ns / NS_PER_S));
 	if (verdict == 's')
 		json_object_set_new(ret->summary, "recovery", json_pack("{s:f}", "time_s", 7.0));
 	if (verdict == 'l')
@@ -256,6 +263,15 @@ static void test_slow_recovery_explains_a_short_run(void **state)
 	assert_string_equal(x.trials.log.v[1].superseded.violation, "");
 }
 
+static void test_fault_that_lasts_to_the_end(void **state)
+{
+	(void)state;
+	assert_string_equal(run(TRIAL_PARTITION, 9, ORIGIN_SEARCH, "cp"), "rn");
+	assert_true(x.trials.log.v[1].duration_ns > 20 * NS_PER_S);
+	run(TRIAL_PARTITION, 8, ORIGIN_SEARCH, "cc");
+	assert_int_equal(x.trials.log.v[2].result.verdict, RESULT_UNKNOWN);
+}
+
 static void test_no_recovery_beside_a_loss(void **state)
 {
 	(void)state;
@@ -420,6 +436,8 @@ int main(void)
 		cmocka_unit_test_setup_teardown(test_early_end_needs_the_same_fault, set_up,
 						tear_down),
 		cmocka_unit_test_setup_teardown(test_time_to_recover, set_up, tear_down),
+		cmocka_unit_test_setup_teardown(test_fault_that_lasts_to_the_end, set_up,
+						tear_down),
 		cmocka_unit_test_setup_teardown(test_failure_that_a_longer_run_lacks, set_up,
 						tear_down),
 		cmocka_unit_test_setup_teardown(test_slow_recovery_explains_a_short_run, set_up,

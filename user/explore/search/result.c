@@ -398,6 +398,27 @@ void trial_result__require_baseline(struct trial_result *r, const json_t *summar
 		 "%.0f %% of the requests had failed before the first fault", error_rate * 100);
 }
 
+/* Faults that last to the end are cleared one after the other. */
+#define END_TOLERANCE_S 0.1
+
+void trial_result__require_heal(struct trial_result *r, const json_t *summary, int64_t duration_ns)
+{
+	const json_t *f;
+	size_t i;
+
+	json_array_foreach(json_object_get(summary, "faults"), i, f) {
+		if (json__number(f, "cleared_at_s", 0) <
+		    (double)duration_ns / NS_PER_S - END_TOLERANCE_S)
+			continue;
+		r->unrecovered = true;
+		if (r->verdict != RESULT_PASS)
+			continue;
+		r->verdict = RESULT_UNKNOWN;
+		snprintf(r->reason, sizeof(r->reason),
+			 "a fault began so late that it lasted until the end of the run");
+	}
+}
+
 const json_t *trial_result__unhealed_fault(const json_t *summary)
 {
 	const json_t *f, *last = NULL;
@@ -412,8 +433,8 @@ const json_t *trial_result__unhealed_fault(const json_t *summary)
 		if (json__number(f, "armed_at_s", -1) > json__number(last, "armed_at_s", -1))
 			last = f;
 	}
-	/* Faults that last to the end are cleared one after the other. */
-	return json__number(last, "cleared_at_s", cleared_s) > cleared_s - 0.1 ? last : NULL;
+	return json__number(last, "cleared_at_s", cleared_s) > cleared_s - END_TOLERANCE_S ? last
+											   : NULL;
 }
 
 static bool requests_failed_in(const json_t *summary, const json_t *fault)

@@ -87,6 +87,12 @@ void trial_result__require_baseline(struct trial_result *r, const json_t *summar
 const json_t *trial_result__unhealed_fault(const json_t *summary);
 
 /*
+ * A fault that waits for a leader change may begin later than its trial has planned. If one has
+ * lasted for all of @duration_ns, the run was too short, and @r is no pass.
+ */
+void trial_result__require_heal(struct trial_result *r, const json_t *summary, int64_t duration_ns);
+
+/*
  * Make @r unknown if it has passed although requests failed and no recovery was judged. Among
  * trials with a recovery to judge, that would look like a threshold.
  */

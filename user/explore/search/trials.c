@@ -468,6 +468,7 @@ int trials__wait(struct trials *t, struct error *err)
 		if (r)
 			return r;
 		trial_result__from_summary(res.summary, res.status, true, &result);
+		trial_result__require_heal(&result, res.summary, t->log.v[res.id].duration_ns);
 		was_short = t->log.v[res.id].may_end_early &&
 			    json__number(res.summary, "duration_s", 0) + 1 <
 				    (double)t->log.v[res.id].duration_ns / NS_PER_S;
