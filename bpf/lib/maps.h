@@ -39,8 +39,8 @@ struct stream {
 struct flow_position {
 	__u64 base;  /* stream offset of its first packet */
 	__u64 count; /* packets numbered so far, see OFFSET_NUMBERED */
-	__u32 start; /* TCP: the initial sequence number; next follows the highest one sent */
-	__u32 next;
+	__u64 sent; /* TCP: the length of the stream so far, which unlike a sequence number never wraps */
+	__u32 start; /* TCP: the initial sequence number */
 };
 
 /*

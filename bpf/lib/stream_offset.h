@@ -17,7 +17,7 @@
  * Numbered packets come after all byte offsets. They are packets without data, and retransmissions,
  * each of which needs a new random number.
  */
-#define OFFSET_NUMBERED (1ULL << 32)
+#define OFFSET_NUMBERED (1ULL << 47)
 /* Added to the offset of a packet for its duplicate. */
 #define OFFSET_COPY (1ULL << 48)
 
@@ -27,9 +27,14 @@
  */
 #define RETRANSMIT_BYTES_MAX (1U << 28)
 
-static __always_inline bool position__is_behind(const struct flow_position *pos, __u32 seq)
+/* Gets the number of bytes before @seq in the stream. Returns false for a retransmission. */
+static __always_inline bool position__locate(const struct flow_position *pos, __u32 seq, __u64 *ret)
 {
-	return pos->next - seq - 1 < RETRANSMIT_BYTES_MAX;
+	const __u64 sent = pos->sent;
+	const __u32 next = pos->start + (__u32)sent;
+
+	*ret = sent + (__u32)(seq - next);
+	return next - seq - 1 >= RETRANSMIT_BYTES_MAX;
 }
 
 /* A handshake shows which port is that of the service. Otherwise it is taken to be the lower one. */
@@ -85,9 +90,9 @@ static __always_inline bool packet__peek_offset(const struct packet *pkt, __u64 
 		return false;
 	key = position__key(pkt);
 	pos = bpf_map_lookup_elem(&flow_positions, &key);
-	if (!pos || position__is_behind(pos, pkt->seq))
+	if (!pos || !position__locate(pos, pkt->seq, ret))
 		return false;
-	*ret = pos->base + (pkt->seq - pos->start);
+	*ret += pos->base;
 	return true;
 }
 
@@ -97,8 +102,8 @@ __global_func int packet__set_offset(void)
 	struct scratch *p = scratch__get(0);
 	struct flow_position *pos, new = {};
 	const struct packet *pkt;
+	__u64 key, before;
 	__u32 len = 0;
-	__u64 key;
 
 	if (!p)
 		return 0;
@@ -110,15 +115,14 @@ __global_func int packet__set_offset(void)
 	if (!pos || ((pkt->tcp_flags & TCP_FLAG_SYN) && pkt->seq != pos->start)) {
 		new.base = position__base(pkt, &p->meta);
 		new.start = pkt->seq;
-		new.next = pkt->seq;
 		bpf_map_update_elem(&flow_positions, &key, &new, BPF_ANY);
 		pos = bpf_map_lookup_elem(&flow_positions, &key);
 		if (!pos)
 			return 0;
 	}
-	if (len && !position__is_behind(pos, pkt->seq)) {
-		pos->next = pkt->seq + len;
-		p->meta.offset = pos->base + (pkt->seq - pos->start);
+	if (len && position__locate(pos, pkt->seq, &before)) {
+		pos->sent = before + len;
+		p->meta.offset = pos->base + before;
 		return 0;
 	}
 	p->meta.offset = pos->base + OFFSET_NUMBERED + pos->count;

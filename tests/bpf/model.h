@@ -24,7 +24,7 @@ static inline uint64_t model__mix(uint64_t z)
 static inline uint32_t model__draw(uint64_t seed, uint64_t ordinal, uint32_t purpose)
 {
 	static const uint64_t step = 0x9e3779b97f4a7c15ULL;
-	const uint64_t position = model__mix(IPPROTO_UDP << 16 | 1) + (1ULL << 32) + ordinal;
+	const uint64_t position = model__mix(IPPROTO_UDP << 16 | 1) + (1ULL << 47) + ordinal;
 	uint64_t edge =
 		model__mix(model__mix(seed) + ((uint64_t)ENDPOINT_A << 32 | ENDPOINT_B) * step);
 	uint64_t packet = model__mix(edge + (position + 1) * step);

@@ -191,6 +191,29 @@ static void test_gap_of_gigabytes(void **state)
 	assert_int_equal(losses_of(60000, 3U << 30, false), losses_of(60000, 3U << 30, true));
 }
 
+/* The sequence numbers of a stream repeat after 4 GiB, but its decisions must not. */
+static void test_sequence_numbers_wrap(void **state)
+{
+	struct chaos_rule r = FAULTS[0].rule;
+	uint64_t lost[3] = {0};
+	_fixture_ struct fixture b;
+
+	(void)state;
+	r.seed = 42;
+	fixture__open_default(&b);
+	fixture__fault(&b, &r);
+	for (uint32_t i = 0; i < 3 * 64; i++) {
+		struct frame f = tcp_frame("10.0.0.1", 60000, "10.0.0.2", 50051, TCP_ACK);
+
+		frame__seq(&f, i << 26, 1);
+		frame__payload(&f, 40);
+		frame__finish(&f);
+		lost[i / 64] = lost[i / 64] << 1 | fixture__lost(&b, &f);
+	}
+	assert_int_not_equal(lost[0], lost[1]);
+	assert_int_not_equal(lost[1], lost[2]);
+}
+
 /* Duplicates are sent separately, so the counter shows which packets had one. */
 static void test_duplicates(void **state)
 {
@@ -258,6 +281,7 @@ int main(void)
 		bpf_test(test_other_edges),
 		bpf_test(test_server_with_high_port),
 		bpf_test(test_gap_of_gigabytes),
+		bpf_test(test_sequence_numbers_wrap),
 		bpf_test(test_duplicates),
 		bpf_test(test_purposes_are_independent),
 	};

@@ -20,7 +20,10 @@ void workload_set__free(struct workload_set *ws);
  * (CLOCK_MONOTONIC). It does not wait if that is 0.
  */
 int workload_set__open(struct workload_set *ws, int64_t deadline_ns, struct error *err);
-/* Warns about servers that did not respond to workload_set__open() within @timeout_s, and returns whether there are any. */
+/*
+ * Warns about servers that did not respond to workload_set__open() within @timeout_s. Returns whether
+ * there are any.
+ */
 bool workload_set__warn_unresponsive(struct workload_set *ws, int timeout_s);
 int workload_set__start(struct workload_set *ws, struct error *err);
 /* Stops the clients of instances that have left, and restarts those of instances that are back. */

@@ -336,7 +336,7 @@ static void describe_failed_control(const struct trials *t, json_t *list)
 					   trial_log__dir(&t->log.v[id], id, dir, sizeof(dir))));
 }
 
-/* Return true if @r is a failure that is at least as severe as that of @x, and so is reported anyway. */
+/* Return true if @r is a failure at least as severe as that of @x, which is then reported anyway. */
 static bool covers(const struct trial_result *r, const struct superseded_run *x)
 {
 	return r->verdict == RESULT_FAIL && (x->availability_only || !r->availability_only);

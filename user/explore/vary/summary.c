@@ -94,8 +94,9 @@ static json_t *measure(const json_t *summary)
 }
 
 /*
- * Return the seconds from the last heal until the clients stopped, or NULL if none followed the last fault. The
- * run goes on while their last requests hang, but nothing asks then whether the system is back.
+ * Return the seconds from the last heal until the clients stopped, or NULL if none followed the last
+ * fault. The run goes on while their last requests hang, but nothing asks then whether the system is
+ * back.
  */
 static json_t *time_after_heal(const json_t *summary, int64_t planned_ns)
 {

@@ -5,7 +5,7 @@
  * they would show only that nobody else asks:
  *
  * - one that a later request overtakes, when that succeeds;
- * - one that is left when the load ends, if it never succeeds or the service had a success just before.
+ * - one that is left when the load ends, if it fails or the service had a success just before.
  *
  * The record has a request only once it has ended. So while clients still run, a silence that is long
  * for their rate is demand. After a command has ended, its silence is idle.
