@@ -116,7 +116,8 @@ static void print_findings(const char *label, const json_t *list, const char *di
 		print_example("breaks", json_object_get(f, "breaks"), dir);
 		print_example("passes", json_object_get(f, "passes"), dir);
 		if (json_object_get(f, "others"))
-			printf("  The last run that broke also violates: %s\n", json__text(f, "others", ""));
+			printf("  The last run that broke also violates: %s\n",
+			       json__text(f, "others", ""));
 		if (json_is_true(json_object_get(f, "shrinking")))
 			printf("  Shrinking has not finished: a smaller fault may break the system too\n");
 		if (json_is_true(json_object_get(f, "may_be_late")))
