@@ -88,7 +88,7 @@ const json_t *trial_result__unhealed_fault(const json_t *summary);
 
 /*
  * A fault that waits for a leader change may begin later than its trial has planned. If one has
- * lasted for all of @duration_ns, the run was too short, and @r is no pass.
+ * lasted until @duration_ns, the run was too short, and @r is no pass.
  */
 void trial_result__require_heal(struct trial_result *r, const json_t *summary, int64_t duration_ns);
 

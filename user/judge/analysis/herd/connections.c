@@ -32,7 +32,7 @@
 #define SHORT_NS (2 * NS_PER_S)
 #define BURST_MIN 20
 /* Fewer failed requests or lost connections do not explain a burst. */
-#define CROWD_MIN 5
+#define FAILURES_MIN 5
 #define BINS_MAX 1000000
 
 /* Counts in bins of equal width, from run time 0. */
@@ -306,7 +306,7 @@ static bool is_new_load(const struct history *h, const struct herd *x, const str
 	       herd_metric__health(h, x, c->m, e, &(struct windows){&last, 1}) == HEALTH_SERVED;
 }
 
-/* Returns whether so few requests were sent during @e that there is no crowd to reconnect. */
+/* Returns whether too few requests were sent during @e for many clients to reconnect. */
 static bool few_have_tried(const struct history *h, const struct herd_metric *m,
 			   const struct episode *e)
 {
@@ -318,7 +318,7 @@ static bool few_have_tried(const struct history *h, const struct herd_metric *m,
 	return (r.of[BINS_SYN] + r.of[BINS_DATA_PACKETS] - r.of[BINS_RETRANSMITS] +
 		r.of[BINS_CLOSED]) *
 		       (double)windows__length(&e->active) / NS_PER_S <
-	       CROWD_MIN;
+	       FAILURES_MIN;
 }
 
 /* A burst after the heal of an episode. */
@@ -419,7 +419,7 @@ static void check_mass_close(const struct history *h, struct herd *x, const stru
 	before = (struct window){at + closed.width_ns - SHORT_NS, at + closed.width_ns};
 	after = (struct window){at, at + AFTER_CLOSE_NS};
 	peak = peak_in(&c->herd, after);
-	if (most - sum_in(&c->all, before) < CROWD_MIN || !is_burst(c, peak) ||
+	if (most - sum_in(&c->all, before) < FAILURES_MIN || !is_burst(c, peak) ||
 	    !exceeds(peak, mean_in(&c->herd, after), 1.5, 4) || recurs(c, after, peak))
 		return;
 	text__add(&t, "%.0f connections closed at once at %s, and within 5 s ", most,

@@ -44,7 +44,7 @@
 #define FINAL_NS (10 * NS_PER_S)
 /* Without a planned end, a fault that ends later than this before the end has lasted until then. */
 #define TAIL_MIN_NS NS_PER_S
-/* The same with one. */
+/* A fault that ends later than this before the planned end has lasted until then. */
 #define PLANNED_END_NS (100 * NS_PER_MS)
 /* A shorter outage at the end of the run may be transient. */
 #define DOWN_MIN_NS NS_PER_S
