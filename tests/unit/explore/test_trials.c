@@ -27,7 +27,7 @@ static struct {
 	unsigned int lab_runs;
 	/*
 	 * Of the next runs: `p`ass, also if `s`low to recover or `c`ut off during its fault; `f`ail,
-	 * `u`nknown, `d`own, or also `l`ost.
+	 * `u`nknown, `d`own, or also `l`ost; `r`efused.
 	 */
 	const char *verdicts;
 	char labs[8]; /* of the runs of a trial: `n`ew or `r`eused */
@@ -71,6 +71,8 @@ static int finish(struct pool *p, int64_t timeout_ns, int wake_fd, struct pool_r
 						      strchr("psc", verdict) ? "pass"
 						      : verdict == 'u'	     ? "unknown"
 									     : "fail")};
+	if (verdict == 'r')
+		ret->status = POOL_REFUSED;
 	if (verdict == 'c')
 		json_object_set_new(ret->summary, "faults",
 				    json_pack("[{s:f,s:f}]", "armed_at_s", 7.0, "cleared_at_s",
@@ -191,6 +193,25 @@ static void test_inconclusive_runs(void **state)
 	/* The second one in a row ends the reuse. */
 	assert_string_equal(run(TRIAL_PAUSE, 4, ORIGIN_SEARCH, "up"), "rn");
 	assert_string_equal(run(TRIAL_PAUSE, 5, ORIGIN_SEARCH, "p"), "n");
+}
+
+static void test_refused_sequence(void **state)
+{
+	const struct trial_fault cut = {.target = VICTIM_LEADER, .for_ns = NS_PER_S};
+	struct error err = {0};
+
+	(void)state;
+	x.verdicts = "rr";
+	assert_int_equal(trials__start(&x.trials, &(struct trial){.n = 2, .v = {cut, cut}},
+				       ORIGIN_SEARCH, &err),
+			 0);
+	assert_int_equal(trials__wait(&x.trials, &err), 0);
+	assert_int_equal(x.trials.log.v[1].result.verdict, RESULT_UNKNOWN);
+	/* A single fault that cannot run is the user's to correct. */
+	assert_int_equal(
+		trials__start(&x.trials, &(struct trial){.n = 1, .v = {cut}}, ORIGIN_SEARCH, &err),
+		0);
+	assert_int_equal(trials__wait(&x.trials, &err), -EINVAL);
 }
 
 static void test_late_effect_of_the_previous_trial(void **state)
@@ -431,6 +452,7 @@ int main(void)
 		cmocka_unit_test_setup_teardown(test_only_first_runs_reuse, set_up, tear_down),
 		cmocka_unit_test_setup_teardown(test_labs_that_are_not_kept, set_up, tear_down),
 		cmocka_unit_test_setup_teardown(test_inconclusive_runs, set_up, tear_down),
+		cmocka_unit_test_setup_teardown(test_refused_sequence, set_up, tear_down),
 		cmocka_unit_test_setup_teardown(test_late_effect_of_the_previous_trial, set_up,
 						tear_down),
 		cmocka_unit_test_setup_teardown(test_early_end_needs_the_same_fault, set_up,

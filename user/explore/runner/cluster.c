@@ -335,7 +335,7 @@ static int collect(struct cluster_pool *c, struct pod_run *r, int wake_fd, struc
 			mark_lost(r, true, "its result cannot be read", err.msg);
 	}
 	if (r->stage == STAGE_LOST) {
-		ret->status = r->permanent && !c->had_result ? POOL_REFUSED : POOL_FAILED;
+		ret->status = r->permanent && !c->had_result ? POOL_UNAVAILABLE : POOL_FAILED;
 		snprintf(ret->message, sizeof(ret->message), "no pod can run trials: %s",
 			 r->reason);
 	}
@@ -358,7 +358,7 @@ static int handle_rejection(struct cluster_pool *c, const struct error *err,
 	}
 	while (r->stage != STAGE_NEW)
 		r++;
-	*ret = (struct pool_result){.id = r->id, .status = POOL_REFUSED};
+	*ret = (struct pool_result){.id = r->id, .status = POOL_UNAVAILABLE};
 	snprintf(ret->message, sizeof(ret->message), "cannot create a Job in namespace %s: %s",
 		 c->config.ns, err->msg);
 	pod_run__reset(r);

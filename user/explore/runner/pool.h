@@ -16,10 +16,14 @@
 #include <stdint.h>
 
 /*
- * Exit statuses of a run, as EXIT_USAGE and EXIT_RUNTIME. POOL_REFUSED ends the search; after
- * POOL_FAILED, the search repeats the run.
+ * The first two are exit statuses of a run, as EXIT_USAGE and EXIT_RUNTIME. Only after POOL_FAILED
+ * may a repetition succeed.
  */
-enum { POOL_REFUSED = 2, POOL_FAILED = 3 };
+enum {
+	POOL_REFUSED = 2,
+	POOL_FAILED = 3,
+	POOL_UNAVAILABLE = 256, /* the pool cannot start any run */
+};
 
 struct pool_result {
 	size_t id;

@@ -387,6 +387,13 @@ void trial_result__from_summary(const json_t *summary, int status, bool only_fau
 	*ret = s;
 }
 
+void trial_result__from_refusal(const char *message, struct trial_result *ret)
+{
+	*ret = (struct trial_result){.verdict = RESULT_UNKNOWN};
+	snprintf(ret->reason, sizeof(ret->reason), "cannot be run: %s", message);
+	utf8__trim(ret->reason);
+}
+
 void trial_result__require_baseline(struct trial_result *r, const json_t *summary)
 {
 	const double error_rate = baseline_error_rate(summary);

@@ -76,6 +76,9 @@ bool trial_result__lacks_only_fault_metrics(const json_t *summary);
 void trial_result__from_summary(const json_t *summary, int status, bool only_faults,
 				struct trial_result *ret);
 
+/* The run has refused the faults of its trial with @message. That trial is inconclusive. */
+void trial_result__from_refusal(const char *message, struct trial_result *ret);
+
 /*
  * Invalidate @r if only availability has suffered, and most requests had failed before the first
  * fault. A busy host can push a system into a metastable failure, which then says nothing about the

@@ -481,7 +481,13 @@ int trials__wait(struct trials *t, struct error *err)
 		failed = summary__verdict(res.summary) == VERDICT_FAIL;
 		recovery_s = json__number(json_object_get(res.summary, "recovery"), "time_s", 0);
 		json_decref(res.summary);
-		if (res.status == POOL_REFUSED)
+		/* Faults that can run one by one may together exceed a limit of the data path. */
+		if (res.status == POOL_REFUSED && t->log.v[res.id].trial.n > 1) {
+			trial_result__from_refusal(res.message, &result);
+			pool__drop_lab(t->pool, res.id);
+			break;
+		}
+		if (res.status == POOL_REFUSED || res.status == POOL_UNAVAILABLE)
 			return err__set(err, -EINVAL, "%s", res.message);
 		if (result.verdict == RESULT_PASS || result.verdict == RESULT_UNKNOWN)
 			result.unrecovered |= ends_with_failures(t, res.id);

@@ -239,7 +239,7 @@ static int finish_trial(struct variation *v, const struct pool_result *res, stru
 	json_t *line;
 	int r;
 
-	if (res->status == POOL_REFUSED)
+	if (res->status == POOL_REFUSED || res->status == POOL_UNAVAILABLE)
 		return err__set(err, -EINVAL, "with %s: %s", values, res->message);
 	trial_result__from_summary(res->summary, res->status, v->corners.only_faults, &result);
 	if (v->corners.only_faults)
@@ -304,7 +304,7 @@ static int run_control(struct variation *v, const char *name, json_t **ret_summa
 	if (ret->verdict == RESULT_UNKNOWN && trial_result__lacks_only_fault_metrics(res.summary))
 		ret->verdict = RESULT_PASS;
 	*ret_summary = res.summary;
-	if (!r && res.status == POOL_REFUSED)
+	if (!r && (res.status == POOL_REFUSED || res.status == POOL_UNAVAILABLE))
 		return err__set(err, -EINVAL, "%s", res.message);
 	return r;
 }
