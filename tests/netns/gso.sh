@@ -66,7 +66,7 @@ check "all their segments are counted" test "$matched" -ge 3000
 run rate 1gbit
 check "a high rate is shaped without segmenting" test "$crossed" -lt 2900
 check "its segments are counted" test "$matched" -ge 3000
-is "an edge with shaped packets is not reported as having no hits" 0 "$(grep -c 'none hit' "$tmp/fault")"
+check "the line of an edge counts its shaped packets" grep -q -- '->.* [1-9][0-9]* shaped$' "$tmp/fault"
 run rate 1gbit --queue 64kb
 check "a short queue needs segments" test "$crossed" -ge 3000
 finish

@@ -468,8 +468,9 @@ static const struct field_spec edge_hits[] = {
 	{"to", NODE, REQUIRED, MERGE(KEY), .help = "The receiver, or `other`."},
 	{"matched", COUNT, MERGE(SUM), .help = "The packets that the fault matched."},
 	{"matched_bytes", COUNT, MERGE(SUM), .help = "Their size."},
-	{"dropped", COUNT, MERGE(SUM), .help = "The packets that it dropped."},
-	{"delayed", COUNT, MERGE(SUM), .help = "The packets that it delayed."},
+#define X(field, unit, one, many) {#field, COUNT, MERGE(SUM), .help = "How many " many "."},
+	CHAOS_HITS(X)
+#undef X
 	{"tls", COUNT, SINCE(2), MERGE(SUM), .help = "The TLS packets that an HTTP match could not read."},
 	{"http2", COUNT, SINCE(2), MERGE(SUM), .help = "The HTTP/2 packets that it could not read."},
 	{"first_hit_ns", TIME, MERGE(MIN), .help = "The time of the first hit."},

@@ -30,8 +30,6 @@ static void print_counts(const json_t *o)
 			printf(", %lld %s", (long long)n, hit_names[i]);
 		any |= n != 0;
 	}
-	/* An edge has only some of the counters, but it has the time of any hit. */
-	any |= json_is_integer(json_object_get(o, "first_hit_ns"));
 	printf("%s\n", matched && !any ? ", none hit" : "");
 }
 

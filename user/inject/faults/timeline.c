@@ -782,16 +782,21 @@ static json_t *edges_of(const struct timeline *tl, const struct fault_state *fs)
 	dataplane__hits(tl->ctx->dp, fs->i, &hits, &n);
 	for (size_t i = 0; i < n; i++) {
 		const struct chaos_edge_counts *c = &hits[i].counts;
+		json_t *edge = json_pack(
+			"{s:s,s:s,s:I,s:I,s:I,s:I,s:o*,s:o*,s:o,s:o}", "from", hits[i].from, "to",
+			hits[i].to, "matched", (json_int_t)c->matched, "matched_bytes",
+			(json_int_t)c->matched_bytes, "dropped", (json_int_t)c->dropped, "delayed",
+			(json_int_t)c->delayed, "tls", count_if_any(c->tls), "http2",
+			count_if_any(c->http2), "first_hit_ns", hit_time(tl, c->first_hit_ns),
+			"last_hit_ns", hit_time(tl, c->last_hit_ns));
+		int64_t effects[HITS];
 
-		json_array_append_new(
-			a,
-			json_pack("{s:s,s:s,s:I,s:I,s:I,s:I,s:o*,s:o*,s:o,s:o}", "from",
-				  hits[i].from, "to", hits[i].to, "matched", (json_int_t)c->matched,
-				  "matched_bytes", (json_int_t)c->matched_bytes, "dropped",
-				  (json_int_t)c->dropped, "delayed", (json_int_t)c->delayed, "tls",
-				  count_if_any(c->tls), "http2", count_if_any(c->http2),
-				  "first_hit_ns", hit_time(tl, c->first_hit_ns), "last_hit_ns",
-				  hit_time(tl, c->last_hit_ns)));
+		/* A fault may have thousands of edges, so its other effects are omitted if 0. */
+		hits__of(c, effects);
+		for (size_t k = 0; k < HITS; k++)
+			if (effects[k])
+				json_object_set_new(edge, hit_names[k], json_integer(effects[k]));
+		json_array_append_new(a, edge);
 	}
 	return a;
 }
