@@ -178,6 +178,18 @@ static struct link_traffic traffic_in(const json_t *links, const char *link)
 }
 
 /*
+ * Returns the bytes that have gone on to the link, assuming that copies and dropped packets have the
+ * mean size. The copies that another fault makes are counted only among the shaped packets.
+ */
+static uint64_t forwarded_bytes(const struct chaos_edge_counts *c)
+{
+	const double packets =
+		fmax((double)c->shaped, (double)(c->matched + c->duplicated) - (double)c->dropped);
+
+	return c->matched ? (uint64_t)((double)c->matched_bytes * packets / (double)c->matched) : 0;
+}
+
+/*
  * Returns the traffic of the link of @fs that has had the most bytes since the last call. Each has
  * the whole rate, so their sum says nothing about it.
  */
@@ -198,7 +210,7 @@ static struct link_traffic busiest_link(const struct rate_check *c, const struct
 		const struct link_traffic old = traffic_in(before, link);
 		struct link_traffic t = traffic_in(s->links, link);
 
-		t.bytes += x->counts.matched_bytes;
+		t.bytes += forwarded_bytes(&x->counts);
 		t.packets += x->counts.matched;
 		json_object_set_new(s->links, link,
 				    json_pack("[I,I]", (json_int_t)t.bytes, (json_int_t)t.packets));

@@ -29,6 +29,7 @@ static struct impairment recorded;
 static int n_recorded, n_warnings;
 static double idle_s;
 static uint64_t bytes, packet_size = 1500, overflows_per_sample;
+static double duplicated, dropped; /* for each packet that matches */
 static char message[200];
 static struct ramp requested = {REQUESTED, REQUESTED};
 
@@ -45,8 +46,9 @@ int dataplane__hits(struct dataplane *dp, size_t fault, struct dp_edge_hits **re
 	*ret = calloc(2, sizeof(**ret));
 	(*ret)[0] = (struct dp_edge_hits){
 		"a", "b", {.matched = bytes / packet_size, .matched_bytes = bytes}};
-	(*ret)[1] = (struct dp_edge_hits){
-		"b", "a", {.matched = bytes / packet_size, .matched_bytes = bytes}};
+	(*ret)[0].counts.duplicated = (uint64_t)(duplicated * (double)(*ret)[0].counts.matched);
+	(*ret)[0].counts.dropped = (uint64_t)(dropped * (double)(*ret)[0].counts.matched);
+	(*ret)[1] = (struct dp_edge_hits){"b", "a", (*ret)[0].counts};
 	return 0;
 }
 
@@ -164,6 +166,17 @@ static void dropped_packets_make_the_figure_a_bound(void **state)
 	overflows_per_sample = 0;
 }
 
+static void the_link_carries_copies_and_no_lost_packets(void **state)
+{
+	duplicated = 1;
+	assert_int_equal(impairments_of("xxxx", false), 0);
+	duplicated = 0;
+	dropped = 0.5;
+	impairments_of("xxxx", false);
+	assert_non_null(strstr(message, "shaped 2 Gbit/s"));
+	dropped = 0;
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -174,6 +187,7 @@ int main(void)
 		cmocka_unit_test(a_ramp_is_compared_with_its_present_rate),
 		cmocka_unit_test(small_packets_saturate_a_low_rate),
 		cmocka_unit_test(dropped_packets_make_the_figure_a_bound),
+		cmocka_unit_test(the_link_carries_copies_and_no_lost_packets),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
