@@ -30,6 +30,9 @@
 /* A link has carried what entered it, unless this part of the packets has stayed in the queue. */
 #define BACKLOG_RATIO 0.05
 
+/* The acknowledgements of a stream of full-size segments are less than this part of its bytes. */
+#define ACK_RATIO 0.1
+
 /* The CPUs are all busy if together they were idle for less than this part of one's time. */
 #define IDLE_RATIO 0.2
 
@@ -47,7 +50,12 @@ struct limited_samples {
 };
 
 struct checked_fault {
-	json_t *links; /* [bytes, packets] of each link at the last sample, or NULL */
+	json_t *links;	    /* [bytes, packets] of each link at the last sample, or NULL */
+	uint64_t all_bytes; /* their sum */
+	/* The traffic during the last sample, or none unless it was @measured. */
+	bool measured;
+	struct link_traffic busiest; /* of one link, since each has the whole rate */
+	double bytes;		     /* of all links */
 	struct limited_samples by_delay_line, on_busy_host, without_rate;
 };
 
@@ -189,21 +197,20 @@ static uint64_t forwarded_bytes(const struct chaos_edge_counts *c)
 	return c->matched ? (uint64_t)((double)c->matched_bytes * packets / (double)c->matched) : 0;
 }
 
-/*
- * Returns the traffic of the link of @fs that has had the most bytes since the last call. Each has
- * the whole rate, so their sum says nothing about it.
- */
-static struct link_traffic busiest_link(const struct rate_check *c, const struct fault_state *fs)
+/* Sets the traffic of @fs since the last call. */
+static void read_links(const struct rate_check *c, const struct fault_state *fs)
 {
 	struct checked_fault *s = &c->faults[fs->i];
 	_cleanup_free_ struct dp_edge_hits *edges = NULL;
 	json_auto_t *before = s->links;
-	struct link_traffic most = {0};
+	const uint64_t bytes_before = s->all_bytes;
 	size_t n = 0;
 
-	s->links = json_object();
+	s->links = NULL;
 	if (dataplane__hits(c->ctx->dp, fs->i, &edges, &n))
-		return most;
+		return;
+	s->links = json_object();
+	s->all_bytes = 0;
 	for (const struct dp_edge_hits *x = edges; x < edges + n; x++) {
 		_cleanup_free_ char *link = xasprintf(
 			"%s>%s", x->from, fs->f->rate.per == RATE_PER_SENDER ? "" : x->to);
@@ -212,29 +219,54 @@ static struct link_traffic busiest_link(const struct rate_check *c, const struct
 
 		t.bytes += forwarded_bytes(&x->counts);
 		t.packets += x->counts.matched;
+		s->all_bytes += forwarded_bytes(&x->counts);
 		json_object_set_new(s->links, link,
 				    json_pack("[I,I]", (json_int_t)t.bytes, (json_int_t)t.packets));
-		if (t.bytes > old.bytes + most.bytes)
-			most = (struct link_traffic){t.bytes - old.bytes, t.packets - old.packets};
+		if (before && t.bytes > old.bytes + s->busiest.bytes)
+			s->busiest =
+				(struct link_traffic){t.bytes - old.bytes, t.packets - old.packets};
 	}
-	return most;
+	s->measured = before;
+	s->bytes = before ? (double)s->all_bytes - (double)bytes_before : 0;
+}
+
+/* The links are read only if the result may be needed, since a fault may have thousands. */
+static void measure(const struct rate_check *c, const struct fault_state *fs, bool saturated)
+{
+	const struct ramp rate = fs->f->rate.bytes_per_s;
+	struct checked_fault *x = &c->faults[fs->i];
+
+	x->measured = false;
+	x->busiest = (struct link_traffic){0};
+	x->bytes = 0;
+	if (fmax(rate.from, rate.to) > SHAPEABLE_BYTES_PER_S ||
+	    (saturated && (fs->active || rate.to)))
+		read_links(c, fs);
+	else
+		json_decref(TAKE_PTR(x->links));
+}
+
+static bool is_rate_reached(const struct rate_check *c, const struct fault_state *fs, int64_t now)
+{
+	return fs->f->rate.bytes_per_s.to &&
+	       per_second(c->faults[fs->i].busiest.bytes, now - c->sampled_ns) >=
+		       REACHED_RATIO * requested_rate(fs, c->sampled_ns, now);
 }
 
 /*
- * Like busiest_link(), but only if @needed, since a fault may have thousands of links. Returns
- * false and no traffic unless they were read at the last sample too.
+ * All faults share the delay line, so its load says nothing about @own if that may be only the
+ * traffic that another rate lets through, or the acknowledgements of another fault's streams.
  */
-static bool measure(const struct rate_check *c, const struct fault_state *fs, bool needed,
-		    struct link_traffic *ret)
+static bool may_depend_on_other(const struct rate_check *c, const struct fault_state *faults,
+				const struct fault_state *own, int64_t now)
 {
-	struct checked_fault *x = &c->faults[fs->i];
-	const bool was_read = x->links;
-	const struct link_traffic t = needed ? busiest_link(c, fs) : (struct link_traffic){0};
-
-	if (!needed)
-		json_decref(TAKE_PTR(x->links));
-	*ret = was_read ? t : (struct link_traffic){0};
-	return needed && was_read;
+	for (const struct fault_state *fs = faults; fs->f; fs++)
+		if (fs != own && fs->active &&
+		    c->faults[own->i].bytes <
+			    c->faults[fs->i].bytes *
+				    (is_rate_reached(c, fs, now) ? 1 / REACHED_RATIO : ACK_RATIO))
+			return true;
+	return false;
 }
 
 static bool has_other_active_fault(const struct fault_state *faults, const struct fault_state *own)
@@ -262,19 +294,17 @@ static bool add_sample(const struct rate_check *c, struct limited_samples *s, bo
 }
 
 /* A fault without a rate promises no bandwidth, but a stream that it slows down measures chaos. */
-static void sample_unlimited(struct rate_check *c, const struct fault_state *fs, bool saturated,
-			     int64_t now)
+static void sample_unlimited(struct rate_check *c, const struct fault_state *faults,
+			     const struct fault_state *fs, bool saturated, int64_t now)
 {
 	struct limited_samples *s = &c->faults[fs->i].without_rate;
 	/* Packets that `nth` or `first` spare take the delay line too, but are not counted. */
 	const bool counts_all = fs->f->match.nth <= 1 && !fs->f->match.first;
-	struct link_traffic t;
-	bool limited;
+	const struct link_traffic t = c->faults[fs->i].busiest;
+	const bool limited = saturated && c->faults[fs->i].measured &&
+			     (!counts_all || (is_heavy(t, now - c->sampled_ns) &&
+					      !may_depend_on_other(c, faults, fs, now)));
 
-	if (s->n == LIMITED_SAMPLES)
-		return;
-	limited = measure(c, fs, saturated && fs->active, &t) &&
-		  (!counts_all || is_heavy(t, now - c->sampled_ns));
 	if (!add_sample(c, s, limited, now, t))
 		return;
 	if (!counts_all)
@@ -293,20 +323,14 @@ static void sample_fault(struct rate_check *c, const struct fault_state *faults,
 {
 	struct checked_fault *x = &c->faults[fs->i];
 	const double requested = requested_rate(fs, c->sampled_ns, now);
-	const bool may_be_high = fmax(fs->f->rate.bytes_per_s.from, fs->f->rate.bytes_per_s.to) >
-				 SHAPEABLE_BYTES_PER_S;
-	struct link_traffic t;
+	const struct link_traffic t = x->busiest;
+	const double throughput = per_second(t.bytes, now - c->sampled_ns);
 	bool below, is_cause;
-	double throughput;
 
-	if (x->by_delay_line.n == LIMITED_SAMPLES)
-		return;
-	measure(c, fs, may_be_high || saturated.delay_line, &t);
 	/* The samples of short pulses add up. */
-	if (!fs->active || fs->started_ns > c->sampled_ns)
+	if (x->by_delay_line.n == LIMITED_SAMPLES || !fs->active || fs->started_ns > c->sampled_ns)
 		return;
-	throughput = per_second(t.bytes, now - c->sampled_ns);
-	below = throughput < REACHED_RATIO * requested;
+	below = !is_rate_reached(c, fs, now) && !may_depend_on_other(c, faults, fs, now);
 	is_cause = is_heavy(t, now - c->sampled_ns) ||
 		   (requested > SHAPEABLE_BYTES_PER_S && !has_other_active_fault(faults, fs));
 	if (add_sample(c, &x->by_delay_line, below && saturated.delay_line && is_cause, now, t))
@@ -314,6 +338,11 @@ static void sample_fault(struct rate_check *c, const struct fault_state *faults,
 	else if (add_sample(c, &x->on_busy_host,
 			    below && saturated.cpus && throughput >= SHAPEABLE_BYTES_PER_S, now, t))
 		warn_of_busy_host(c, fs, &x->on_busy_host, now);
+}
+
+static bool may_use_delay_line(const struct fault *f)
+{
+	return !fault__is_process(f) && !(f->types & CHAOS_BIT_PARTITION);
 }
 
 void rate_check__tick(struct rate_check *c, const struct fault_state *faults, int64_t now)
@@ -329,10 +358,13 @@ void rate_check__tick(struct rate_check *c, const struct fault_state *faults, in
 		(double)(c->line.overdue_ns - c->before.overdue_ns) >= OVERDUE_RATIO * elapsed_ns;
 	saturated.cpus = (idle_s - c->idle_s) * NS_PER_S < IDLE_RATIO * elapsed_ns;
 	for (const struct fault_state *fs = faults; fs->f; fs++)
+		if (may_use_delay_line(fs->f))
+			measure(c, fs, saturated.delay_line);
+	for (const struct fault_state *fs = faults; fs->f; fs++)
 		if (fs->f->rate.bytes_per_s.to)
 			sample_fault(c, faults, fs, saturated, now);
-		else if (!fault__is_process(fs->f) && !(fs->f->types & CHAOS_BIT_PARTITION))
-			sample_unlimited(c, fs, saturated.delay_line, now);
+		else if (may_use_delay_line(fs->f))
+			sample_unlimited(c, faults, fs, saturated.delay_line, now);
 	c->sampled_ns = now;
 	c->before = c->line;
 	c->idle_s = idle_s;

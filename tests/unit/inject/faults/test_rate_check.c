@@ -30,6 +30,8 @@ static int n_recorded, n_warnings;
 static double idle_s;
 static uint64_t bytes, packet_size = 1500, overflows_per_sample;
 static double duplicated, dropped; /* for each packet that matches */
+/* The rate of the second fault, or 0 for a partition; and its traffic as a multiple of the first. */
+static double other_rate, other_traffic;
 static char message[200];
 static struct ramp requested = {REQUESTED, REQUESTED};
 
@@ -42,10 +44,12 @@ int dataplane__delay_line_stats(struct dataplane *dp, struct dp_delay_line_stats
 /* Both directions carry the same. */
 int dataplane__hits(struct dataplane *dp, size_t fault, struct dp_edge_hits **ret, size_t *ret_n)
 {
+	const uint64_t n = fault ? (uint64_t)(other_traffic * (double)bytes) : bytes;
+
 	*ret_n = 2;
 	*ret = calloc(2, sizeof(**ret));
-	(*ret)[0] = (struct dp_edge_hits){
-		"a", "b", {.matched = bytes / packet_size, .matched_bytes = bytes}};
+	(*ret)[0] =
+		(struct dp_edge_hits){"a", "b", {.matched = n / packet_size, .matched_bytes = n}};
 	(*ret)[0].counts.duplicated = (uint64_t)(duplicated * (double)(*ret)[0].counts.matched);
 	(*ret)[0].counts.dropped = (uint64_t)(dropped * (double)(*ret)[0].counts.matched);
 	(*ret)[1] = (struct dp_edge_hits){"b", "a", (*ret)[0].counts};
@@ -83,9 +87,12 @@ static int impairments_of(const char *samples, bool other)
 {
 	struct fault f = {
 		.name = (char[]){"slow"}, .rate.bytes_per_s = requested, .ramp_ns = STEP_NS};
-	struct fault cut = {.types = CHAOS_BIT_PARTITION};
-	struct experiment e = {.faults = &f, .n_faults = 1};
-	struct fault_state states[3] = {{.f = &f, .active = true}, {.f = &cut, .active = other}};
+	struct fault cut = {.name = (char[]){"other"},
+			    .types = other_rate ? CHAOS_BIT_RATE : CHAOS_BIT_PARTITION,
+			    .rate.bytes_per_s = {other_rate, other_rate}};
+	struct experiment e = {.faults = &f, .n_faults = 2};
+	struct fault_state states[3] = {{.f = &f, .active = true},
+					{.f = &cut, .i = 1, .active = other}};
 	struct inject_context ctx = {.e = &e};
 	struct rate_check *c = rate_check__new(&ctx);
 
@@ -177,6 +184,24 @@ static void the_link_carries_copies_and_no_lost_packets(void **state)
 	dropped = 0;
 }
 
+static void traffic_that_another_fault_limits_is_no_impairment(void **state)
+{
+	/* The same stream is limited by a lower rate, which is reached. */
+	other_rate = REQUESTED / 2;
+	other_traffic = 1;
+	assert_int_equal(impairments_of("xxxx", true), 0);
+	assert_int_equal(n_warnings, 0);
+	/* A rate that is reached on a slower link explains nothing. */
+	other_rate = REQUESTED / 4;
+	other_traffic = 0.5;
+	assert_int_equal(impairments_of("xxxx", true), 1);
+	/* The second fault has only the acknowledgements. */
+	other_traffic = 0.04;
+	assert_int_equal(impairments_of("xxxx", true), 1);
+	assert_non_null(strstr(message, "slow: "));
+	other_rate = 0;
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -188,6 +213,7 @@ int main(void)
 		cmocka_unit_test(small_packets_saturate_a_low_rate),
 		cmocka_unit_test(dropped_packets_make_the_figure_a_bound),
 		cmocka_unit_test(the_link_carries_copies_and_no_lost_packets),
+		cmocka_unit_test(traffic_that_another_fault_limits_is_no_impairment),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
