@@ -20,6 +20,8 @@
  * because TCP needs its share of the CPUs. A sender of 300 Mbit/s caused 0.2 to 0.3 on a busy host.
  */
 #define OVERDUE_RATIO 0.5
+/* Under a loss or a delay, TCP may settle at any load. Only this much shows that it would send more. */
+#define OVERDUE_RATIO_FULL 0.9
 /*
  * Any host can shape 100 Mbit/s in full-size packets. If the delay line is busy below that and there
  * is another fault, that is the likely cause.
@@ -61,7 +63,7 @@ struct checked_fault {
 
 /* What was saturated during a sample. */
 struct saturation {
-	bool delay_line, cpus;
+	bool delay_line, delay_line_fully, cpus;
 };
 
 struct rate_check {
@@ -157,13 +159,14 @@ static void record_limit(const struct rate_check *c, const struct fault_state *f
 
 /* This is no impairment, because the sender may have had no more to send. */
 static void warn_of_busy_host(const struct rate_check *c, const struct fault_state *fs,
-			      const struct limited_samples *s, int64_t now)
+			      const struct limited_samples *s, bool all_cpus, int64_t now)
 {
 	journal__note(
 		c->ctx->journal, NOTE_WARNING,
-		"%s: the link carried %s%.2g of %.3g Gbit/s while all CPUs were busy; this machine may be the limit",
+		"%s: the link carried %s%.2g of %.3g Gbit/s while %s busy; this machine may be the limit",
 		fs->f->name, bound_of(c, s), throughput_of(s),
-		gbit_per_s(requested_rate(fs, s->from_ns, now)));
+		gbit_per_s(requested_rate(fs, s->from_ns, now)),
+		all_cpus ? "all CPUs were" : "the delay line was");
 }
 
 /* Returns the time for which the CPUs have been idle, as a sum, or NAN. */
@@ -277,6 +280,16 @@ static bool has_other_active_fault(const struct fault_state *faults, const struc
 	return false;
 }
 
+static bool may_slow_senders(const struct fault_state *faults)
+{
+	for (const struct fault_state *fs = faults; fs->f; fs++)
+		if (fs->active &&
+		    fs->f->types & (CHAOS_BIT_LOSS | CHAOS_BIT_CORRUPT | CHAOS_BIT_ECN |
+				    CHAOS_BIT_REORDER | CHAOS_BIT_DELAY))
+			return true;
+	return false;
+}
+
 /* Adds a sample to @s, or ends the row. Returns true for the one that completes it. */
 static bool add_sample(const struct rate_check *c, struct limited_samples *s, bool limited,
 		       int64_t now, struct link_traffic t)
@@ -333,11 +346,14 @@ static void sample_fault(struct rate_check *c, const struct fault_state *faults,
 	below = !is_rate_reached(c, fs, now) && !may_depend_on_other(c, faults, fs, now);
 	is_cause = is_heavy(t, now - c->sampled_ns) ||
 		   (requested > SHAPEABLE_BYTES_PER_S && !has_other_active_fault(faults, fs));
-	if (add_sample(c, &x->by_delay_line, below && saturated.delay_line && is_cause, now, t))
+	is_cause &= may_slow_senders(faults) ? saturated.delay_line_fully : saturated.delay_line;
+	if (add_sample(c, &x->by_delay_line, below && is_cause, now, t))
 		record_limit(c, fs, &x->by_delay_line, now);
 	else if (add_sample(c, &x->on_busy_host,
-			    below && saturated.cpus && throughput >= SHAPEABLE_BYTES_PER_S, now, t))
-		warn_of_busy_host(c, fs, &x->on_busy_host, now);
+			    below && (saturated.cpus || saturated.delay_line) &&
+				    throughput >= SHAPEABLE_BYTES_PER_S,
+			    now, t))
+		warn_of_busy_host(c, fs, &x->on_busy_host, saturated.cpus, now);
 }
 
 static bool may_use_delay_line(const struct fault *f)
@@ -349,13 +365,14 @@ void rate_check__tick(struct rate_check *c, const struct fault_state *faults, in
 {
 	const double elapsed_ns = (double)(now - c->sampled_ns);
 	struct saturation saturated;
-	double idle_s;
+	double idle_s, overdue;
 
 	if (now - c->sampled_ns < SAMPLE_NS || dataplane__delay_line_stats(c->ctx->dp, &c->line))
 		return;
 	idle_s = idle_seconds();
-	saturated.delay_line =
-		(double)(c->line.overdue_ns - c->before.overdue_ns) >= OVERDUE_RATIO * elapsed_ns;
+	overdue = (double)(c->line.overdue_ns - c->before.overdue_ns) / elapsed_ns;
+	saturated.delay_line = overdue >= OVERDUE_RATIO;
+	saturated.delay_line_fully = overdue >= OVERDUE_RATIO_FULL;
 	saturated.cpus = (idle_s - c->idle_s) * NS_PER_S < IDLE_RATIO * elapsed_ns;
 	for (const struct fault_state *fs = faults; fs->f; fs++)
 		if (may_use_delay_line(fs->f))

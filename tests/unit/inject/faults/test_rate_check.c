@@ -32,6 +32,7 @@ static uint64_t bytes, packet_size = 1500, overflows_per_sample;
 static double duplicated, dropped; /* for each packet that matches */
 /* The rate of the second fault, or 0 for a partition; and its traffic as a multiple of the first. */
 static double other_rate, other_traffic;
+static unsigned int types;
 static char message[200];
 static struct ramp requested = {REQUESTED, REQUESTED};
 
@@ -81,12 +82,15 @@ int file__read_at(int dir, const char *name, size_t max, bool truncate, char **r
 /*
  * Returns the number of impairments. Each character is a sample: `x` is half of the rate with a busy
  * delay line, `i` the same with an idle one, `r` the whole rate, and `l` very little. With `p` the
- * delay line is partly busy, and so are all CPUs. With @other, a second fault is active.
+ * delay line is partly busy, and so are all CPUs. With `h` it is busy for three quarters of
+ * the time. With @other, a second fault is active.
  */
 static int impairments_of(const char *samples, bool other)
 {
-	struct fault f = {
-		.name = (char[]){"slow"}, .rate.bytes_per_s = requested, .ramp_ns = STEP_NS};
+	struct fault f = {.name = (char[]){"slow"},
+			  .types = types,
+			  .rate.bytes_per_s = requested,
+			  .ramp_ns = STEP_NS};
 	struct fault cut = {.name = (char[]){"other"},
 			    .types = other_rate ? CHAOS_BIT_RATE : CHAOS_BIT_PARTITION,
 			    .rate.bytes_per_s = {other_rate, other_rate}};
@@ -100,7 +104,10 @@ static int impairments_of(const char *samples, bool other)
 	n_recorded = n_warnings = 0;
 	bytes = 0;
 	for (const char *s = samples; *s; s++) {
-		line.overdue_ns += *s == 'i' ? 0 : *s == 'p' ? STEP_NS / 4 : STEP_NS;
+		line.overdue_ns += *s == 'i'   ? 0
+				   : *s == 'p' ? STEP_NS / 4
+				   : *s == 'h' ? STEP_NS * 3 / 4
+					       : STEP_NS;
 		bytes += (uint64_t)(REQUESTED / (*s == 'r' ? 2 : *s == 'l' ? 2000 : 4));
 		line.overflowed += overflows_per_sample;
 		idle_s += *s == 'p' ? 0 : 0.5;
@@ -202,6 +209,17 @@ static void traffic_that_another_fault_limits_is_no_impairment(void **state)
 	other_rate = 0;
 }
 
+static void a_loss_may_be_the_limit(void **state)
+{
+	assert_int_equal(impairments_of("hhhh", false), 1);
+	assert_int_equal(n_warnings, 0);
+	types = CHAOS_BIT_RATE | CHAOS_BIT_LOSS;
+	assert_int_equal(impairments_of("hhhh", false), 0);
+	assert_int_equal(n_warnings, 1);
+	assert_int_equal(impairments_of("xxxx", false), 1);
+	types = 0;
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -214,6 +232,7 @@ int main(void)
 		cmocka_unit_test(dropped_packets_make_the_figure_a_bound),
 		cmocka_unit_test(the_link_carries_copies_and_no_lost_packets),
 		cmocka_unit_test(traffic_that_another_fault_limits_is_no_impairment),
+		cmocka_unit_test(a_loss_may_be_the_limit),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
