@@ -34,6 +34,8 @@ struct search_ui {
 	void (*trial_done)(size_t id, const struct trial_result *result, const char *faults);
 	/* Availability is poor even without faults, so such failures are inconclusive from now on. */
 	void (*overloaded)(void);
+	/* The trials are over, and the runs without faults that check the findings begin. */
+	void (*comparing)(void);
 	/* The trial @faults in the corpus file @path needs a server or a role that is gone. */
 	void (*skipped)(const char *path, const char *faults);
 };

@@ -415,6 +415,11 @@ static void test_metrics(void **state)
 	assert_string_equal(
 		json__text(json_object_get(all, "latency.intended_ms.p99"), "bound", ""),
 		"at least");
+	json_decref(trial);
+	json_object_set_new(summary, "status", json_string("aborted"));
+	trial = vary_summary__trial(&c, 1, (struct grid_point){0},
+				    &(struct trial_result){RESULT_UNKNOWN}, summary, 0);
+	assert_int_equal(json_object_size(json_object_get(trial, "metrics")), 0);
 }
 
 /* A blip has healed, and a cut follows it. */

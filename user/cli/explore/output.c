@@ -84,6 +84,15 @@ static void print_overloaded(void)
 		       "From now on a trial that only affects availability is inconclusive.\n");
 }
 
+static void print_comparing(void)
+{
+	if (cli_quiet)
+		return;
+	clear_status();
+	printf("      Each finding is now compared with runs without faults, in addition to --for and --trials.\n");
+	fflush(stdout);
+}
+
 static void print_skipped(const char *path, const char *faults)
 {
 	clear_status();
@@ -96,6 +105,7 @@ static const struct search_ui progress_ui = {.resumed = print_resumed,
 					     .progress = draw_status,
 					     .trial_done = print_trial,
 					     .overloaded = print_overloaded,
+					     .comparing = print_comparing,
 					     .skipped = print_skipped};
 
 static void print_example(const char *outcome, const json_t *x, const char *dir)

@@ -272,8 +272,10 @@ static bool advance(const struct strategy *s, const struct search_findings *all,
 static void add(const struct strategy *s, const struct trial_tally *host,
 		const struct trial_entry *x, const struct violation *v, struct search_findings *all)
 {
-	struct search_finding f = {
-		.violation = *v, .trial = x->trial, .from_corpus = x->origin == ORIGIN_CORPUS};
+	struct search_finding f = {.violation = *v,
+				   .trial = x->trial,
+				   .first_id = (size_t)(x - s->v),
+				   .from_corpus = x->origin == ORIGIN_CORPUS};
 
 	if (v->availability && host->ended < HOST_CHECK_RUNS)
 		request_run(&f, &(struct trial){.tail_ns = trial__duration(&x->trial, 0)},

@@ -33,7 +33,8 @@ struct search_finding {
 	enum finding_stage stage;
 	struct trial trial; /* the smallest one that is known to show it */
 	struct trial
-		passes; /* the same with a shorter fault, which passes; .n == 0: none is known */
+		passes;	 /* the same with a shorter fault, which passes; .n == 0: none is known */
+	size_t first_id; /* of the trial that showed it first */
 	bool from_corpus;
 	bool wants_run; /* @next should start now */
 	struct trial next;

@@ -336,6 +336,31 @@ static void describe_failed_control(const struct trials *t, json_t *list)
 					   trial_log__dir(&t->log.v[id], id, dir, sizeof(dir))));
 }
 
+/* Name the trials of the search that broke and began no finding, so that none seems forgotten. */
+static void describe_duplicates(const struct trials *t, const struct search_findings *found,
+				json_t *list)
+{
+	_cleanup_(cleanup_text) struct text ids = {0};
+
+	for (size_t id = 0; id < t->log.n; id++) {
+		const struct trial_entry *x = &t->log.v[id];
+		bool is_duplicate = x->trial.n && x->origin == ORIGIN_SEARCH &&
+				    x->result.verdict == RESULT_FAIL &&
+				    trial_result__is_conclusive(&x->result, found->overloaded);
+
+		for (size_t i = 0; i < found->n; i++)
+			is_duplicate &= found->v[i].first_id != id;
+		if (is_duplicate)
+			text__add(&ids, "%s%zu", ids.n ? ", " : "", id);
+	}
+	if (ids.n && !t->o->first)
+		json_array_append_new(
+			list,
+			json_sprintf(
+				"Trials that broke as another finding or a run without faults does, and have no file: %s.",
+				ids.v));
+}
+
 /* Return true if @r is a failure at least as severe as that of @x, which is then reported anyway. */
 static bool covers(const struct trial_result *r, const struct superseded_run *x)
 {
@@ -377,6 +402,7 @@ static int write_result(const struct trials *t, const struct search_findings *fo
 	describe_missed(t, json_object_get(report, "classes"));
 	describe_diluted(t, json_object_get(report, "classes"));
 	describe_failed_control(t, json_object_get(report, "classes"));
+	describe_duplicates(t, found, json_object_get(report, "classes"));
 	json_object_update_new(report, json_pack("{s:[],s:[]}", "found", "unconfirmed"));
 	for (int order = 0; order < 4; order++)
 		for (size_t i = 0; i < found->n; i++) {
@@ -485,6 +511,7 @@ static int compare_with_controls(struct trials *t, struct search_findings *found
 				 struct search_result *ret, struct error *err)
 {
 	size_t id, failed_id = 0, n_left = 0;
+	bool announced = false;
 
 	for (size_t i = found->n; i-- > 0;) {
 		struct search_finding *f = &found->v[i];
@@ -493,6 +520,9 @@ static int compare_with_controls(struct trials *t, struct search_findings *found
 
 		if (count(t, f, &f->trial).failures < REPRODUCED)
 			continue;
+		if (!announced)
+			t->ui->comparing();
+		announced = true;
 		expr = variant__without_faults(f->violation.expr);
 		r = find_failed_control(t, control_duration(t, found, f), expr, &id, err);
 		if (r)

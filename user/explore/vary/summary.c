@@ -117,16 +117,18 @@ json_t *vary_summary__trial(const struct vary_summary *c, size_t id, struct grid
 			    const struct trial_result *result, const json_t *summary,
 			    int64_t planned_ns)
 {
+	/* The numbers of a run that a guard has cut short cannot be compared with the others. */
+	const bool is_whole = result->verdict != RESULT_INVALID &&
+			      strcmp(json__text(summary, "status", ""), "aborted") != 0;
 	json_t *trial =
 		json_pack("{s:I,s:o}", "id", (json_int_t)id, "dir", json_sprintf("trials/%zu", id));
 
 	json_object_update_new(trial, position_json(c, p));
 	json_object_update_new(
-		trial,
-		json_pack("{s:s,s:o,s:o*,s:o}", "verdict", verdict_names[result->verdict], "reason",
-			  json_utf8(*result->reason ? result->reason : NULL), "after_heal_s",
-			  time_after_heal(summary, planned_ns), "metrics",
-			  result->verdict == RESULT_INVALID ? json_object() : measure(summary)));
+		trial, json_pack("{s:s,s:o,s:o*,s:o}", "verdict", verdict_names[result->verdict],
+				 "reason", json_utf8(*result->reason ? result->reason : NULL),
+				 "after_heal_s", time_after_heal(summary, planned_ns), "metrics",
+				 is_whole ? measure(summary) : json_object()));
 	return trial;
 }
 
