@@ -333,6 +333,25 @@ static void test_corpus_replaces_no_trial(void **state)
 	assert_true(trial__kind(&next) == trial__kind(&tried[0].trial));
 }
 
+static void test_known_failure_delays_its_sequences(void **state)
+{
+	const struct trial_fault cut = {.target = VICTIM_LEADER, .for_ns = 9 * S};
+	struct strategy s = {.servers = &replicas, .actions = ALL, .v = tried};
+
+	(void)state;
+	memset(tried, 0, sizeof(tried));
+	tried[0] =
+		(struct trial_entry){.trial = {.n = 1, .v = {cut}}, .result.verdict = RESULT_FAIL};
+	for (s.n = 1; s.n < 15; s.n++) {
+		struct trial *t = &tried[s.n].trial;
+
+		assert_true(strategy__next(&s, t));
+		tried[s.n].result.verdict = RESULT_PASS;
+		for (size_t i = 0; i < t->n; i++)
+			assert_false(t->n > 1 && trial_fault__is_kind(&t->v[i], &cut));
+	}
+}
+
 static void test_unused_disk(void **state)
 {
 	size_t n = 0;
@@ -667,6 +686,7 @@ int main(void)
 		cmocka_unit_test(test_files),
 		cmocka_unit_test(test_counts_in_phases),
 		cmocka_unit_test(test_corpus_replaces_no_trial),
+		cmocka_unit_test(test_known_failure_delays_its_sequences),
 		cmocka_unit_test(test_lost_responses),
 		cmocka_unit_test(test_port_with_protocol),
 		cmocka_unit_test(test_names_are_quoted),

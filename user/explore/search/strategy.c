@@ -364,6 +364,20 @@ static int count_similar(const struct strategy *s, const struct trial *t)
 	return similar;
 }
 
+/* True if @t is a sequence, and one of its faults has done more than cause an outage by itself. */
+static bool has_fault_that_breaks_alone(const struct strategy *s, const struct trial *t)
+{
+	for (const struct trial_entry *x = s->v; x < s->v + s->n && t->n > 1; x++) {
+		if (x->trial.n != 1 || x->result.verdict != RESULT_FAIL ||
+		    x->result.availability_only)
+			continue;
+		for (size_t i = 0; i < t->n; i++)
+			if (trial_fault__is_kind(&t->v[i], x->trial.v))
+				return true;
+	}
+	return false;
+}
+
 static void consider(struct trial_choice *c, const struct trial *t, int cost)
 {
 	const bool group_is_new = !has_group(c, group_of(t));
@@ -376,6 +390,8 @@ static void consider(struct trial_choice *c, const struct trial *t, int cost)
 	kind = trial__kind(t);
 	if (was_tried(c, kind))
 		return;
+	/* Such a trial would most likely show only the known violation again. */
+	cost += has_fault_that_breaks_alone(c->s, t) ? COST_CLASS_TRIED : 0;
 	noise = hash__update(kind, &c->s->seed, sizeof(c->s->seed));
 	/* A class may get only one trial, so choose its cheapest one, without random noise. */
 	if (group_is_new)
