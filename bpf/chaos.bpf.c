@@ -175,15 +175,17 @@ static __always_inline int packet__push_ethernet(struct __sk_buff *skb)
  * Redirects a clone of the packet to the delay line and drops the original. The clone has no
  * socket, so TCP considers the packet sent and our queue does not trigger TCP Small Queues
  * (tcp_small_queue_check()). If the delay veth has just been removed, the packet passes.
+ * @whole: the rules have been applied, and the packet only follows others (in_transit.h).
  */
 static __always_inline int hook__redirect(struct __sk_buff *skb, const struct chaos_hook *hook,
-					  __u32 number, struct scratch *p, int result)
+					  __u32 number, struct scratch *p, int result, bool whole)
 {
 	const struct packet_meta *meta = &p->meta;
 	__u32 direction = meta->direction;
 	struct chaos_device *device = device__get(skb, hook);
 	__u64 now_ns = constants.have_set_tstamp ? bpf_ktime_get_ns() : 0;
-	__u32 old_tag = skb->tc_index;
+	__u32 old_tag = skb->tc_index, old_queue = skb->queue_mapping;
+	bool detour;
 
 	if (device && !(device->is_l3 && packet__push_ethernet(skb))) {
 		/*
@@ -196,7 +198,9 @@ static __always_inline int hook__redirect(struct __sk_buff *skb, const struct ch
 			bpf_skb_set_tstamp(skb, now_ns, BPF_SKB_TSTAMP_DELIVERY_MONO);
 		mark__save(skb, &p->pkt);
 		sender__save(skb, number);
-		if (result != RULE_DEFER) {
+		if (whole) {
+			skb->tc_index = device->port + direction;
+		} else if (result != RULE_DEFER) {
 			skb->tc_index = device->port_verdict + direction;
 			verdict_cache__store(skb, p, result == RULE_DROP);
 		} else {
@@ -204,18 +208,20 @@ static __always_inline int hook__redirect(struct __sk_buff *skb, const struct ch
 			if (constants.have_owners)
 				meta__pack_owners(skb, meta);
 		}
-		in_transit__add(meta->segs);
-		if (bpf_clone_redirect(skb, device->veth_ifindex, 0) >= 0)
+		/* Steering needs the hash, which may already carry the owners. */
+		detour = in_transit__enter(skb, whole,
+					   device->can_steer && (whole || !constants.have_owners));
+		if (bpf_clone_redirect(skb, device->veth_ifindex, detour ? BPF_F_INGRESS : 0) >= 0)
 			return verdict__drop(direction);
-		in_transit__add(-meta->segs);
+		in_transit__add(whole ? -1 : -meta->segs);
 		/* No helper removes the header that was added, so the packet cannot pass. */
 		if (device->is_l3) {
 			stats__count(offsetof(struct chaos_stats, lost));
 			return verdict__drop(direction);
 		}
 		skb->tc_index = old_tag;
-		if (constants.have_owners || result != RULE_DEFER)
-			bpf_set_hash_invalid(skb);
+		skb->queue_mapping = old_queue;
+		bpf_set_hash_invalid(skb);
 	}
 	stats__count(offsetof(struct chaos_stats, redirect_failed));
 	return TC_VERDICT_PASS;
@@ -258,10 +264,12 @@ static __always_inline int hook__run(struct __sk_buff *skb, __u32 direction)
 	result = packet__handle(skb, hook, p, ctl, t0_ns, context, epoch);
 	redirect = result == RULE_DEFER || verdict__needs_delay_line(p, result == RULE_DROP);
 	/* A redirected packet is captured on the delay line, once all rules have been applied. */
-	if (redirect)
-		return hook__redirect(skb, hook, number, p, result);
-	capture__packet(skb, p, hook->netns, skb->ifindex,
-			result == RULE_DROP ? CHAOS_CAPTURED_DROPPED : 0, 0);
+	if (!redirect)
+		capture__packet(skb, p, hook->netns, skb->ifindex,
+				result == RULE_DROP ? CHAOS_CAPTURED_DROPPED : 0, 0);
+	if (redirect ||
+	    (run__has_faults(CHAOS_SEGMENTS_FAULTS) && result == RULE_APPLIED && p->behind))
+		return hook__redirect(skb, hook, number, p, result, !redirect);
 	return result == RULE_DROP ? verdict__drop(direction) : TC_VERDICT_PASS;
 }
 

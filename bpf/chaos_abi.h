@@ -16,7 +16,7 @@
 
 #include "chaos_faults.h"
 
-#define CHAOS_ABI_VERSION 6
+#define CHAOS_ABI_VERSION 7
 
 enum chaos_direction {
 	CHAOS_INGRESS = 0,
@@ -320,7 +320,19 @@ struct chaos_device {
 	__u32 port_verdict; /* likewise for packets that have a cached verdict */
 	__u32 veth_ifindex; /* the delay veth, in the device's namespace */
 	__u32 is_l3;	    /* 1: its packets have no Ethernet header */
+	__u32 can_steer;    /* 1: the delay veth can hand a packet to another CPU */
 };
+
+/* Value of transit, by CPU (lib/in_transit.h). It has the size of a cache line. */
+struct chaos_transit {
+	__u64 changed_ns; /* when that CPU last changed the number of packets */
+	__s32 packets; /* wire packets in transit through the delay line, other than in its queue */
+	__u32 steering_hash; /* steers a packet to this CPU; its low 8 bits are 0. 0: none does */
+	__u64 pad[6];
+};
+_Static_assert(sizeof(struct chaos_transit) == 64, "ABI");
+
+enum { CHAOS_FLOW_CPUS = 256 }; /* slots of flow_cpus */
 
 /*
  * Value of ports. As on a bridge, a port identifies where a packet entered the delay line: the hook

@@ -97,6 +97,10 @@ enum chaos_fault_bit {
 /* Faults that queue packets. Reordered packets go through the same queue. */
 #define CHAOS_QUEUEING_FAULTS (CHAOS_BIT_RATE | CHAOS_BIT_REORDER | CHAOS_BIT_DELAY)
 
+/* Faults that leave a packet alone unless one draw is below their probability (lib/segments.h). */
+#define CHAOS_SEGMENTS_FAULTS \
+	(CHAOS_BIT_DUPLICATE | CHAOS_BIT_LOSS | CHAOS_BIT_CORRUPT | CHAOS_BIT_ECN)
+
 /* Per-CPU counters of one fault on one edge. User space sums them. */
 struct chaos_edge_counts {
 #define X(field, unit, one, many) __u64 field;

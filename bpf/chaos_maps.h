@@ -33,6 +33,8 @@
 	X(ports, ARRAY, 0, 2048, __u32, struct chaos_port)                                      \
 	X(rule_states, HASH, 0, 4096, struct chaos_rule_state_key, struct rule_state)           \
 	X(verdict_cache, ARRAY, 0, CHAOS_VERDICT_SLOTS, __u32, struct cached_verdict)           \
+	X(transit, ARRAY, 0, 1024, __u32, struct chaos_transit)                                 \
+	X(flow_cpus, ARRAY, 0, CHAOS_FLOW_CPUS, __u32, __u32)                                   \
 	X(edges, PERCPU_HASH, 0, 16384, struct chaos_edge_key, struct chaos_edge_counts)        \
 	X(traffic, PERCPU_ARRAY, 0, 1024, __u32, struct chaos_traffic)                          \
 	X(stats, PERCPU_ARRAY, 0, 1, __u32, struct chaos_stats)                                 \

@@ -329,8 +329,14 @@ int line_return(struct __sk_buff *skb)
 	port = port__get(skb->tc_index);
 	if (!port)
 		return TC_VERDICT_SHOT;
-	if (ctl && ctl->queued_bytes_max)
+	if (skb->queue_mapping) {
+		const int verdict = in_transit__forward(skb);
+
+		if (verdict != TC_VERDICT_PASS)
+			return verdict;
+	} else if (ctl && ctl->queued_bytes_max) {
 		__sync_fetch_and_add(&ctl->queued_bytes, -delay_line__packet_cost(skb));
+	}
 	/* The receiver must see neither our departure time (SO_TIMESTAMP) nor the random hash. */
 	skb->tstamp = 0;
 	bpf_set_hash_invalid(skb);

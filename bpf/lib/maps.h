@@ -40,7 +40,8 @@ struct flow_position {
 	__u64 base;  /* stream offset of its first packet */
 	__u64 count; /* packets numbered so far, see OFFSET_NUMBERED */
 	__u64 sent; /* TCP: the length of the stream so far, which unlike a sequence number never wraps */
-	__u32 start; /* TCP: the initial sequence number */
+	__u32 start;		/* TCP: the initial sequence number */
+	__u32 gap_seq, gap_len; /* TCP: the last bytes that later ones have overtaken */
 };
 
 /*

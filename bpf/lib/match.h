@@ -145,6 +145,8 @@ enum match_mode {
 	 */
 	MATCH_GSO = 1 << 1,
 	MATCH_TRIGGER = 1 << 2, /* use the match of the rule's trigger */
+	/* Ignore the length and those flags, which differ between the segments of a stream. */
+	MATCH_ANY_SEGMENT = 1 << 3,
 };
 
 /*
@@ -157,14 +159,16 @@ __global_func int match__packet(__u32 rule_id, __u64 run_ns, __u32 mode)
 	struct scratch *p = scratch__get(mode & MATCH_COPY);
 	const struct chaos_match *m;
 	const struct packet *pkt;
-	bool gso = mode & MATCH_GSO;
+	bool gso = mode & (MATCH_GSO | MATCH_ANY_SEGMENT);
 	__u8 tcp_mask;
 
 	if (!rule || !p || !((mode & MATCH_TRIGGER) || fault__window(rule->fault, run_ns)))
 		return false;
 	m = mode & MATCH_TRIGGER ? &rule->trigger.match : &rule->match;
 	pkt = &p->pkt;
-	tcp_mask = m->tcp_mask & (gso ? ~CHAOS_TCP_UNREPLICATED : ~0);
+	/* No segment has a flag that its GSO packet lacks. */
+	tcp_mask = mode & MATCH_ANY_SEGMENT ? 0xff : gso ? pkt->tcp_flags : 0;
+	tcp_mask = m->tcp_mask & ~(tcp_mask & CHAOS_TCP_UNREPLICATED);
 	if ((pkt->flags & PACKET_NEIGHBOUR) && !(m->flags & CHAOS_MATCH_NEIGHBOUR))
 		return false;
 	if (m->proto && m->proto != pkt->proto)

@@ -148,6 +148,8 @@ struct sender_key {
 struct scratch {
 	struct packet pkt;
 	struct packet_meta meta;
+	__u32 behind; /* 1 + the CPU whose packets in transit it must not overtake (in_transit.h), or 0 */
+	__u32 is_predicted; /* 1: the hook has drawn for its segments (segments.h) */
 	struct fault_actions out;
 	__u8 quote[QUOTE_MAX];
 	/* The text that DNS, HTTP and TLS rules match against (content.h, request.h). */
@@ -159,8 +161,6 @@ struct scratch {
 	struct chaos_conn_key nat_key;	     /* a map key of owner.h, kept off the stack */
 	struct sender_key sender_key;	     /* likewise of sender.h */
 	__u32 n_verdicts; /* verdicts that this CPU has passed to the delay line */
-	__s32 in_transit; /* wire packets that are in transit through the delay line (in_transit.h) */
-	__u64 in_transit_ns; /* when that number last changed */
 };
 
 /* Prepare for a new packet. */

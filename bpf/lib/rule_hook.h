@@ -36,14 +36,13 @@ __global_func int rule__at_hook(__u32 rule_id, __u32 i, __u64 now_ns, __u64 run_
 	const struct chaos_rule *rule = bpf_map_lookup_elem(&rules, &rule_id);
 	struct scratch *p = scratch__get(0);
 	struct chaos_edge_counts *counts;
-	bool gso, delay_line_busy;
+	bool gso;
 
 	if (!p || !rule)
 		return RULE_NONE;
 	gso = p->meta.segs > 1;
 	/* To keep the order, redirect behind packets in transit even if length or flags differ. */
-	delay_line_busy = in_transit__any(p, now_ns);
-	if (!match__packet(rule_id, run_ns, gso || delay_line_busy ? MATCH_GSO : 0))
+	if (!match__packet(rule_id, run_ns, p->behind ? MATCH_ANY_SEGMENT : gso ? MATCH_GSO : 0))
 		return RULE_NONE;
 	/* DNS faults also apply to exempt resolvers. The delay line parses the query. */
 	if (rule->match.flags & CHAOS_MATCH_DNS)
@@ -54,7 +53,7 @@ __global_func int rule__at_hook(__u32 rule_id, __u32 i, __u64 now_ns, __u64 run_
 		if (flags & RULE_F_PROCESSED)
 			return RULE_NONE;
 		if ((flags & RULE_F_TUNNELS) || (rule->types & CHAOS_QUEUEING_FAULTS) ||
-		    delay_line_busy || (gso && !segments__predictable(rule)))
+		    (gso ? !segments__predictable(rule) : p->behind))
 			return RULE_DEFER;
 		p->out.pending |= 1U << (i & 15);
 		return RULE_APPLIED;
@@ -97,16 +96,17 @@ static __always_inline bool rules__hit_segment(const struct __sk_buff *skb, cons
  * Applies the rules in out.pending. Returns RULE_DROP, RULE_APPLIED or RULE_DEFER. A GSO packet
  * that is not deferred gets the draws of its first segment, which miss, so the rules only count it.
  */
-static __always_inline int rules__apply_pending(const struct __sk_buff *skb,
-						const struct scratch *p,
+static __always_inline int rules__apply_pending(const struct __sk_buff *skb, struct scratch *p,
 						const struct chaos_pair *pair, __u64 now_ns,
 						__u64 t0_ns)
 {
 	__u32 i;
 
-	if (run__has_faults(SEGMENTS_FAULTS) && p->meta.segs > 1 &&
-	    rules__hit_segment(skb, p, pair, now_ns - t0_ns))
-		return RULE_DEFER;
+	if (run__has_faults(CHAOS_SEGMENTS_FAULTS) && p->meta.segs > 1) {
+		p->is_predicted = 1;
+		if (rules__hit_segment(skb, p, pair, now_ns - t0_ns))
+			return RULE_DEFER;
+	}
 	if (run__has_faults(HOOK_FAULTS))
 		packet__set_offset();
 	for (i = 0; i < CHAOS_RULES_PER_PAIR; i++) {
@@ -144,6 +144,8 @@ static __always_inline int rules__at_hook(struct __sk_buff *skb, struct scratch 
 		request__update(skb, pair, now_ns - t0_ns);
 	if (constants.have_triggers)
 		triggers__count(pair, now_ns - t0_ns);
+	if (run__has_faults(~CHAOS_BIT_PARTITION))
+		in_transit__find(now_ns, run__has_faults(CHAOS_SEGMENTS_FAULTS));
 	for (i = 0; i < CHAOS_RULES_PER_PAIR; i++) {
 		if (i >= pair->n_rules)
 			break;

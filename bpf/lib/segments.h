@@ -14,15 +14,12 @@
 /* Packets with more segments are always segmented. 64 KiB are 45 segments on Ethernet. */
 enum { SEGMENTS_MAX = 64 };
 
-/* The faults that leave a packet alone unless one draw is below their probability. */
-#define SEGMENTS_FAULTS (CHAOS_BIT_DUPLICATE | CHAOS_BIT_LOSS | CHAOS_BIT_CORRUPT | CHAOS_BIT_ECN)
-
 /* Returns whether the rule matches all segments of a packet alike, and draws independently. */
 static __always_inline bool segments__predictable(const struct chaos_rule *rule)
 {
 	const struct chaos_match *m = &rule->match;
 
-	return !((rule->types & ~SEGMENTS_FAULTS) | rule->duplicate.correlation |
+	return !((rule->types & ~CHAOS_SEGMENTS_FAULTS) | rule->duplicate.correlation |
 		 loss__is_stateful(&rule->loss) | rule->corrupt.probability.correlation |
 		 rule->ecn.correlation | m->nth | m->first | m->after |
 		 (m->flags & CHAOS_MATCH_LENGTH) | (m->tcp_mask & CHAOS_TCP_UNREPLICATED));

@@ -26,6 +26,7 @@
  * after a gap of gigabytes, new data may seem to be behind too.
  */
 #define RETRANSMIT_BYTES_MAX (1U << 28)
+#define IN_TRANSIT_BYTES_MAX (1U << 26)
 
 /* Gets the number of bytes before @seq in the stream. Returns false for a retransmission. */
 static __always_inline bool position__locate(const struct flow_position *pos, __u32 seq, __u64 *ret)
@@ -33,8 +34,38 @@ static __always_inline bool position__locate(const struct flow_position *pos, __
 	const __u64 sent = pos->sent;
 	const __u32 next = pos->start + (__u32)sent;
 
-	*ret = sent + (__u32)(seq - next);
-	return next - seq - 1 >= RETRANSMIT_BYTES_MAX;
+	if (next - seq - 1 >= RETRANSMIT_BYTES_MAX) {
+		*ret = sent + (__u32)(seq - next);
+		return true;
+	}
+	*ret = sent - (__u32)(next - seq);
+	return seq - pos->gap_seq < pos->gap_len;
+}
+
+/*
+ * Notes the @len new bytes at @seq, which follow @before others. With @behind, earlier segments may
+ * still be in transit through the delay line, and must not seem to be retransmitted there.
+ */
+static __always_inline void position__advance(struct flow_position *pos, __u32 seq, __u32 len,
+					      __u64 before, bool behind)
+{
+	const __u64 sent = pos->sent;
+
+	if (before < sent) {
+		const __u32 filled = seq + len - pos->gap_seq;
+
+		pos->gap_len = filled < pos->gap_len ? pos->gap_len - filled : 0;
+		pos->gap_seq = seq + len;
+	} else if (behind) {
+		if (before > sent + IN_TRANSIT_BYTES_MAX)
+			pos->sent = before - IN_TRANSIT_BYTES_MAX;
+	} else {
+		if (before > sent) {
+			pos->gap_len = before - sent;
+			pos->gap_seq = seq - pos->gap_len;
+		}
+		pos->sent = before + len;
+	}
 }
 
 /* A handshake shows which port is that of the service. Otherwise it is taken to be the lower one. */
@@ -121,7 +152,7 @@ __global_func int packet__set_offset(void)
 			return 0;
 	}
 	if (len && position__locate(pos, pkt->seq, &before)) {
-		pos->sent = before + len;
+		position__advance(pos, pkt->seq, len, before, p->behind);
 		p->meta.offset = pos->base + before;
 		return 0;
 	}

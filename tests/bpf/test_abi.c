@@ -179,6 +179,7 @@ static void test_maps(void **state)
 	MAP(skel, traffic, uint32_t, struct chaos_traffic);
 	MAP(skel, stats, uint32_t, struct chaos_stats);
 	MAP(skel, hooks, uint32_t, struct chaos_hook);
+	MAP(skel, transit, __u32, struct chaos_transit);
 	MAP(skel, devices, struct chaos_device_key, struct chaos_device);
 	MAP(skel, series_ids, struct chaos_series, uint32_t);
 	MAP(skel, series_keys, uint32_t, struct chaos_series);

@@ -63,6 +63,9 @@ is "without it, the same segments are hit" "$segmented" "$damage"
 check "most packets are not segmented" test "$crossed" -lt 1000
 check "all their segments are counted" test "$matched" -ge 3000
 
+run loss 50% --tcp-flags rst,fin
+check "a packet is not segmented for a flag that it lacks" test "$crossed" -lt 100
+
 run rate 1gbit
 check "a high rate is shaped without segmenting" test "$crossed" -lt 2900
 check "its segments are counted" test "$matched" -ge 3000

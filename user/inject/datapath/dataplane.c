@@ -575,7 +575,7 @@ int dataplane__delay_line_stats(struct dataplane *dp, struct dp_delay_line_stats
 	s.redirect_failed = stats.redirect_failed;
 	s.overflowed += stats.lost;
 	if (delay_line__tapq_pidfd(dp->line) < 0)
-		s.overdue_ns = stats.delay_line_busy_ns;
+		s.overdue_ns = s.backlog_ns = stats.delay_line_busy_ns;
 	*ret = s;
 	return 0;
 }

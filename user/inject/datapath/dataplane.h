@@ -177,6 +177,8 @@ struct dp_delay_line_stats {
 	 * TAP queue, that is their time in transit, summed over all CPUs.
 	 */
 	uint64_t overdue_ns;
+	/* The same, without the time that the TAP queue takes to wake up and write a single packet. */
+	uint64_t backlog_ns;
 };
 /* -ENOENT: there is no delay line. */
 int dataplane__delay_line_stats(struct dataplane *dp, struct dp_delay_line_stats *ret);

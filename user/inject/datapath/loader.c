@@ -216,6 +216,7 @@ static int size_map(const struct loader_input *in, const struct dp_maps *maps, e
 		[DP_MAP_rule_states] =
 			(needs.any ? edge_entries_needed(in, true) : 1) + n_triggers(in->plan),
 		[DP_MAP_verdict_cache] = needs.verdicts ? CHAOS_VERDICT_SLOTS : 1,
+		[DP_MAP_transit] = needs.any ? (size_t)libbpf_num_possible_cpus() : 1,
 		[DP_MAP_tables] = distributions__size(in->plan),
 		[DP_MAP_hooks] = HEADROOM(c->n_hooks) + n_dynamic,
 		[DP_MAP_devices] = HEADROOM(c->n_hooks) + n_dynamic,

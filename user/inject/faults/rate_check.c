@@ -20,8 +20,8 @@
  * because TCP needs its share of the CPUs. A sender of 300 Mbit/s caused 0.2 to 0.3 on a busy host.
  */
 #define OVERDUE_RATIO 0.5
-/* Under a loss or a delay, TCP may settle at any load. Only this much shows that it would send more. */
-#define OVERDUE_RATIO_FULL 0.9
+/* Only whole GSO packets come this fast. Their sender runs out of CPU time before they queue up. */
+#define GSO_BYTES_PER_S 125e6
 /*
  * Any host can shape 100 Mbit/s in full-size packets. If the delay line is busy below that and there
  * is another fault, that is the likely cause.
@@ -63,7 +63,9 @@ struct checked_fault {
 
 /* What was saturated during a sample. */
 struct saturation {
-	bool delay_line, delay_line_fully, cpus;
+	bool cpus;
+	bool backlog;	 /* packets queued up for the delay line */
+	bool delay_line; /* that, or it was busy and no CPU was left */
 };
 
 struct rate_check {
@@ -159,14 +161,13 @@ static void record_limit(const struct rate_check *c, const struct fault_state *f
 
 /* This is no impairment, because the sender may have had no more to send. */
 static void warn_of_busy_host(const struct rate_check *c, const struct fault_state *fs,
-			      const struct limited_samples *s, bool all_cpus, int64_t now)
+			      const struct limited_samples *s, int64_t now)
 {
 	journal__note(
 		c->ctx->journal, NOTE_WARNING,
-		"%s: the link carried %s%.2g of %.3g Gbit/s while %s busy; this machine may be the limit",
+		"%s: the link carried %s%.2g of %.3g Gbit/s while all CPUs were busy; this machine may be the limit",
 		fs->f->name, bound_of(c, s), throughput_of(s),
-		gbit_per_s(requested_rate(fs, s->from_ns, now)),
-		all_cpus ? "all CPUs were" : "the delay line was");
+		gbit_per_s(requested_rate(fs, s->from_ns, now)));
 }
 
 /* Returns the time for which the CPUs have been idle, as a sum, or NAN. */
@@ -306,13 +307,21 @@ static bool add_sample(const struct rate_check *c, struct limited_samples *s, bo
 	return ++s->n == LIMITED_SAMPLES;
 }
 
+/* True if packets that @f does not match, and so does not count, take the delay line too. */
+static bool spares_segments(const struct fault *f)
+{
+	const struct match *m = &f->match;
+
+	return m->nth > 1 || m->first || m->length_lo || m->length_hi < UINT16_MAX ||
+	       (m->tcp_mask & CHAOS_TCP_UNREPLICATED);
+}
+
 /* A fault without a rate promises no bandwidth, but a stream that it slows down measures chaos. */
 static void sample_unlimited(struct rate_check *c, const struct fault_state *faults,
 			     const struct fault_state *fs, bool saturated, int64_t now)
 {
 	struct limited_samples *s = &c->faults[fs->i].without_rate;
-	/* Packets that `nth` or `first` spare take the delay line too, but are not counted. */
-	const bool counts_all = fs->f->match.nth <= 1 && !fs->f->match.first;
+	const bool counts_all = !spares_segments(fs->f);
 	const struct link_traffic t = c->faults[fs->i].busiest;
 	const bool limited = saturated && c->faults[fs->i].measured &&
 			     (!counts_all || (is_heavy(t, now - c->sampled_ns) &&
@@ -338,7 +347,7 @@ static void sample_fault(struct rate_check *c, const struct fault_state *faults,
 	const double requested = requested_rate(fs, c->sampled_ns, now);
 	const struct link_traffic t = x->busiest;
 	const double throughput = per_second(t.bytes, now - c->sampled_ns);
-	bool below, is_cause;
+	bool below, is_cause, is_loaded;
 
 	/* The samples of short pulses add up. */
 	if (x->by_delay_line.n == LIMITED_SAMPLES || !fs->active || fs->started_ns > c->sampled_ns)
@@ -346,34 +355,36 @@ static void sample_fault(struct rate_check *c, const struct fault_state *faults,
 	below = !is_rate_reached(c, fs, now) && !may_depend_on_other(c, faults, fs, now);
 	is_cause = is_heavy(t, now - c->sampled_ns) ||
 		   (requested > SHAPEABLE_BYTES_PER_S && !has_other_active_fault(faults, fs));
-	is_cause &= may_slow_senders(faults) ? saturated.delay_line_fully : saturated.delay_line;
+	is_cause &= saturated.backlog || (saturated.delay_line && throughput >= GSO_BYTES_PER_S &&
+					  !may_slow_senders(faults));
+	is_loaded = throughput >= SHAPEABLE_BYTES_PER_S ||
+		    (saturated.delay_line && is_heavy(t, now - c->sampled_ns));
 	if (add_sample(c, &x->by_delay_line, below && is_cause, now, t))
 		record_limit(c, fs, &x->by_delay_line, now);
-	else if (add_sample(c, &x->on_busy_host,
-			    below && (saturated.cpus || saturated.delay_line) &&
-				    throughput >= SHAPEABLE_BYTES_PER_S,
-			    now, t))
-		warn_of_busy_host(c, fs, &x->on_busy_host, saturated.cpus, now);
+	else if (add_sample(c, &x->on_busy_host, below && saturated.cpus && is_loaded, now, t))
+		warn_of_busy_host(c, fs, &x->on_busy_host, now);
 }
 
 static bool may_use_delay_line(const struct fault *f)
 {
-	return !fault__is_process(f) && !(f->types & CHAOS_BIT_PARTITION);
+	return !fault__is_process(f) && (!(f->types & CHAOS_BIT_PARTITION) || spares_segments(f));
 }
 
 void rate_check__tick(struct rate_check *c, const struct fault_state *faults, int64_t now)
 {
-	const double elapsed_ns = (double)(now - c->sampled_ns);
+	const double elapsed_ns = (double)(now - c->sampled_ns),
+		     busy_ns = OVERDUE_RATIO * elapsed_ns;
 	struct saturation saturated;
-	double idle_s, overdue;
+	double idle_s;
 
 	if (now - c->sampled_ns < SAMPLE_NS || dataplane__delay_line_stats(c->ctx->dp, &c->line))
 		return;
 	idle_s = idle_seconds();
-	overdue = (double)(c->line.overdue_ns - c->before.overdue_ns) / elapsed_ns;
-	saturated.delay_line = overdue >= OVERDUE_RATIO;
-	saturated.delay_line_fully = overdue >= OVERDUE_RATIO_FULL;
 	saturated.cpus = (idle_s - c->idle_s) * NS_PER_S < IDLE_RATIO * elapsed_ns;
+	saturated.backlog = (double)(c->line.backlog_ns - c->before.backlog_ns) >= busy_ns;
+	saturated.delay_line =
+		saturated.backlog ||
+		(saturated.cpus && (double)(c->line.overdue_ns - c->before.overdue_ns) >= busy_ns);
 	for (const struct fault_state *fs = faults; fs->f; fs++)
 		if (may_use_delay_line(fs->f))
 			measure(c, fs, saturated.delay_line);

@@ -201,6 +201,8 @@ static void put_veth_end(struct nlmsghdr *h, const struct rtnl_veth_end *end)
 		mnl_attr_put_u32(h, IFLA_MTU, end->mtu);
 	if (end->group)
 		mnl_attr_put_u32(h, IFLA_GROUP, end->group);
+	if (end->rx_queues)
+		mnl_attr_put_u32(h, IFLA_NUM_RX_QUEUES, end->rx_queues);
 	if (end->master)
 		mnl_attr_put_u32(h, IFLA_MASTER, (uint32_t)end->master);
 	if (!end->segments_gso)

@@ -43,6 +43,7 @@ struct rtnl_veth_end {
 	const uint8_t *mac; /* 6 bytes; NULL: the kernel chooses */
 	uint32_t mtu;	    /* 0: the kernel's default */
 	uint32_t group;	    /* for rtnl__delete_group(); 0: the default group */
+	uint32_t rx_queues; /* 0: one */
 	int master;	    /* the bridge of which it is a port; 0: none */
 	bool up;
 	bool silent;	   /* no ARP, no multicast group */

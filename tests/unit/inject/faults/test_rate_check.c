@@ -32,7 +32,7 @@ static uint64_t bytes, packet_size = 1500, overflows_per_sample;
 static double duplicated, dropped; /* for each packet that matches */
 /* The rate of the second fault, or 0 for a partition; and its traffic as a multiple of the first. */
 static double other_rate, other_traffic;
-static unsigned int types;
+static unsigned int types, length_hi = UINT16_MAX;
 static char message[200];
 static struct ramp requested = {REQUESTED, REQUESTED};
 
@@ -82,16 +82,18 @@ int file__read_at(int dir, const char *name, size_t max, bool truncate, char **r
 /*
  * Returns the number of impairments. Each character is a sample: `x` is half of the rate with a busy
  * delay line, `i` the same with an idle one, `r` the whole rate, and `l` very little. With `p` the
- * delay line is partly busy, and so are all CPUs. With `h` it is busy for three quarters of
- * the time. With @other, a second fault is active.
+ * delay line is partly busy, and so are all CPUs. With `w` it is busy without a backlog, and
+ * with `h` all CPUs are too. With @other, a second fault is active.
  */
 static int impairments_of(const char *samples, bool other)
 {
 	struct fault f = {.name = (char[]){"slow"},
 			  .types = types,
+			  .match.length_hi = length_hi,
 			  .rate.bytes_per_s = requested,
 			  .ramp_ns = STEP_NS};
-	struct fault cut = {.name = (char[]){"other"},
+	struct fault cut = {.match.length_hi = UINT16_MAX,
+			    .name = (char[]){"other"},
 			    .types = other_rate ? CHAOS_BIT_RATE : CHAOS_BIT_PARTITION,
 			    .rate.bytes_per_s = {other_rate, other_rate}};
 	struct experiment e = {.faults = &f, .n_faults = 2};
@@ -104,13 +106,11 @@ static int impairments_of(const char *samples, bool other)
 	n_recorded = n_warnings = 0;
 	bytes = 0;
 	for (const char *s = samples; *s; s++) {
-		line.overdue_ns += *s == 'i'   ? 0
-				   : *s == 'p' ? STEP_NS / 4
-				   : *s == 'h' ? STEP_NS * 3 / 4
-					       : STEP_NS;
+		line.overdue_ns += *s == 'i' ? 0 : *s == 'p' ? STEP_NS / 4 : STEP_NS;
+		line.backlog_ns += strchr("iphw", *s) ? 0 : STEP_NS;
 		bytes += (uint64_t)(REQUESTED / (*s == 'r' ? 2 : *s == 'l' ? 2000 : 4));
 		line.overflowed += overflows_per_sample;
-		idle_s += *s == 'p' ? 0 : 0.5;
+		idle_s += *s == 'p' || *s == 'h' ? 0 : 0.5;
 		rate_check__tick(c, states, (s - samples + 1) * STEP_NS);
 	}
 	rate_check__free(c);
@@ -220,6 +220,23 @@ static void a_loss_may_be_the_limit(void **state)
 	types = 0;
 }
 
+static void waking_up_for_each_packet_is_no_saturation(void **state)
+{
+	assert_int_equal(impairments_of("wwww", false), 0);
+	assert_int_equal(n_warnings, 0);
+}
+
+static void packets_that_do_not_match_may_saturate_it(void **state)
+{
+	requested = (struct ramp){0};
+	types = CHAOS_BIT_PARTITION;
+	impairments_of("lllll", false);
+	assert_int_equal(n_warnings, 0);
+	length_hi = 200;
+	impairments_of("lllll", false);
+	assert_int_equal(n_warnings, 1);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -233,6 +250,8 @@ int main(void)
 		cmocka_unit_test(the_link_carries_copies_and_no_lost_packets),
 		cmocka_unit_test(traffic_that_another_fault_limits_is_no_impairment),
 		cmocka_unit_test(a_loss_may_be_the_limit),
+		cmocka_unit_test(waking_up_for_each_packet_is_no_saturation),
+		cmocka_unit_test(packets_that_do_not_match_may_saturate_it),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -11,6 +11,7 @@
 #include "lib/clock.h"
 #include "lib/os/rtnl.h"
 #include "inject/datapath/delay_line/loopback.h"
+#include "inject/datapath/delay_line/steering.h"
 #include "inject/datapath/delay_line/tapq.h"
 
 #include <bpf/bpf.h>
@@ -46,7 +47,7 @@ enum {
 
 /* The veth pair between a namespace with hooks and the delay line's namespace. */
 struct delay_line_pair {
-	bool created;
+	bool created, can_steer;
 	int veth, peer; /* ifindexes, each in its own namespace */
 	struct attach veth_attach, peer_attach;
 	bool has_loopback;
@@ -59,6 +60,7 @@ struct delay_line {
 	int netns; /* the delay line's namespace */
 	char name[IFNAMSIZ];
 	bool pinned; /* it outlives this process (attach/pins.h) */
+	bool has_steering_hashes;
 	bool tap;
 	int tap_ifindex;
 	struct attach tap_attach;
@@ -149,6 +151,8 @@ struct delay_line_needs delay_line__needs(const struct dp_plan *plan)
 		all |= rule_needs(&plan->faults[i].rule);
 		n.verdicts |= plan->faults[i].rule.types &
 			      ~(CHAOS_BIT_PARTITION | CHAOS_BIT_LOSS | CHAOS_QUEUEING_FAULTS);
+		n.steering |= plan->faults[i].rule.types &&
+			      !(plan->faults[i].rule.types & ~CHAOS_SEGMENTS_FAULTS);
 		n.longest_ns += max_queue_time(&plan->faults[i].rule);
 	}
 	n.any = all & CHAOS_NEEDS_DELAY_LINE;
@@ -297,6 +301,7 @@ static int create_veth(struct delay_line *l, struct delay_line_pair *p, const ch
 {
 	const struct rtnl_veth_end veth = {.name = l->name,
 					   .mtu = LINE_MTU,
+					   .rx_queues = l->needs.steering ? STEERING_RX_QUEUES : 0,
 					   .silent = true,
 					   .segments_gso = l->needs.segments};
 	const struct rtnl_veth_end peer = {.name = peer_name, .mtu = LINE_MTU, .group = PEER_GROUP};
@@ -316,6 +321,10 @@ static int create_veth(struct delay_line *l, struct delay_line_pair *p, const ch
 	r = rtnl__up_silent(nl, p->veth);
 	if (r)
 		return r;
+	/* Without it, a packet may only overtake those of another CPU, as it can on any veth. */
+	p->can_steer = l->needs.steering &&
+		       !steering__enable(l->name, l->has_steering_hashes ? NULL : l->cfg.maps);
+	l->has_steering_hashes |= p->can_steer;
 	return l->needs.checksums ? disable_checksum_offload(l->name) : 0;
 }
 
@@ -451,7 +460,8 @@ static int write_device(struct delay_line *l, const struct compiled_hook *h, str
 	const struct chaos_device_key key = {.netns = (__u32)h->netns,
 					     .ifindex = (__u32)h->ifindex};
 	struct chaos_device device = {.veth_ifindex = (__u32)pair_of(l, h->netns)->veth,
-				      .is_l3 = h->is_l3};
+				      .is_l3 = h->is_l3,
+				      .can_steer = pair_of(l, h->netns)->can_steer};
 	int r = write_ports(l, h, PORT_ALL, &device.port, err);
 
 	if (r)
@@ -579,6 +589,7 @@ int delay_line__stats(struct delay_line *l, struct dp_delay_line_stats *ret)
 		if (s.late_ns < (int64_t)tap_stats->late_max_ns)
 			s.late_ns = (int64_t)tap_stats->late_max_ns;
 		s.overdue_ns = tap_stats->overdue_ns;
+		s.backlog_ns = tap_stats->backlog_ns;
 		s.queued += tap_stats->queued;
 		s.overflowed += tap_stats->overflowed + tap_stats->failed + tap_stats->malformed;
 	}

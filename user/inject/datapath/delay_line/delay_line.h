@@ -29,11 +29,12 @@ struct pins;
 
 /* What the rules of a plan require of the delay line. */
 struct delay_line_needs {
-	bool any;	     /* false: there are only partitions, which need no delay line */
-	bool verdicts;	     /* it carries out verdicts that modify packets or reply to them */
-	bool segments;	     /* GSO packets are segmented */
-	bool checksums;	     /* checksums are filled in rather than offloaded */
-	bool queued;	     /* packets are delayed, which needs a queue */
+	bool any;	/* false: there are only partitions, which need no delay line */
+	bool verdicts;	/* it carries out verdicts that modify packets or reply to them */
+	bool segments;	/* GSO packets are segmented */
+	bool checksums; /* checksums are filled in rather than offloaded */
+	bool steering; /* it segments only the packets that are hit, and others must follow those */
+	bool queued;   /* packets are delayed, which needs a queue */
 	uint64_t longest_ns; /* the longest time that a packet is queued */
 };
 

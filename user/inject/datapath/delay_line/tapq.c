@@ -259,10 +259,13 @@ static void write_one(struct tapq_loop *l)
 	add(r < 0 ? &l->stats->failed : &l->stats->released, 1);
 }
 
+/* A frame that is later than this has waited for others, and not only for the process to wake up. */
+#define BACKLOG_NS 200000
+
 static int64_t write_due(struct tapq_loop *l, int64_t now_ns)
 {
 	for (int i = 0; i < BATCH; i++) {
-		uint64_t due_ns = tapq_order__due(&l->queue);
+		uint64_t due_ns = tapq_order__due(&l->queue), waited_ns;
 
 		if (due_ns > (uint64_t)now_ns)
 			break;
@@ -270,7 +273,10 @@ static int64_t write_due(struct tapq_loop *l, int64_t now_ns)
 		now_ns = clock__now();
 		if ((uint64_t)now_ns - due_ns > l->stats->late_max_ns)
 			set_stat(&l->stats->late_max_ns, (uint64_t)now_ns - due_ns);
-		add(&l->stats->overdue_ns, (uint64_t)now_ns - MAX(due_ns, l->written_ns));
+		waited_ns = (uint64_t)now_ns - MAX(due_ns, l->written_ns);
+		add(&l->stats->overdue_ns, waited_ns);
+		if ((uint64_t)now_ns - due_ns > BACKLOG_NS)
+			add(&l->stats->backlog_ns, waited_ns);
 		l->written_ns = (uint64_t)now_ns;
 	}
 	return now_ns;

@@ -39,6 +39,7 @@ struct tapq_stats {
 	/* The longest time from a frame's departure time to the completion of its write. */
 	uint64_t late_max_ns;
 	uint64_t overdue_ns; /* time in which some frame was due but not yet written */
+	uint64_t backlog_ns; /* the part of it in which frames queued up */
 };
 
 struct tapq {
