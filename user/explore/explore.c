@@ -6,11 +6,21 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+static bool uses_value(const struct http_workload *h)
+{
+	_cleanup_free_ char *message = json_dumps(h->message, JSON_ENCODE_ANY);
+
+	return http_workload__uses(h, "${value}") || strstr(message ?: "", "${value}");
+}
+
 bool explore__reuses_labs(const struct experiment *e, const struct explore_options *o)
 {
-	/* The clients of chaos avoid the data of earlier runs, but the user's own checks may not. */
+	/*
+	 * The checks of chaos avoid the data of earlier runs, but the user's own may not. Without a
+	 * check, ${value} starts anew in each run, and a server may take the requests for retries.
+	 */
 	for (size_t i = 0; i < e->n_workloads; i++)
-		if (e->workloads[i].command.line)
+		if (e->workloads[i].command.line || uses_value(&e->workloads[i].http))
 			return false;
 	return !e->n_invariants && !o->fresh && !o->cluster.image;
 }

@@ -262,7 +262,7 @@ static int open_workload(struct workload_set *ws, struct active_workload *aw, in
 	r = check_read_from(ws, aw, err);
 	if (r)
 		return r;
-	if (w->http.keys <= 1 && http_workload__uses_key(&w->http))
+	if (w->http.keys <= 1 && http_workload__uses(&w->http, "${key}"))
 		journal__note(
 			ws->cfg->journal, NOTE_WARNING,
 			"workload %s: ${key} is 0 in all requests, since there is one key; for more, set `keys`, or use ${uuid} for a value that each request has for itself",

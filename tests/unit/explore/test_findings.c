@@ -347,6 +347,25 @@ static void test_shrinking_keeps_its_violation(void **state)
 	assert_true(found.v[0].passes.v[0].for_ns < S);
 }
 
+/* One check finds a loss after a long partition, and a duplicate after a short one. */
+static void two_anomalies(const struct trial *t, struct trial_result *r)
+{
+	if (on_leader(t, CLASS_PARTITION) < S)
+		return;
+	violate(r, LOST);
+	strcpy(r->violations[0].anomaly,
+	       on_leader(t, CLASS_PARTITION) >= 6 * S ? "lost" : "duplicate");
+}
+
+static void test_shrinking_keeps_its_anomaly(void **state)
+{
+	(void)state;
+	search(two_anomalies, (struct search_policy){0}, 2, 100);
+	assert_int_equal(found.n, 2);
+	assert_finding(0, LOST, "leader isolated for 7.5s", STAGE_DONE);
+	assert_finding(1, LOST, "leader isolated for 1s", STAGE_DONE);
+}
+
 static enum victim lagging;
 
 /* Replicas that have fallen behind may be elected. */
@@ -483,6 +502,7 @@ int main(void)
 		cmocka_unit_test(test_first_only),
 		cmocka_unit_test(test_confirmed_after_the_budget),
 		cmocka_unit_test(test_shrinking_keeps_its_violation),
+		cmocka_unit_test(test_shrinking_keeps_its_anomaly),
 		cmocka_unit_test(test_follower_then_leader),
 		cmocka_unit_test(test_replication_then_leader),
 		cmocka_unit_test(test_flaky),

@@ -446,6 +446,17 @@ static void test_nodes_that_are_singled_out(void **state)
 		assert_int_equal(servers.v[i].class, classes[i]);
 }
 
+static void test_requests_that_would_repeat(void **state)
+{
+	struct workload w = {.http.url = (char[]){"http://n1/orders/${id}"}};
+	const struct experiment e = {.workloads = &w, .n_workloads = 1};
+
+	(void)state;
+	assert_true(explore__reuses_labs(&e, &(struct explore_options){0}));
+	w.http.body = (char[]){"${value}"};
+	assert_false(explore__reuses_labs(&e, &(struct explore_options){0}));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -468,6 +479,7 @@ int main(void)
 		cmocka_unit_test_setup_teardown(test_no_recovery_beside_a_loss, set_up, tear_down),
 		cmocka_unit_test(test_times_of_the_file),
 		cmocka_unit_test(test_servers),
+		cmocka_unit_test(test_requests_that_would_repeat),
 		cmocka_unit_test(test_nodes_that_are_singled_out),
 		cmocka_unit_test(test_members_by_other_names),
 	};

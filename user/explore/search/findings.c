@@ -46,7 +46,7 @@ struct trial_tally findings__count(const struct strategy *s, const struct trial 
 			t.runs++;
 			t.passes++;
 			t.last_passed = i;
-		} else if (r->verdict == RESULT_FAIL && trial_result__violation(r, v->expr)) {
+		} else if (r->verdict == RESULT_FAIL && trial_result__shows(r, v)) {
 			t.runs++;
 			t.failures++;
 			t.last_failed = i;
@@ -199,11 +199,11 @@ static bool is_similar(const struct trial *t, const struct trial *known)
 }
 
 /*
- * True if the violation @expr, which @t has shown with the result @r, is a duplicate. One fault
+ * True if the violation @v, which @t has shown with the result @r, is a duplicate. One fault
  * often violates several expectations, and they are one finding as long as they occur together.
  */
 static bool is_known(const struct strategy *s, const struct search_findings *all,
-		     const struct trial *t, const struct trial_result *r, const char *expr)
+		     const struct trial *t, const struct trial_result *r, const struct violation *v)
 {
 	for (size_t i = 0; i < all->n; i++) {
 		const struct search_finding *f = &all->v[i];
@@ -211,8 +211,8 @@ static bool is_known(const struct strategy *s, const struct search_findings *all
 		if (f->stage == STAGE_FLAKY ? trial__hash(t) != trial__hash(&f->trial)
 					    : !is_similar(t, &f->trial))
 			continue;
-		if (trial_result__violation(r, f->violation.expr) &&
-		    trial_result__violation(findings__last_failure(s, f), expr))
+		if (trial_result__shows(r, &f->violation) &&
+		    trial_result__shows(findings__last_failure(s, f), v))
 			return true;
 	}
 	return false;
@@ -256,7 +256,7 @@ static bool advance(const struct strategy *s, const struct search_findings *all,
 	}
 	f->stage = STAGE_SHRINK;
 	simplest = is_minimal || simplify(s, f);
-	if (is_known(s, all, &f->trial, findings__last_failure(s, f), f->violation.expr))
+	if (is_known(s, all, &f->trial, findings__last_failure(s, f), &f->violation))
 		return false;
 	if (!simplest)
 		return true;
@@ -340,7 +340,7 @@ void findings__derive(const struct strategy *s, const struct search_policy *poli
 			const struct violation *v = &x->result.violations[k];
 
 			if (deserves_finding(&all, &x->result, v) &&
-			    !is_known(s, &all, &x->trial, &x->result, v->expr))
+			    !is_known(s, &all, &x->trial, &x->result, v))
 				add(s, &host, x, v, &all);
 		}
 	}
@@ -356,7 +356,8 @@ static bool is_new(const struct search_findings *all, size_t i)
 {
 	for (size_t k = 0; k < i; k++)
 		if (all->v[k].stage != STAGE_FLAKY &&
-		    !strcmp(all->v[k].violation.expr, all->v[i].violation.expr))
+		    !strcmp(all->v[k].violation.expr, all->v[i].violation.expr) &&
+		    !strcmp(all->v[k].violation.anomaly, all->v[i].violation.anomaly))
 			return false;
 	return true;
 }

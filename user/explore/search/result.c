@@ -97,12 +97,37 @@ const struct violation *trial_result__violation(const struct trial_result *r, co
 	return NULL;
 }
 
-static void add_violation(struct trial_result *s, const char *expr, const char *found,
-			  bool availability)
+bool trial_result__shows(const struct trial_result *r, const struct violation *v)
+{
+	const struct violation *x = trial_result__violation(r, v->expr);
+
+	return x && !strcmp(x->anomaly, v->anomaly);
+}
+
+/* Return the anomaly of the check whose violations @expr limits, or "". */
+static const char *anomaly_of(const json_t *summary, const char *expr)
+{
+	const json_t *check;
+	size_t i;
+
+	json_array_foreach(json_object_get(summary, "checks"), i, check) {
+		_cleanup_free_ char *prefix =
+			xasprintf("checks[%s].", json__text(check, "name", ""));
+		const size_t n = strlen(prefix);
+
+		if (!strncmp(expr, prefix, n) && strncmp(expr + n, "lost", strlen("lost")) != 0)
+			return json__text(check, "anomaly", "");
+	}
+	return "";
+}
+
+static void add_violation(struct trial_result *s, const char *expr, const char *anomaly,
+			  const char *found, bool availability)
 {
 	struct violation v = {.availability = availability};
 
 	snprintf(v.expr, sizeof(v.expr), "%s", expr);
+	snprintf(v.anomaly, sizeof(v.anomaly), "%s", anomaly);
 	snprintf(v.found, sizeof(v.found), "%s", found);
 	utf8__trim(v.expr);
 	utf8__trim(v.found);
@@ -136,7 +161,9 @@ static void add_failed(const json_t *summary, const char *key, bool availability
 	size_t i;
 
 	json_array_foreach(list, i, x) {
-		const char *expr = json__text(x, "expr", "?"), *found = json__text(x, "found", "?");
+		const char *expr = json__text(x, "expr", "?"), *anomaly = anomaly_of(summary, expr);
+		_cleanup_free_ char *found = xasprintf(*anomaly ? "%s (first: %s)" : "%s%s",
+						       json__text(x, "found", "?"), anomaly);
 
 		if (summary__verdict(x) != VERDICT_FAIL || is_availability(expr) != availability ||
 		    (only_faults && precedes_faults(summary, expr)))
@@ -145,7 +172,7 @@ static void add_failed(const json_t *summary, const char *key, bool availability
 			snprintf(s->reason, sizeof(s->reason), "%s, found %s", expr, found);
 			s->availability_only = availability;
 		}
-		add_violation(s, expr, found, availability);
+		add_violation(s, expr, anomaly, found, availability);
 	}
 }
 
@@ -478,7 +505,8 @@ json_t *trial_result__to_json(const struct trial_result *s)
 
 	for (const struct violation *v = s->violations; v < s->violations + s->n_violations; v++)
 		json_array_append_new(violations,
-				      json_pack("{s:s,s:s,s:b}", "expr", v->expr, "found", v->found,
+				      json_pack("{s:s,s:s*,s:s,s:b}", "expr", v->expr, "anomaly",
+						*v->anomaly ? v->anomaly : NULL, "found", v->found,
 						"availability", v->availability));
 	return json_pack("{s:s,s:s,s:b,s:i,s:i,s:I,s:I,s:I,s:b,s:b,s:I,s:o}", "verdict",
 			 trial_verdict_names[s->verdict], "broke", s->reason, "service",
@@ -496,13 +524,14 @@ static void read_violations(const json_t *list, struct trial_result *s)
 	size_t i;
 
 	json_array_foreach(list, i, x)
-		add_violation(s, json__text(x, "expr", "?"), json__text(x, "found", "?"),
+		add_violation(s, json__text(x, "expr", "?"), json__text(x, "anomaly", ""),
+			      json__text(x, "found", "?"),
 			      json_is_true(json_object_get(x, "availability")));
 	/* Older versions wrote only the reason. */
 	if (!list && found && s->verdict == RESULT_FAIL) {
 		_cleanup_free_ char *expr = xstrndup(s->reason, (size_t)(found - s->reason));
 
-		add_violation(s, expr, found + strlen(", found "), s->availability_only);
+		add_violation(s, expr, "", found + strlen(", found "), s->availability_only);
 	}
 }
 

@@ -16,9 +16,10 @@ enum trial_verdict {
 };
 extern const char *const trial_verdict_names[]; /* indexed by enum trial_verdict; NULL-terminated */
 
-/* An expectation or a default that a run did not meet. Its expression identifies it. */
+/* An expectation or a default that a run did not meet. Its expression and anomaly identify it. */
 struct violation {
 	char expr[128];
+	char anomaly[24];  /* of a check that finds several kinds: the first in the run; else "" */
 	char found[48];	   /* the measured value */
 	bool availability; /* see trial_result.availability_only */
 };
@@ -61,6 +62,8 @@ static inline bool trial_result__is_conclusive(const struct trial_result *r, boo
 
 /* Return the violation of @r with the expression @expr, or NULL. */
 const struct violation *trial_result__violation(const struct trial_result *r, const char *expr);
+/* Return whether @r has the violation @v, with any value. */
+bool trial_result__shows(const struct trial_result *r, const struct violation *v);
 
 /*
  * Return whether the run with @summary is inconclusive only because some expectations on

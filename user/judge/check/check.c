@@ -127,7 +127,7 @@ static void build_witness(enum checker c, const struct check_limits *l,
 
 	shrink__core(c, key->ops, key->n, l, f, &ret->minimal);
 	qsort_r(f->core, f->n_core, sizeof(*f->core), ops__by_invoke, key->ops);
-	ret->message = describe__violation(c, key->ops, key->n, f->core, f->n_core, names);
+	describe__violation(c, key->ops, key->n, f->core, f->n_core, names, ret);
 	for (size_t i = 0; i < f->n_core; i++)
 		f->core[i] = key->from[f->core[i]];
 	ret->witness = TAKE_PTR(f->core);

@@ -153,6 +153,8 @@ struct check_result {
 	size_t n_witness;
 	bool minimal;
 	char *message; /* describes the violation: a sentence without its full stop */
+	/* Its kind, as "duplicate", if the checker finds kinds that have different causes; or NULL. */
+	const char *anomaly;
 };
 
 /*

@@ -20,6 +20,7 @@ struct description {
 	const size_t *witness; /* by invocation */
 	size_t n_witness;
 	const struct check_names *names;
+	const char **anomaly;
 };
 
 #define LISTED_MAX 8 /* further operations are only counted */
@@ -286,6 +287,7 @@ static bool decreased(const struct description *t)
 	b = nth(t, 1);
 	if (!op__before(a, b) || a->value == CHECK_NIL || b->value == CHECK_NIL)
 		return false;
+	*t->anomaly = "too low";
 	put(t, "%k decreased: %o, then %o", a, a, b);
 	return true;
 }
@@ -314,12 +316,14 @@ static bool miscounted(const struct description *t)
 		invoked += t->ops[i].kind == CHECK_ADD && !op__before(r, &t->ops[i]);
 	}
 	if (before > r->value && adds) {
+		*t->anomaly = "too low";
 		read_returned(t, r);
 		put(t, ", but %d adds had been acknowledged before it was invoked", before);
 		return true;
 	}
 	if (r->value == CHECK_NIL || r->value <= invoked)
 		return false;
+	*t->anomaly = "too high";
 	read_returned(t, r);
 	put(t,
 	    invoked == 1 ? ", but only %d add had been invoked when it completed"
@@ -346,26 +350,31 @@ static bool describe_queue(const struct description *t)
 		else if (o->kind == CHECK_POP && n_pops++ < 2)
 			pops[n_pops - 1] = o;
 	}
-	if (n_pops == 2 && !n_pushes && pops[0]->value == pops[1]->value)
+	if (n_pops == 2 && !n_pushes && pops[0]->value == pops[1]->value) {
+		*t->anomaly = "duplicate";
 		put(t, "%v was popped twice: %o, %o", pops[0]->value, pops[0], pops[1]);
-	else if (n_pops == 1 && n_pushes <= 1 && !empty)
+	} else if (n_pops == 1 && n_pushes <= 1 && !empty) {
+		*t->anomaly = "unexpected";
 		put(t, n_pushes ? "%o, before it was pushed" : "%o, which was never pushed",
 		    pops[0]);
-	else if (n_pushes == 1 && !n_pops && empty)
+	} else if (n_pushes == 1 && !n_pops && empty) {
+		*t->anomaly = "lost";
 		put(t, "%v was lost: %o, it was never popped, and %o", pushes[0]->value, pushes[0],
 		    empty);
-	else if (n_pushes == 1 && n_pops == 1 && empty)
+	} else if (n_pushes == 1 && n_pops == 1 && empty) {
+		*t->anomaly = "wrongly empty";
 		put(t, "%o, though %v was in the queue: %o, %o", empty, pushes[0]->value, pushes[0],
 		    pops[0]);
-	else if (n_pushes == 2 && n_pops == 2 && !empty)
+	} else if (n_pushes == 2 && n_pops == 2 && !empty) {
+		*t->anomaly = "out of order";
 		put(t, "out of order: %o and %o, but %o, and %o", pushes[0], pushes[1], pops[0],
 		    pops[1]);
-	else if (n_pushes == 2 && n_pops && !empty)
+	} else if (n_pushes == 2 && n_pops && !empty) {
+		*t->anomaly = "lost";
 		put(t, "out of order: %o and %o, but %o, and %v was never popped", pushes[0],
 		    pushes[1], pops[0], pushes[0]->value);
-	else
-		return false;
-	return true;
+	}
+	return *t->anomaly;
 }
 
 /* ---- set, lock, tokens and final reads ---- */
@@ -525,13 +534,14 @@ static void list_ops(const struct description *t)
 		put(t, ", and %d more", t->n_witness - listed);
 }
 
-char *describe__violation(enum checker c, const struct check_op *ops, size_t n,
-			  const size_t *witness, size_t n_witness, const struct check_names *names)
+void describe__violation(enum checker c, const struct check_op *ops, size_t n,
+			 const size_t *witness, size_t n_witness, const struct check_names *names,
+			 struct check_result *ret)
 {
 	struct text text = {0};
-	const struct description t = {&text, c, ops, n, witness, n_witness, names};
+	const struct description t = {&text, c, ops, n, witness, n_witness, names, &ret->anomaly};
 
 	if (n_witness && !describers[c](&t))
 		list_ops(&t);
-	return text__take(&text);
+	ret->message = text__take(&text);
 }

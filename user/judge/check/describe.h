@@ -7,8 +7,9 @@
 
 #include <stddef.h>
 
-/* @witness are indexes into @ops, which are all of one key. The caller frees the result. */
-char *describe__violation(enum checker c, const struct check_op *ops, size_t n,
-			  const size_t *witness, size_t n_witness, const struct check_names *names);
+/* Sets the message and the anomaly of @ret. @witness are indexes into @ops, which are all of one key. */
+void describe__violation(enum checker c, const struct check_op *ops, size_t n,
+			 const size_t *witness, size_t n_witness, const struct check_names *names,
+			 struct check_result *ret);
 
 #endif

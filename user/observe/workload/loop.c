@@ -51,7 +51,7 @@ static void done(struct http_loop *lp, struct loop_client *lc)
 	int64_t due;
 
 	op->extra_fields = json_object();
-	if (lp->load->keys.n > 1 || http_workload__uses_key(&lp->load->cfg.w.http))
+	if (lp->load->keys.n > 1 || http_workload__uses(&lp->load->cfg.w.http, "${key}"))
 		fields__int(op->extra_fields, "key", lc->key);
 	if (lc->status)
 		fields__int(op->extra_fields, "status", lc->status);

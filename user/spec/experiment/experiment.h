@@ -146,12 +146,13 @@ struct http_workload {
 	double zipf;	   /* exponent of the keys' popularity; 0: uniform */
 };
 
-static inline bool http_workload__uses_key(const struct http_workload *h)
+/* @variable is written as in a request: "${key}". */
+static inline bool http_workload__uses(const struct http_workload *h, const char *variable)
 {
-	bool found = strstr(h->url ?: "", "${key}") || strstr(h->body ?: "", "${key}");
+	bool found = strstr(h->url ?: "", variable) || strstr(h->body ?: "", variable);
 
 	for (size_t i = 0; i < h->options.n_headers; i++)
-		found |= strstr(h->options.headers[i].value ?: "", "${key}") != NULL;
+		found |= strstr(h->options.headers[i].value ?: "", variable) != NULL;
 	return found;
 }
 

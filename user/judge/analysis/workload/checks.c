@@ -3,7 +3,8 @@
  * checks.c: passes the recorded operations of each workload to the checkers (judge/check/check.h),
  * and writes the results to summary.json:
  *
- *   name, check, verdict (pass|fail|unknown), violations, stopped_early (if so), witness [], words
+ *   name, check, verdict (pass|fail|unknown), violations, stopped_early (if so), witness [], words,
+ *   anomaly (the kind of the witness, if the checker names it)
  *
  * Each workload has one result under its own name. A lock also has one for its tokens (NAME-tokens)
  * and, if it protects a resource, one for the tokens that the resource accepted (NAME-fence), and
@@ -984,11 +985,12 @@ static void add_result(const struct checks *c, const char *suffix, const char *c
 		json_array_append_new(witness, witness_op(c, res->witness[i]));
 	json_array_append_new(
 		out,
-		json_pack("{s:o,s:s,s:s,s:o,s:o*,s:o,s:o}", "name", name, "check", check, "verdict",
-			  verdict, "violations",
+		json_pack("{s:o,s:s,s:s,s:o,s:o*,s:o,s:o,s:s*}", "name", name, "check", check,
+			  "verdict", verdict, "violations",
 			  counted ? json_integer(res->violations) : json_null(), "stopped_early",
 			  counted && res->violations && res->at_least ? json_true() : NULL,
-			  "witness", witness, "words", json_utf8(message)));
+			  "witness", witness, "words", json_utf8(message), "anomaly",
+			  counted ? res->anomaly : NULL));
 }
 
 static struct check_names names_of(const struct checks *c)
