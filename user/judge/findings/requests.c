@@ -295,6 +295,12 @@ static void recovery_unfinished(struct finding *f)
 	else if (r->time.at_least && !timing__knows_faults(f->h, INT64_MAX))
 		finding__add(f,
 			     "A record breaks off before goodput had recovered from the last heal");
+	else if (r->time.at_least && r->heal_ns != HISTORY_NONE &&
+		 f->h->duration_ns - r->heal_ns > r->time.ns + 2 * RECOVERY_NEVER_NS)
+		finding__add(
+			f,
+			"The responses after the heal at %s were too few or too uneven to show whether goodput recovered; more clients or a longer baseline may decide it",
+			as_time(r->heal_ns).v);
 	else if (r->time.at_least && r->time.ns < IMMEDIATE_NS)
 		finding__add(
 			f,

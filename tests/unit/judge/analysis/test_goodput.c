@@ -83,6 +83,26 @@ static void the_start_of_a_closed_loop_is_no_baseline(void **state)
 	assert_true(closed_loop_recovers((const int[]){5, 20, 20}, 12000));
 }
 
+/* The service holds all requests for its first 6 s, and again until 4 s after the heal at 12 s. */
+static void a_cold_start_is_no_usual_response_time(void **state)
+{
+	_cleanup_json_ json_t *s = NULL;
+	struct ev_record e;
+
+	(void)state;
+	ev__run(&e, (struct ev_run){.resources = ""});
+	ev__armed(&e, "cut", 10000);
+	ev__cleared(&e, "cut", 12000, 5);
+	for (int t = 0; t < 30000; t += 50)
+		ev__add(&e, "n2", t, t,
+			t < 6000		  ? 6000
+			: t >= 10000 && t < 16000 ? 16000
+						  : t + 1,
+			"ok");
+	s = ev__until(&e, 30000, "final");
+	assert_in_range(1000 * json_number_value(at(s, "recovery.time_s")), 3800, 4200);
+}
+
 /* The heal is at 12 s, and a recovery is final after 10 s. */
 static void a_relapse_counts_from_its_start(void **state)
 {
@@ -585,6 +605,7 @@ int main(void)
 		cmocka_unit_test(rare_requests_give_only_a_bound),
 		cmocka_unit_test(a_longer_partition_hides_no_heal),
 		cmocka_unit_test(the_start_of_a_closed_loop_is_no_baseline),
+		cmocka_unit_test(a_cold_start_is_no_usual_response_time),
 		cmocka_unit_test(a_handover_needs_no_fault),
 		cmocka_unit_test(a_follower_may_be_broken),
 		cmocka_unit_test(a_relapse_counts_from_its_start),

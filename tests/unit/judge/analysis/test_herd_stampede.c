@@ -135,6 +135,66 @@ static void many_keys_are_not_a_stampede(void **state)
 	assert_string_at(s, "herd.kind", "none");
 }
 
+/* Four requests for one key cause twelve fetches. */
+static void a_request_may_need_several_keys(void **state)
+{
+	_cleanup_json_ json_t *s = NULL;
+	struct ev_record e;
+
+	(void)state;
+	ev__run(&e, (struct ev_run){.faults = "", .workloads = HTTP});
+	bins(&e,
+	     (struct herd_series){"n1", "n2", 80, 100, 300, downstream, downstream, downstream});
+	bins(&e,
+	     (struct herd_series){"n2", "n3", 8080, 100, 300, upstream, upstream, upstream_end});
+	for (int i = 0; i < 4; i++)
+		request(&e, i, 0, 14950, 14950, 15250, "ok", ",\"key\":0");
+	s = ev__until(&e, 30000, "end");
+	assert_true(json_is_null(at(s, "herd.kind")));
+}
+
+static int calls_in_cut;
+
+static int misses(int i)
+{
+	return i >= 100 && i < 200 ? 0 : i % 2;
+}
+
+static int lookups(int i)
+{
+	return i >= 100 && i < 200 ? 2 * calls_in_cut : misses(i);
+}
+
+static int two(int i)
+{
+	(void)i;
+	return 2;
+}
+
+/* A cache has kept three of four requests from n3. Without it, each makes a few calls, or many. */
+static void misses_with_several_calls_are_no_retries(void **state)
+{
+	(void)state;
+	for (calls_in_cut = 3; calls_in_cut <= 9; calls_in_cut += 6) {
+		_cleanup_json_ json_t *s = NULL;
+		struct ev_record e;
+
+		ev__run(&e, (struct ev_run){.workloads = HTTP});
+		ev__armed(&e, "cut", 10000);
+		ev__cleared(&e, "cut", 20000, 5);
+		bins(&e, (struct herd_series){"n1", "n2", 80, 100, 300, two, two, two, .data = two,
+					      .responses = two});
+		bins(&e, (struct herd_series){"n2", "n3", 8080, 100, 300, lookups, misses, misses,
+					      .data = misses, .responses = misses});
+		for (int i = 0; i < 600; i++)
+			request(&e, i, 0, 50 * i, 50 * i, 50 * i + 5,
+				i >= 200 && i < 400 ? "fail" : "ok", "");
+		s = ev__until(&e, 30000, "end");
+		assert_int_equal(any_contains(at(s, "findings"), NULL, "Retry storm"),
+				 calls_in_cut > 3);
+	}
+}
+
 /* The bodies of writes may differ, so neither their key nor the spike proves a cache. */
 static void writes_have_no_key(void **state)
 {
@@ -411,6 +471,8 @@ int main(void)
 		cmocka_unit_test(a_load_balancer_is_not_a_cache),
 		cmocka_unit_test(cluster_members_are_not_caches),
 		cmocka_unit_test(many_keys_are_not_a_stampede),
+		cmocka_unit_test(a_request_may_need_several_keys),
+		cmocka_unit_test(misses_with_several_calls_are_no_retries),
 		cmocka_unit_test(writes_have_no_key),
 		cmocka_unit_test(background_fetches_are_not_a_stampede),
 		cmocka_unit_test(a_stampede_on_pooled_connections),

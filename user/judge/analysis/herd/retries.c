@@ -16,7 +16,7 @@
  *   - requests that failed: load that was served may come from cache misses or a failover
  *   - clients that did not merely speed up because their requests failed fast
  *   - more than one attempt for each request of the workloads, which cache misses or a failover
- *     would explain too
+ *     would explain too; behind a cache, more than a request may need calls
  *
  * With only the first, the kind of herd is unknown. So it is if the attempts grew that much only
  * after those of the workloads are subtracted, because the record does not say which port they use.
@@ -244,6 +244,17 @@ static double least_storm(double expected, double others, double s)
 		    expected + fmax((INFERRED_STORM - 1) * others, 4 * sqrt(expected / s)));
 }
 
+/*
+ * Returns the most connections per second that cache misses or a failover explain. If a cache kept
+ * most requests from the service @before the fault, it is not known how many calls one of them needs.
+ */
+static double most_misses(const struct own_load *own, const struct service_rates *before)
+{
+	const bool is_cached = 2 * before->requests < own->all - own->direct - own->added_upstream;
+
+	return (is_cached ? HERD_FAN_OUT_MAX : RECORDED_STORM) * own->all;
+}
+
 /* Returns SIGN_RETRIES, SIGN_MORE_CONNECTIONS, or HERD_SIGNS if there is neither. */
 static enum herd_sign service_sign(const struct history *h, struct herd *x,
 				   const struct herd_metric *m, const struct episode *e)
@@ -283,7 +294,8 @@ static enum herd_sign service_sign(const struct history *h, struct herd *x,
 		x->kind_unknown = HERD_NO_BASELINE;
 	else if (began_in_outage(h, x, m, e))
 		x->kind_unknown = ALREADY_FAILING;
-	else if (!failing || may_have_sped_up(&before, &fault) || syn < RECORDED_STORM * own.all ||
+	else if (!failing || may_have_sped_up(&before, &fault) ||
+		 syn < most_misses(&own, &before) ||
 		 syn < least + HERD_FAN_OUT_MAX * own.added_upstream)
 		x->kind_unknown =
 			"a service got more connections during the fault, but its traffic does not show whether they were retries";

@@ -7,7 +7,9 @@
  * the upstream service. If the downstream clients record their keys, the pigeonhole principle gives
  * a proof: with more fetches in flight than distinct keys, some key has two. The keys are those of
  * the whole time in which the fetches began, since one may outlast its request. The fetches must
- * also have been more frequent than usual. Without keys, the evidence is a spike. At its peak, 5
+ * also have been more frequent than usual, and no more than the requests, each of which may otherwise
+ * need several keys of the origin.
+ * Without keys, the evidence is a spike. At its peak, 5
  * times as many fetches are in flight as in the baseline, and in the surrounding second 5 times as
  * many are opened, relative to the downstream traffic, as in the baseline. So the cache
  * forwarded more although its clients did not request more. Downstream traffic is measured in
@@ -527,6 +529,11 @@ static void evaluate(const struct history *h, const struct timing *t, const stru
 	if (may_be_sequential(&up, &c)) {
 		best->doubt =
 			"a service got many connections in a short time, but they were so brief that they may have followed each other";
+		return;
+	}
+	if (keys > 0 && 4 * fetches > 5 * count_in_flight(h, edge->client, rise)) {
+		best->doubt =
+			"a service got more connections at once than the cache got requests, so each request may need several keys of it";
 		return;
 	}
 	if (keys <= 0 && h->n_attempts && 2 * most_reads_waiting(h, rise) < fetches) {

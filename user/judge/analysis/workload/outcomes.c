@@ -41,6 +41,7 @@
 #define RECENT_NS (2 * NS_PER_S)
 #define RECENT_WRITES 20
 #define BASELINE_MIN_NS (200 * NS_PER_MS)
+#define COLD_START_NS (200 * NS_PER_MS) /* more than a first connection takes */
 #define STUCK_LEASES 3
 #define STUCK_NS (9 * NS_PER_S)
 /* This many reads may be in flight when a leader steps down. */
@@ -429,14 +430,45 @@ static int64_t baseline_end(const struct history *h, const struct timing *t,
 }
 
 /*
+ * Returns when @workload got its first response, if the requests that were due before then were much
+ * slower than all others until @end_ns; or else HISTORY_NONE. They have waited for a cold start, and
+ * say nothing about the usual response time.
+ */
+static int64_t cold_start_end(const struct history *h, const struct outcomes *x, size_t workload,
+			      int64_t end_ns)
+{
+	int64_t first_ns = HISTORY_NONE, slowest_ns[2] = {0}, n_warm = 0;
+
+	for (size_t i = 0; i < h->n_ops; i++) {
+		const struct history_op o = history__op(h, i);
+		bool is_warm;
+
+		if (o.return_ns > end_ns)
+			break;
+		if ((size_t)o.workload != workload || x->result[i] != REQUEST_SUCCEEDED)
+			continue;
+		first_ns = first_ns == HISTORY_NONE ? o.return_ns : first_ns;
+		is_warm = o.scheduled_ns >= first_ns;
+		n_warm += is_warm;
+		if (o.return_ns - o.scheduled_ns > slowest_ns[is_warm])
+			slowest_ns[is_warm] = o.return_ns - o.scheduled_ns;
+	}
+	return n_warm >= MANY_RESPONSES / 4 && slowest_ns[0] > 2 * slowest_ns[1] + COLD_START_NS
+		       ? first_ns
+		       : HISTORY_NONE;
+}
+
+/*
  * Returns when the baseline of a closed loop begins. A cold cache or a full token bucket can give
  * it another rate at first. Its second half is the baseline if it is clearly different, and steady
  * or still rising.
  */
-static int64_t baseline_start(const struct history *h, size_t workload, int64_t end_ns)
+static int64_t baseline_start(const struct history *h, size_t workload, int64_t warm_ns,
+			      int64_t end_ns)
 {
 	const struct history_workload *w = &h->workloads[workload];
-	const struct window all = window__intersect(w->active, (struct window){0, end_ns});
+	const struct window all = window__intersect(
+		w->active, (struct window){w->closed && warm_ns > 0 ? warm_ns : 0, end_ns});
 	const int64_t quarter_ns = window__length(all) / 4;
 	double n[4] = {0}, first, second;
 
@@ -469,8 +501,9 @@ static void measure_series(const struct history *h, const struct timing *t, stru
 		struct request_series *s = &x->series[2 * w];
 
 		s[0].baseline_end_ns = s[1].baseline_end_ns = baseline_end(h, t, &h->workloads[w]);
+		s[0].warm_ns = s[1].warm_ns = cold_start_end(h, x, w, s->baseline_end_ns);
 		s[0].baseline_start_ns = s[1].baseline_start_ns =
-			baseline_start(h, w, s->baseline_end_ns);
+			baseline_start(h, w, s->warm_ns, s->baseline_end_ns);
 	}
 	for (size_t i = 0; i < h->n_ops; i++) {
 		const struct history_op o = history__op(h, i);
@@ -479,6 +512,8 @@ static void measure_series(const struct history *h, const struct timing *t, stru
 		const int64_t end_ns = x->series[request__series(&o)].baseline_end_ns;
 		const bool later = o.return_ns > end_ns;
 
+		if (outcomes__is_cold(x, &o))
+			continue;
 		if (!later && o.return_ns >= x->series[request__series(&o)].baseline_start_ns) {
 			s->n++;
 			s->response_ns += (double)ns;
@@ -601,6 +636,13 @@ void outcomes__free(struct outcomes *x)
 	for (size_t k = 0; k < x->n_owned; k++)
 		free(x->series[k].failures);
 	free(x->series);
+}
+
+bool outcomes__is_cold(const struct outcomes *x, const struct history_op *o)
+{
+	const int64_t warm_ns = x->series[request__series(o)].warm_ns;
+
+	return warm_ns != HISTORY_NONE && o->scheduled_ns < warm_ns;
 }
 
 int64_t outcomes__usual_time(const struct outcomes *x, const struct history_op *o)

@@ -71,6 +71,7 @@ struct request_series {
 	struct failure_run *failures;
 	size_t n_failures;
 	double per_s;
+	int64_t warm_ns; /* the first response after a cold start, or HISTORY_NONE if there was none */
 	int64_t baseline_start_ns; /* usually the start of the workload */
 	int64_t baseline_end_ns;   /* usually the start of the first fault */
 };
@@ -96,6 +97,8 @@ void outcomes__free(struct outcomes *x);
 size_t outcomes__redirect(const struct outcomes *x, const struct history_op *o, size_t i,
 			  size_t *next);
 
+/* Returns whether @o has waited for a cold start of the service. */
+bool outcomes__is_cold(const struct outcomes *x, const struct history_op *o);
 /* Returns the time within which the responses in the baseline of @o usually came. */
 int64_t outcomes__usual_time(const struct outcomes *x, const struct history_op *o);
 /* Returns whether @o took longer than that. */

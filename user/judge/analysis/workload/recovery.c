@@ -187,7 +187,8 @@ static bool next_in_baseline(const struct history *h, const struct outcomes *x, 
 		*ret = history__op(h, (*at)++);
 		if (ret->return_ns > x->series[i].baseline_end_ns)
 			return false;
-		if (result == REQUEST_SUCCEEDED && request__series(ret) == i)
+		if (result == REQUEST_SUCCEEDED && request__series(ret) == i &&
+		    !outcomes__is_cold(x, ret))
 			return true;
 	}
 	return false;
@@ -565,7 +566,8 @@ static struct sparse_series sum_up(const struct history *h, const struct goodput
 		const bool served = result == REQUEST_SUCCEEDED && !b->writes->op_lost[i];
 
 		if (request__series(&o) != series || result == REQUEST_REPLICA_REFUSED ||
-		    result == REQUEST_STALLED || o.scheduled_ns >= w.end_ns)
+		    result == REQUEST_STALLED || o.scheduled_ns >= w.end_ns ||
+		    outcomes__is_cold(b->outcomes, &o))
 			continue;
 		/* The next fault has hit it. */
 		if (!last && o.return_ns >= w.end_ns &&
