@@ -484,11 +484,13 @@ static __always_inline __u32 packet__segs(const struct __sk_buff *skb, const str
 
 /*
  * The number of bytes on the wire: each GSO segment has its own headers. The link header is the
- * part of skb->len that is not the IP packet. For a tunnel, only the outer headers are counted.
+ * part of skb->len that is not the IP packet. The inner headers of a tunnel are not parsed. They are
+ * what exceeds the payload of full segments, so they are missed only if the last segment is short.
  */
 static __always_inline __u64 packet__wire_bytes(struct __sk_buff *skb, const struct packet *pkt,
 						__u32 segs)
 {
+	const __u64 payload_max = (__u64)segs * skb->gso_size;
 	__u32 headers = pkt->payload;
 
 	if (segs < 2)
@@ -498,6 +500,8 @@ static __always_inline __u64 packet__wire_bytes(struct __sk_buff *skb, const str
 
 		headers += pkt->l3_len && link <= LINK_HEADER_MAX ? link : sizeof(struct ethhdr);
 	}
+	if (payload_max && skb->len > payload_max + headers)
+		headers = skb->len - payload_max;
 	return skb->len + (__u64)(segs - 1) * headers;
 }
 

@@ -173,12 +173,33 @@ static void test_gso(void **state)
 	assert_int_equal(fixture__edge(&b, 0, ENDPOINT_A, ENDPOINT_B).matched - c.matched, 6);
 }
 
+/* Five segments of 80 bytes leave 100 for the headers inside a tunnel, which each segment repeats. */
+static void test_gso_in_a_tunnel(void **state)
+{
+	struct frame f = tcp_frame("10.0.0.1", 1, "10.0.0.2", 2, TCP_ACK);
+	struct chaos_rule rule = loss_rule(0.01, 5);
+	_fixture_ struct fixture b;
+
+	(void)state;
+	fixture__open_default(&b);
+	fixture__fault(&b, &rule);
+	frame__bytes(&f, NULL, 500);
+	f.data[ETH_HLEN + 2] = (20 + 20 + 500) >> 8;
+	f.data[ETH_HLEN + 3] = (20 + 20 + 500) & 255;
+	b.gso_segs = 5;
+	b.gso_size = 80;
+	fixture__apply_times(&b, &f, 1);
+	assert_int_equal(fixture__edge(&b, 0, ENDPOINT_A, ENDPOINT_B).matched_bytes,
+			 5 * (ETH_HLEN + 20 + 20 + 100 + 80));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		bpf_test(test_ratio),	     bpf_test(test_never_and_always),
-		bpf_test(test_seed_decides), bpf_test(test_independent),
-		bpf_test(test_two_rules),    bpf_test(test_gso),
+		bpf_test(test_ratio),		bpf_test(test_never_and_always),
+		bpf_test(test_seed_decides),	bpf_test(test_independent),
+		bpf_test(test_two_rules),	bpf_test(test_gso),
+		bpf_test(test_gso_in_a_tunnel),
 	};
 
 	return harness__main("loss", tests, sizeof(tests) / sizeof(tests[0]));
