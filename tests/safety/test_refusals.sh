@@ -34,6 +34,7 @@ edited()
 
 mkdir "$work/exists"
 refused "a run directory that exists" 2 "exists already" "$CHAOS" run --out "$work/exists" "$work/light.yaml"
+refused "a run directory whose path is not UTF-8" 2 "not valid UTF-8" "$CHAOS" run --out "$work/"$'\xe9' "$work/light.yaml"
 is "it is still empty" "" "$(ls -A "$work/exists")"
 
 install -m 755 "$CHAOS" /run/chaos-for-all

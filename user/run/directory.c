@@ -7,6 +7,7 @@
 #include "lib/os/tree.h"
 
 #include <fcntl.h>
+#include <jansson.h>
 #include <limits.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -90,12 +91,25 @@ static int mkdir_exclusive(char *path)
 	return mkdir(path, 0755) < 0 ? -errno : 0;
 }
 
+/* The registry and the status of a run have its path in JSON. */
+static bool is_utf8(const char *path)
+{
+	json_auto_t *string = json_string(path);
+
+	return string;
+}
+
 int run_dir__create(const char *out, char *id, size_t size, char **ret, struct error *err)
 {
 	const size_t len = strlen(id);
 	char path[PATH_MAX];
 	int r = -EEXIST;
 
+	if (!is_utf8(out ?: "") ||
+	    ((!out || *out != '/') && getcwd(path, sizeof(path)) && !is_utf8(path)))
+		return err__set(
+			err, -EINVAL,
+			"the path of the run directory is not valid UTF-8; choose an absolute one with --out");
 	for (int n = 2; r == -EEXIST && (n == 2 || !out) && n < 1000; n++) {
 		/* Another run of this name started in the same second. */
 		if (n > 2)

@@ -16,6 +16,7 @@
  */
 #include "run/run.h"
 #include "inject/selection/members_file.h"
+#include "judge/analysis/format.h"
 #include "judge/verdict/verdict.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
@@ -127,8 +128,8 @@ static int create_directory(struct run *run, struct error *err)
 static int register_run(struct run *run, struct error *err)
 {
 	json_auto_t *info =
-		json_pack("{s:s,s:i,s:s*,s:s,s:I,s:s*}", "name", run->e->name, "pid", (int)getpid(),
-			  "dir", run->dir, "file", run->e->file, "started_realtime_ns",
+		json_pack("{s:s,s:i,s:s*,s:o,s:I,s:s*}", "name", run->e->name, "pid", (int)getpid(),
+			  "dir", run->dir, "file", json_utf8(run->e->file), "started_realtime_ns",
 			  (json_int_t)clock__realtime(), "node", run->opts->node);
 	int r;
 
