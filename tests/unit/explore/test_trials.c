@@ -401,6 +401,31 @@ static void test_multicast_is_a_port(void **state)
 	assert_int_equal(servers.v[0].ports.v[0], 7001);
 }
 
+static void test_busy_server_stands_for_its_class(void **state)
+{
+	static const char source[] =
+		"apiVersion: netchaos.dev/v1alpha1\nkind: Experiment\n"
+		"spec: {duration: 5s, lab: {nodes: {n1: {run: db}, n2: {run: db}}}}\n";
+	_cleanup_(cleanup_experiment) struct experiment *e = NULL;
+	_cleanup_(servers__reset) struct trial_servers servers = {0};
+	struct history_bins bins = {.client = HISTORY_OTHER, .server = 1, .n = 1};
+	const struct history h = {.bins = &bins,
+				  .n_bins = 1,
+				  .nodes = {(const char *[]){"n1", "n2"}, 2},
+				  .endpoint_of = (int[]){0, 1}};
+	struct error err = {0};
+
+	(void)state;
+	if (experiment__parse("x.yaml", source, strlen(source), 1, &e, &err))
+		fail_msg("%s", err.msg);
+	servers__find(e, NULL, &servers);
+	servers__prefer_busy(&servers, &h);
+	assert_string_equal(servers.v[0].name, "n1");
+	bins.counts[BINS_PACKETS] = (__typeof__(*bins.counts[0])[]){100};
+	servers__prefer_busy(&servers, &h);
+	assert_string_equal(servers.v[0].name, "n2");
+}
+
 static void test_members_by_other_names(void **state)
 {
 	static const char source[] =
@@ -479,6 +504,7 @@ int main(void)
 		cmocka_unit_test_setup_teardown(test_no_recovery_beside_a_loss, set_up, tear_down),
 		cmocka_unit_test(test_times_of_the_file),
 		cmocka_unit_test(test_servers),
+		cmocka_unit_test(test_busy_server_stands_for_its_class),
 		cmocka_unit_test(test_requests_that_would_repeat),
 		cmocka_unit_test(test_nodes_that_are_singled_out),
 		cmocka_unit_test(test_members_by_other_names),

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /* output.c: prints the progress and the result of `chaos explore`. */
 #include <errno.h>
+#include <math.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -260,9 +261,12 @@ static void print_points(const json_t *result)
 {
 	const json_t *variable = json_array_get(json_object_get(result, "variables"), 0),
 		     *metrics = json_object_get(result, "metrics"), *point, *m;
+	int width = (int)fmax(10, (double)strlen(json__text(variable, "name", "")));
 	size_t i, k;
 
-	printf("\n  %10s  %-7s  %6s", json__text(variable, "name", ""), "verdict", "failed");
+	json_array_foreach(json_object_get(result, "points"), i, point)
+		width = (int)fmax(width, (double)strlen(value_text(variable, index_of(point, 0))));
+	printf("\n  %*s  %-7s  %6s", width, json__text(variable, "name", ""), "verdict", "failed");
 	json_array_foreach(metrics, k, m)
 		printf("  %11s", json__text(m, "label", ""));
 	json_array_foreach(json_object_get(result, "points"), i, point) {
@@ -273,7 +277,7 @@ static void print_points(const json_t *result)
 
 		if (runs)
 			snprintf(failures, sizeof(failures), "%d of %d", failed, runs);
-		printf("\n  %10s  %-7s  %6s", value_text(variable, index_of(point, 0)),
+		printf("\n  %*s  %-7s  %6s", width, value_text(variable, index_of(point, 0)),
 		       json__text(point, "verdict", ""), failures);
 		json_array_foreach(metrics, k, m)
 			printf("  %11s",

@@ -101,7 +101,8 @@ bool trial_result__shows(const struct trial_result *r, const struct violation *v
 {
 	const struct violation *x = trial_result__violation(r, v->expr);
 
-	return x && !strcmp(x->anomaly, v->anomaly);
+	/* An anomaly that the checker could not name may be any. */
+	return x && (!*x->anomaly || !*v->anomaly || !strcmp(x->anomaly, v->anomaly));
 }
 
 /* Return the anomaly of the check whose violations @expr limits, or "". */

@@ -56,6 +56,7 @@ static int find_servers(struct trials *t, struct error *err)
 		if (h->workloads[i].command.exists)
 			t->command_end_ns[i] = h->workloads[i].command.exit_ns;
 	servers__add_ports(&t->servers, h, json_object_get(graph, "links"));
+	servers__prefer_busy(&t->servers, h);
 	history__free(h);
 	return 0;
 }

@@ -257,6 +257,45 @@ static void add_multicast_ports(struct trial_servers *p, const struct history *h
 	}
 }
 
+static double packets_of(const struct history *h, const char *name)
+{
+	double n = 0;
+
+	for (const struct history_bins *b = h->bins; b && b < h->bins + h->n_bins; b++) {
+		const int ends[] = {b->client, b->server};
+
+		for (size_t i = 0; i < ARRAY_SIZE(ends); i++) {
+			if (ends[i] == HISTORY_OTHER ||
+			    strcmp(history__node(h, h->endpoint_of[ends[i]]), name) != 0)
+				continue;
+			for (size_t k = 0; b->counts[BINS_PACKETS] && k < b->n; k++)
+				n += (double)b->counts[BINS_PACKETS][k];
+		}
+	}
+	return n;
+}
+
+void servers__prefer_busy(struct trial_servers *p, const struct history *h)
+{
+	_cleanup_free_ double *packets = xcalloc(p->n + 1, sizeof(*packets));
+
+	for (size_t i = 0; i < p->n; i++) {
+		const struct trial_server x = p->v[i];
+		size_t first = 0;
+
+		if (x.member)
+			continue;
+		while (p->v[first].member || p->v[first].class != x.class)
+			first++;
+		packets[i] = packets_of(h, x.name);
+		if (packets[i] <= 2 * packets[first])
+			continue;
+		packets[first] = packets[i];
+		p->v[i] = p->v[first];
+		p->v[first] = x;
+	}
+}
+
 void servers__add_ports(struct trial_servers *p, const struct history *h, const json_t *links)
 {
 	const json_t *link, *x;

@@ -43,6 +43,8 @@ struct trial_servers {
 void servers__find(const struct experiment *e, const json_t *control, struct trial_servers *ret);
 /* Set the ports from the `links` of the control run @h (explore/links/links.h). */
 void servers__add_ports(struct trial_servers *p, const struct history *h, const json_t *links);
+/* The first server of a class gets its faults. Make that one with much more traffic in @h, if any. */
+void servers__prefer_busy(struct trial_servers *p, const struct history *h);
 void servers__reset(struct trial_servers *p);
 
 #endif
