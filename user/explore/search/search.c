@@ -505,6 +505,30 @@ static int64_t control_duration(const struct trials *t, const struct search_find
 }
 
 /*
+ * Violations that occur together are one finding, but only some of them may need the fault. Make @f
+ * that of the next one that no other finding has. Returns false if there is none.
+ */
+static bool take_next_violation(const struct trials *t, const struct search_findings *found,
+				struct search_finding *f)
+{
+	const struct trial_result *r = last_failure(t, f);
+	const struct violation *v = trial_result__violation(r, f->violation.expr);
+
+	while (++v < r->violations + r->n_violations) {
+		/* A run without faults cannot refute a recovery that the other violation has prevented. */
+		bool is_new = !v->availability;
+
+		for (size_t i = 0; i < found->n; i++)
+			is_new &= strcmp(found->v[i].violation.expr, v->expr) != 0;
+		if (is_new) {
+			f->violation = *v;
+			return true;
+		}
+	}
+	return false;
+}
+
+/*
  * A trial is longer or shorter than the control run, and a violation may need only that. So remove
  * each finding that a run of its length shows without faults. If none is left, that run is the result.
  */
@@ -533,6 +557,10 @@ static int compare_with_controls(struct trials *t, struct search_findings *found
 			continue;
 		}
 		failed_id = id;
+		if (take_next_violation(t, found, f)) {
+			i++;
+			continue;
+		}
 		memmove(f, f + 1, (--found->n - i) * sizeof(*f));
 	}
 	if (failed_id && !n_left) {
