@@ -66,6 +66,8 @@ def respond(workload, verb, *args):
     key, value = args[0] if args else None, args[-1] if args else None
     if verb == "list" and broken == "ages" and not s.values:
         return "v 0\nv 1\nend " + value
+    if verb == "list" and broken == "replays":
+        return "".join("v %s\n" % v for v in ["0", "1"] + ["0"] * bool(s.values) + s.values) + "end " + value
     if verb == "list":
         return "".join("v %s\n" % v for v in s.values + ["123456"] * (broken == "invents" and bool(s.values))) + "end " + value
     if verb == "get":
@@ -202,6 +204,7 @@ start frozen 9s 'n1: {sh: true, run: "redis-server --bind ${ip} --protected-mode
 	'roles: [{resource: db, system: redis, endpoints: [n1, n2], every: 100ms}]'
 start two 5s "$(server n1 sound), $(server n2 sound)" 'roles: [{resource: db, system: little, endpoints: [n1, n2], every: 50ms}]'
 start ages 2s "store: {run: 'python3 $tmp/store.py', ready: {tcp: 8080, within: 60s}}, $c" "workloads: [$(use ages set)]"
+start replays 2s "store: {run: 'python3 $tmp/store.py', ready: {tcp: 8080, within: 60s}}, $c" "workloads: [$(use replays set)]"
 start forgets 8s 'n1: {sh: true, run: [redis-server --protected-mode no, "'"$(await forgets outcome.:.ok)"'; redis-cli flushall; sleep 1000"], ready: {tcp: 6379, within: 60s}}' \
 	'workloads: [{name: set, system: redis, check: set, endpoints: n1, clients: 2, rate: 40/s, timeout: 20s}]'
 wait
@@ -228,6 +231,8 @@ stall="was unresponsive for"
 like "frozen: the stall is reported" "n1 $stall" "$(jq -r '.findings[]' "$tmp/frozen/summary.json")"
 verdict ages unknown ""
 like "ages: the values of an earlier run are missed" "before the run are gone" "$(cat "$tmp/ages.out")"
+verdict replays unknown ""
+like "replays: the values of an earlier run are duplicated" "before the run are now duplicated" "$(cat "$tmp/replays.out")"
 verdict forgets fail "writes.lost == 0"
 verdict two fail "split_brain.resources[db].same_epoch == false"
 verdict store fail "$(printf ', %s' 'writes.lost == 0' 'writes.unexpected == 0' \

@@ -120,8 +120,9 @@ extern const struct event_spec event_specs[EVENT_TYPES];
 enum { HEAD_T_NS, HEAD_TYPE, HEAD_HOST, HEAD_FIELDS };
 extern const struct field_spec head_fields[HEAD_FIELDS + 1];
 
-/* The error of a final read that has all writes of its run, but not the values of earlier runs. */
+/* The errors of a final read in which only the values of earlier runs are damaged. */
 #define FINAL_OLD_VALUES_GONE "values that it had before the run are gone"
+#define FINAL_OLD_VALUES_DUPLICATED "values that it had before the run are now duplicated"
 
 /* Return the type called @name, or EVENT_TYPES. */
 enum event_type event__find_type(const char *name);

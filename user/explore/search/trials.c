@@ -247,14 +247,18 @@ static bool leaves_lab_reusable(const struct trials *t, size_t id,
 	       !result->server_exited && !result->allowed_violation && servers_are_back(t, id);
 }
 
-static bool has_lost_old_values(const struct trials *t, size_t id)
+/* Returns what has happened to the values of earlier trials in trial @id, or NULL. */
+static const char *damage_to_old_values(const struct trials *t, size_t id)
 {
 	_cleanup_(cleanup_history) struct history *h = load_record(t, id);
 
-	for (size_t i = 0; h && i < h->n_finals; i++)
+	for (size_t i = 0; h && i < h->n_finals; i++) {
 		if (!strcmp(h->finals[i].error ?: "", FINAL_OLD_VALUES_GONE))
-			return true;
-	return false;
+			return "have disappeared";
+		if (!strcmp(h->finals[i].error ?: "", FINAL_OLD_VALUES_DUPLICATED))
+			return "were duplicated";
+	}
+	return NULL;
 }
 
 void trials__suspect_previous(struct trials *t, size_t id)
@@ -415,12 +419,14 @@ static struct superseded_run what_went_wrong(const struct trials *t, size_t id,
 {
 	const struct trial_entry *entry = &t->log.v[id];
 	struct superseded_run x = {.attempt = entry->attempts, .reused = entry->reused};
+	const char *damage;
 
 	if (!entry->trial.n)
 		return x;
-	if (entry->reused && r->verdict != RESULT_FAIL && has_lost_old_values(t, id)) {
-		snprintf(x.violation, sizeof(x.violation),
-			 "values that earlier trials wrote have disappeared");
+	damage = entry->reused && r->verdict != RESULT_FAIL ? damage_to_old_values(t, id) : NULL;
+	if (damage) {
+		snprintf(x.violation, sizeof(x.violation), "values that earlier trials wrote %s",
+			 damage);
 		return x;
 	}
 	/* Fresh servers that fail before the first fault may only need a longer warm-up. */

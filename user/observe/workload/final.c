@@ -70,6 +70,7 @@ struct read_report {
 	_Atomic int64_t deadline_ns; /* by which a driver must have returned, or INT64_MAX */
 	_Atomic int64_t max, missing;
 	_Atomic size_t listed; /* the values, including those of earlier runs */
+	size_t duplicates;     /* of those, the ones that it has more than once */
 	_Atomic uint64_t digest;
 	char why[sizeof(((struct response *)0)->error)];
 };
@@ -188,6 +189,27 @@ static int share_popped(struct final_reader *rd)
 	return values__read(&rd->values, rd->popped_fd);
 }
 
+static size_t count_duplicates(const struct values *v)
+{
+	return v->duplicates ? v->duplicates->n : 0;
+}
+
+/*
+ * The record has no writes of the values from before the run, so damage to them can only void the
+ * read. That must not hide the same damage to the values of this run.
+ */
+static void check_old_values(const struct final_reader *rd, struct response *resp)
+{
+	const struct load *l = rd->load;
+
+	if (!l->old_values || ledger__missing(l->ledger, &rd->values))
+		return;
+	if (rd->report->listed - rd->values.n < l->old_values)
+		response__error(resp, OUTCOME_FAIL, FINAL_OLD_VALUES_GONE);
+	else if (!count_duplicates(&rd->values) && rd->report->duplicates > l->old_duplicates)
+		response__error(resp, OUTCOME_FAIL, FINAL_OLD_VALUES_DUPLICATED);
+}
+
 static struct response read_store(struct final_reader *rd)
 {
 	const struct load *l = rd->load;
@@ -212,12 +234,10 @@ static struct response read_store(struct final_reader *rd)
 	if (rd->popped_fd && share_popped(rd))
 		response__error(&resp, OUTCOME_FAIL, "cannot store the popped values");
 	rd->report->listed = rd->values.n;
+	rd->report->duplicates = count_duplicates(&rd->values);
 	values__drop_below(&rd->values, l->base);
-	/* The record has no writes of these values, so their loss alone can only void the read. */
-	if (rd->attempt && resp.outcome == OUTCOME_OK &&
-	    rd->report->listed - rd->values.n < l->old_values &&
-	    !ledger__missing(l->ledger, &rd->values))
-		response__error(&resp, OUTCOME_FAIL, FINAL_OLD_VALUES_GONE);
+	if (rd->attempt && resp.outcome == OUTCOME_OK)
+		check_old_values(rd, &resp);
 	return resp;
 }
 
@@ -785,6 +805,9 @@ int load__initial_read(struct load *l, int64_t until_ns, const _Atomic int *stop
 	l->common->next_value = l->base;
 	if (l->cfg.in_lab && l->base)
 		l->old_values = fewest_listed(readers, l->n_instances);
+	for (size_t i = 0; i < l->n_instances; i++)
+		if (readers[i].report->duplicates > l->old_duplicates)
+			l->old_duplicates = readers[i].report->duplicates;
 	l->prepared = !r && !unresponsive;
 	/* Several machines could not agree on where the values of this run begin. */
 	if (!r && l->base && l->cfg.shared_run_id)

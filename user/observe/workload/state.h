@@ -120,6 +120,7 @@ struct load {
 
 	int64_t base;			/* lower values are from an earlier run */
 	size_t old_values;		/* how many of those must remain */
+	size_t old_duplicates;		/* how many of them were duplicated before the run */
 	_Atomic int64_t *first_offsets; /* see struct store_spec */
 	bool prepared;			/* every server has responded to the initial read */
 	/* its server did not respond before the start, or NULL */
