@@ -64,6 +64,7 @@ struct checked_fault {
 /* What was saturated during a sample. */
 struct saturation {
 	bool cpus;
+	bool partly;	 /* the delay line was overdue for half of OVERDUE_RATIO or more */
 	bool backlog;	 /* packets queued up for the delay line */
 	bool delay_line; /* that, or it was busy and no CPU was left */
 };
@@ -161,13 +162,14 @@ static void record_limit(const struct rate_check *c, const struct fault_state *f
 
 /* This is no impairment, because the sender may have had no more to send. */
 static void warn_of_busy_host(const struct rate_check *c, const struct fault_state *fs,
-			      const struct limited_samples *s, int64_t now)
+			      const struct limited_samples *s, bool all_cpus, int64_t now)
 {
 	journal__note(
 		c->ctx->journal, NOTE_WARNING,
-		"%s: the link carried %s%.2g of %.3g Gbit/s while all CPUs were busy; this machine may be the limit",
+		"%s: the link carried %s%.2g of %.3g Gbit/s while %s busy; this machine may be the limit",
 		fs->f->name, bound_of(c, s), throughput_of(s),
-		gbit_per_s(requested_rate(fs, s->from_ns, now)));
+		gbit_per_s(requested_rate(fs, s->from_ns, now)),
+		all_cpus ? "all CPUs were" : "the delay line was");
 }
 
 /* Returns the time for which the CPUs have been idle, as a sum, or NAN. */
@@ -359,10 +361,12 @@ static void sample_fault(struct rate_check *c, const struct fault_state *faults,
 					  !may_slow_senders(faults));
 	is_loaded = throughput >= SHAPEABLE_BYTES_PER_S ||
 		    (saturated.delay_line && is_heavy(t, now - c->sampled_ns));
+	is_loaded = (is_loaded && saturated.cpus) ||
+		    (saturated.partly && throughput >= GSO_BYTES_PER_S);
 	if (add_sample(c, &x->by_delay_line, below && is_cause, now, t))
 		record_limit(c, fs, &x->by_delay_line, now);
-	else if (add_sample(c, &x->on_busy_host, below && saturated.cpus && is_loaded, now, t))
-		warn_of_busy_host(c, fs, &x->on_busy_host, now);
+	else if (add_sample(c, &x->on_busy_host, below && is_loaded, now, t))
+		warn_of_busy_host(c, fs, &x->on_busy_host, saturated.cpus, now);
 }
 
 static bool may_use_delay_line(const struct fault *f)
@@ -381,6 +385,7 @@ void rate_check__tick(struct rate_check *c, const struct fault_state *faults, in
 		return;
 	idle_s = idle_seconds();
 	saturated.cpus = (idle_s - c->idle_s) * NS_PER_S < IDLE_RATIO * elapsed_ns;
+	saturated.partly = (double)(c->line.overdue_ns - c->before.overdue_ns) >= busy_ns / 2;
 	saturated.backlog = (double)(c->line.backlog_ns - c->before.backlog_ns) >= busy_ns;
 	saturated.delay_line =
 		saturated.backlog ||

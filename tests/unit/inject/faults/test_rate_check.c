@@ -105,6 +105,7 @@ static int impairments_of(const char *samples, bool other)
 	line = (struct dp_delay_line_stats){0};
 	n_recorded = n_warnings = 0;
 	bytes = 0;
+	idle_s = 0;
 	for (const char *s = samples; *s; s++) {
 		line.overdue_ns += *s == 'i' ? 0 : *s == 'p' ? STEP_NS / 4 : STEP_NS;
 		line.backlog_ns += strchr("iphw", *s) ? 0 : STEP_NS;
@@ -220,10 +221,11 @@ static void a_loss_may_be_the_limit(void **state)
 	types = 0;
 }
 
-static void waking_up_for_each_packet_is_no_saturation(void **state)
+static void a_delay_line_without_a_backlog_is_only_warned_of(void **state)
 {
+	/* At 4 Gbit/s, the delay line may be the limit although a CPU is idle. */
 	assert_int_equal(impairments_of("wwww", false), 0);
-	assert_int_equal(n_warnings, 0);
+	assert_int_equal(n_warnings, 1);
 }
 
 static void packets_that_do_not_match_may_saturate_it(void **state)
@@ -250,7 +252,7 @@ int main(void)
 		cmocka_unit_test(the_link_carries_copies_and_no_lost_packets),
 		cmocka_unit_test(traffic_that_another_fault_limits_is_no_impairment),
 		cmocka_unit_test(a_loss_may_be_the_limit),
-		cmocka_unit_test(waking_up_for_each_packet_is_no_saturation),
+		cmocka_unit_test(a_delay_line_without_a_backlog_is_only_warned_of),
 		cmocka_unit_test(packets_that_do_not_match_may_saturate_it),
 	};
 
