@@ -106,19 +106,32 @@ char *variant__without_faults(const char *text)
 	return variant__can_evaluate(whole, false) ? TAKE_PTR(whole) : xstrdup(text);
 }
 
+/* Return the elements of the list @key of @spec. A single one may be written without brackets. */
+static struct yaml_node **elements_of(struct yaml_node *spec, const char *key, size_t *ret_n)
+{
+	const struct yaml_node *list = yaml__get(spec, key);
+
+	*ret_n = !list ? 0 : list->kind == YAML_SEQUENCE ? list->n : 1;
+	for (size_t i = 1; list && i < spec->n; i += 2)
+		if (spec->items[i] == list)
+			return list->kind == YAML_SEQUENCE ? list->items : &spec->items[i];
+	return NULL;
+}
+
 /* A system that exceeds a limit without any fault does so during one too. */
 static void remove_phases(struct yaml *y, struct yaml_node *spec)
 {
-	struct yaml_node *list = yaml__get(spec, "expect");
+	size_t n;
+	struct yaml_node **expect = elements_of(spec, "expect", &n);
 
-	for (size_t i = 0; list && list->kind == YAML_SEQUENCE && i < list->n; i++) {
+	for (size_t i = 0; expect && i < n; i++) {
 		_cleanup_free_ char *text = NULL;
 
-		if (list->items[i]->kind != YAML_SCALAR)
+		if (expect[i]->kind != YAML_SCALAR)
 			continue;
-		text = variant__without_faults(list->items[i]->text);
-		if (strcmp(text, list->items[i]->text) != 0)
-			list->items[i] = yaml__new_scalar(y, text);
+		text = variant__without_faults(expect[i]->text);
+		if (strcmp(text, expect[i]->text) != 0)
+			expect[i] = yaml__new_scalar(y, text);
 	}
 }
 
@@ -144,13 +157,15 @@ static void filter_list(struct yaml_node *spec, const char *key,
 
 void variant__filter_conditions(struct yaml_node *spec, bool has_faults)
 {
-	const struct yaml_node *invariants = yaml__get(spec, "invariants");
+	size_t n;
+	struct yaml_node **invariants;
 
 	filter_list(spec, "expect", variant__can_expect, has_faults);
 	filter_list(spec, "guard", variant__can_evaluate, has_faults);
 	/* Without a heal, an invariant must be true at the end. */
-	for (size_t i = 0; !has_faults && invariants && i < invariants->n; i++)
-		yaml__remove(invariants->items[i], "within");
+	invariants = elements_of(spec, "invariants", &n);
+	for (size_t i = 0; !has_faults && invariants && i < n; i++)
+		yaml__remove(invariants[i], "within");
 }
 
 static void set_duration(struct yaml *y, struct yaml_node *spec, int64_t ns)

@@ -211,6 +211,20 @@ static void test_conditions(void **state)
 			fail_msg("%s", cases[i].text);
 }
 
+static void test_lists_without_brackets(void **state)
+{
+	static const char text[] = "spec:\n"
+				   "  expect: latency.intended.p50 in fault <= 50ms\n"
+				   "  invariants: {name: up, command: x, within: 2s}\n";
+	_cleanup_free_ char *yaml = NULL;
+
+	(void)state;
+	assert_int_equal(variant__generate(text, &(struct variant){.duration_ns = S}, &yaml, NULL),
+			 0);
+	assert_non_null(strstr(yaml, "latency.intended.p50 <= 50ms"));
+	assert_null(strstr(yaml, "within"));
+}
+
 static void test_counts_in_phases(void **state)
 {
 	(void)state;
@@ -685,6 +699,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_files),
 		cmocka_unit_test(test_counts_in_phases),
+		cmocka_unit_test(test_lists_without_brackets),
 		cmocka_unit_test(test_corpus_replaces_no_trial),
 		cmocka_unit_test(test_known_failure_delays_its_sequences),
 		cmocka_unit_test(test_lost_responses),
