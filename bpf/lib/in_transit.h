@@ -128,6 +128,7 @@ __global_func int in_transit__enter(struct __sk_buff *skb, __u32 whole, __u32 ma
 	if (!p)
 		return false;
 	segs = whole ? 1 : (__s32)p->meta.segs;
+	/* The delay line takes one more pass than the delay veth alone, and steering takes another. */
 	if (may_steer && p->behind && p->behind != cpu + 1)
 		other = in_transit__get(p->behind - 1);
 	if (other && other->steering_hash && (whole || other->packets < IN_TRANSIT_STEERED_MAX)) {

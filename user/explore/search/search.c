@@ -357,9 +357,8 @@ static void describe_duplicates(const struct trials *t, const struct search_find
 	if (ids.n && !t->o->first)
 		json_array_append_new(
 			list,
-			json_sprintf(
-				"Trials that broke as another finding or a run without faults does, and have no file: %s.",
-				ids.v));
+			json_sprintf("Trials that broke, but have no finding of their own: %s.",
+				     ids.v));
 }
 
 /* Return true if @r is a failure at least as severe as that of @x, which is then reported anyway. */

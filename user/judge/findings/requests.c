@@ -299,7 +299,7 @@ static void recovery_unfinished(struct finding *f)
 		 f->h->duration_ns - r->heal_ns > r->time.ns + 2 * RECOVERY_NEVER_NS)
 		finding__add(
 			f,
-			"The responses after the heal at %s were too few or too uneven to show whether goodput recovered; more clients or a longer baseline may decide it",
+			"The responses after the heal at %s do not show whether goodput recovered",
 			as_time(r->heal_ns).v);
 	else if (r->time.at_least && r->time.ns < IMMEDIATE_NS)
 		finding__add(

@@ -69,8 +69,8 @@ struct read_report {
 	_Atomic bool hidden;	     /* see values.hidden and values.may_lag */
 	_Atomic int64_t deadline_ns; /* by which a driver must have returned, or INT64_MAX */
 	_Atomic int64_t max, missing;
-	_Atomic size_t listed; /* the values, including those of earlier runs */
-	size_t duplicates;     /* of those, the ones that it has more than once */
+	_Atomic size_t listed;	   /* the values, including those of earlier runs */
+	_Atomic size_t duplicates; /* of those, the ones that it has more than once */
 	_Atomic uint64_t digest;
 	char why[sizeof(((struct response *)0)->error)];
 };

@@ -16,7 +16,7 @@
  *   - requests that failed: load that was served may come from cache misses or a failover
  *   - clients that did not merely speed up because their requests failed fast
  *   - more than one attempt for each request of the workloads, which cache misses or a failover
- *     would explain too; behind a cache, more than a request may need calls
+ *     would explain too; behind a cache, more than HERD_FAN_OUT_MAX
  *
  * With only the first, the kind of herd is unknown. So it is if the attempts grew that much only
  * after those of the workloads are subtracted, because the record does not say which port they use.
