@@ -32,6 +32,8 @@ struct search_ui {
 	/* Called at least once a second while the search waits for a trial. */
 	void (*progress)(const struct search_progress *p);
 	void (*trial_done)(size_t id, const struct trial_result *result, const char *faults);
+	/* Trial @id had passed, and runs again because a later one went wrong on its servers. */
+	void (*suspect)(size_t id);
 	/* Availability is poor even without faults, so such failures are inconclusive from now on. */
 	void (*overloaded)(void);
 	/* The trials are over, and the runs without faults that check the findings begin. */

@@ -7,6 +7,7 @@
 
 #include <cmocka.h>
 
+#include "explore/search/coverage.h"
 #include "explore/search/minimal.h"
 #include "explore/search/shrink.h"
 #include "explore/search/strategy.h"
@@ -332,6 +333,40 @@ static void test_each_kind_once(void **state)
 	for (size_t i = 0; i < 100; i++)
 		for (size_t k = 0; k < i; k++)
 			assert_true(trial__kind(&tried[i].trial) != trial__kind(&tried[k].trial));
+}
+
+static void test_each_service_early(void **state)
+{
+	const struct trial_servers *const all[] = {&servers, &replicas};
+
+	(void)state;
+	for (size_t k = 0; k < ARRAY_SIZE(all); k++) {
+		const size_t n = all[k]->resource ? 20 : 10;
+		unsigned int isolated = 0, killed = 0;
+
+		run(all[k], 1, n);
+		for (const struct trial_entry *x = tried; x < tried + n; x++) {
+			const unsigned int service = 1u << (trial_fault__service(x->trial.v) + 1);
+
+			isolated |= trial__class(&x->trial) == CLASS_PARTITION ? service : 0;
+			killed |= x->trial.v[0].action == TRIAL_KILL ? service : 0;
+		}
+		assert_int_equal(__builtin_popcount(isolated), all[k]->resource ? 3 : 2);
+		assert_int_equal(killed, isolated);
+	}
+}
+
+static void test_untargeted_service_is_named(void **state)
+{
+	const struct strategy s = {.servers = &servers, .actions = ALL, .v = tried, .n = 1};
+	json_auto_t *coverage = NULL;
+	_cleanup_free_ char *text = NULL;
+
+	(void)state;
+	run(&servers, 1, s.n);
+	coverage = coverage__build("x", &s, 1, false);
+	text = json_dumps(json_object_get(coverage, "classes"), 0);
+	assert_non_null(strstr(text, "\"No fault targeted: q.\""));
 }
 
 static void test_corpus_replaces_no_trial(void **state)
@@ -710,6 +745,8 @@ int main(void)
 		cmocka_unit_test(test_text_is_kept),
 		cmocka_unit_test(test_json),
 		cmocka_unit_test(test_each_kind_once),
+		cmocka_unit_test(test_each_service_early),
+		cmocka_unit_test(test_untargeted_service_is_named),
 		cmocka_unit_test(test_unused_disk),
 		cmocka_unit_test(test_the_leader_first),
 		cmocka_unit_test(test_durations),

@@ -101,6 +101,11 @@ static void ignore_progress(const struct search_progress *p)
 	(void)p;
 }
 
+static void ignore_suspect(size_t id)
+{
+	(void)id;
+}
+
 static void ignore_trial(size_t id, const struct trial_result *result, const char *faults)
 {
 	(void)id, (void)result, (void)faults;
@@ -128,8 +133,8 @@ static int set_up(void **state)
 				     "kind: Experiment\n"
 				     "metadata: {name: x}\n"
 				     "spec: {duration: 5s, lab: {nodes: {n1: {run: x}}}}\n";
-	static const struct search_ui ui = {.progress = ignore_progress,
-					    .trial_done = ignore_trial};
+	static const struct search_ui ui = {
+		.progress = ignore_progress, .trial_done = ignore_trial, .suspect = ignore_suspect};
 	static const _Atomic int stop;
 	struct error err = {0};
 

@@ -78,6 +78,15 @@ static void print_resumed(const char *dir, size_t n_trials, uint64_t seed)
 		       n_trials, n_trials == 1 ? "" : "s", (unsigned long long)seed);
 }
 
+static void print_suspect(size_t id)
+{
+	if (cli_quiet)
+		return;
+	clear_status();
+	printf("      Trial %zu is repeated with more time, because the next one on its servers went wrong.\n",
+	       id);
+}
+
 static void print_overloaded(void)
 {
 	if (!cli_quiet)
@@ -105,6 +114,7 @@ static void print_skipped(const char *path, const char *faults)
 static const struct search_ui progress_ui = {.resumed = print_resumed,
 					     .progress = draw_status,
 					     .trial_done = print_trial,
+					     .suspect = print_suspect,
 					     .overloaded = print_overloaded,
 					     .comparing = print_comparing,
 					     .skipped = print_skipped};

@@ -100,6 +100,28 @@ static size_t count_untried(const struct strategy *s, const struct trial_fault *
 	return untried;
 }
 
+static bool was_targeted(const struct strategy *s, unsigned int class)
+{
+	for (const struct trial_entry *x = s->v; x < s->v + s->n; x++)
+		for (size_t i = 0; i < x->trial.n; i++)
+			if (x->result.verdict != RESULT_RUNNING &&
+			    x->result.verdict != RESULT_INVALID &&
+			    trial_fault__service(&x->trial.v[i]) == (int)class)
+				return true;
+	return false;
+}
+
+static void describe_untargeted(const struct strategy *s, struct text *t)
+{
+	const struct trial_servers *p = s->servers;
+
+	for (const struct trial_server *x = p->v; x < p->v + p->n; x++)
+		if (!x->member && !was_targeted(s, x->class))
+			text__add(t, "%s%s", t->n ? ", " : "No fault targeted: ", x->name);
+	if (t->n)
+		text__add(t, ".");
+}
+
 /* List the equivalent servers, of which the search faults only one. */
 static void describe_equivalent(const struct trial_servers *p, struct text *t)
 {
@@ -158,6 +180,8 @@ static json_t *describe_classes(const struct strategy *s, const struct trial_fau
 			  n_kinds, untried, untried == 1 ? "was" : "were");
 		add_estimate(s, untried, jobs, &t);
 	}
+	add_sentence(list, &t);
+	describe_untargeted(s, &t);
 	add_sentence(list, &t);
 	if (s->servers->resource && s->servers->several_resources)
 		text__add(

@@ -161,18 +161,11 @@ static bool shorten(const struct strategy *s, struct search_finding *f, size_t i
 	return d != UNDECIDED;
 }
 
-/* Returns the class of the node that @target names, or -1 for the members of the resource. */
-static int service_of(enum victim target, unsigned int class)
-{
-	return target == VICTIM_NODE ? (int)class : -1;
-}
-
 /* True if @a and @b differ in a port or in a service at one end, which may have a bug of its own. */
 static bool target_other_services(const struct trial_fault *a, const struct trial_fault *b)
 {
-	return a->port != b->port ||
-	       service_of(a->target, a->class) != service_of(b->target, b->class) ||
-	       service_of(a->peer, a->peer_class) != service_of(b->peer, b->peer_class);
+	return a->port != b->port || trial_fault__service(a) != trial_fault__service(b) ||
+	       trial_fault__peer_service(a) != trial_fault__peer_service(b);
 }
 
 /* True if the faults of @part have the services of some of those of @all, in the same order. */

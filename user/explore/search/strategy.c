@@ -291,7 +291,14 @@ static int cost_of(const struct trial_fault *f, const struct trial_servers *p)
 	return cost;
 }
 
-enum { COST_SECOND = 3, COST_SIMILAR = 1, COST_NOVEL = -3, COST_CLASS_TRIED = 100, NOISE = 3 };
+enum {
+	COST_SECOND = 3,
+	COST_SIMILAR = 1,
+	COST_NOVEL = -3,
+	COST_OTHER_SERVICE = 3,
+	COST_CLASS_TRIED = 100,
+	NOISE = 3,
+};
 
 int strategy__cost(const struct trial *t, const struct trial_servers *p)
 {
@@ -309,6 +316,7 @@ struct trial_choice {
 	const uint64_t *tried; /* the kinds of all trials */
 	uint64_t *groups;      /* the distinct results of group_of() for all trials */
 	size_t n_groups;
+	unsigned int classes; /* bit mask of those of all trials */
 	struct trial best;
 	int cost;
 	bool found;
@@ -324,12 +332,14 @@ static bool was_tried(const struct trial_choice *c, uint64_t kind)
 
 /*
  * Each group gets one trial before any gets a second. A group is a class, subdivided by port and by
- * whether one follower or all are targeted.
+ * whether one follower or all are targeted. Each service is also isolated and killed once.
  */
 static uint64_t group_of(const struct trial *t)
 {
 	const enum trial_class class = trial__class(t);
 
+	if (class == CLASS_PARTITION || class == CLASS_ACTION + TRIAL_KILL)
+		return class + (uint64_t)CLASSES * (uint64_t)(trial_fault__service(t->v) + 1);
 	if (class != CLASS_PORT && class != CLASS_FOLLOWER_THEN_LEADER)
 		return class;
 	return class +
@@ -342,6 +352,12 @@ static bool has_group(const struct trial_choice *c, uint64_t group)
 		if (c->groups[i] == group)
 			return true;
 	return false;
+}
+
+static bool is_alike(const struct trial_fault *a, const struct trial_fault *b)
+{
+	return a->action == b->action && a->target == b->target &&
+	       trial_fault__service(a) == trial_fault__service(b);
 }
 
 /*
@@ -357,11 +373,22 @@ static int count_similar(const struct strategy *s, const struct trial *t)
 
 		if (x->n != t->n || s->v[i].origin != ORIGIN_SEARCH)
 			continue;
-		similar += x->v[0].action == t->v[0].action && x->v[0].target == t->v[0].target;
-		similar += t->n > 1 && x->v[1].action == t->v[1].action &&
-			   x->v[1].target == t->v[1].target && x->v[1].trigger == t->v[1].trigger;
+		similar += is_alike(&x->v[0], &t->v[0]);
+		similar += t->n > 1 && is_alike(&x->v[1], &t->v[1]) &&
+			   x->v[1].trigger == t->v[1].trigger;
 	}
 	return similar;
+}
+
+/* Count the trials that begin at the same service as @t. */
+static int count_at_service(const struct strategy *s, const struct trial *t)
+{
+	int n = 0;
+
+	for (const struct trial_entry *x = s->v; x < s->v + s->n; x++)
+		n += x->trial.n && x->origin == ORIGIN_SEARCH &&
+		     trial_fault__service(x->trial.v) == trial_fault__service(t->v);
+	return n;
 }
 
 /* True if @t is a sequence, and one of its faults has done more than cause an outage by itself. */
@@ -383,9 +410,12 @@ static void consider(struct trial_choice *c, const struct trial *t, int cost)
 	const bool group_is_new = !has_group(c, group_of(t));
 	uint64_t kind, noise;
 
-	cost += group_is_new ? 0 : COST_CLASS_TRIED;
+	if (!group_is_new)
+		cost += COST_CLASS_TRIED;
+	else if (!c->s->servers->resource && c->classes >> trial__class(t) & 1)
+		cost += COST_OTHER_SERVICE;
 	/* Most candidates cost much more than the best one, so skip them early. */
-	if (c->found && cost * NOISE >= c->cost)
+	if (c->found && cost * NOISE > c->cost)
 		return;
 	kind = trial__kind(t);
 	if (was_tried(c, kind))
@@ -399,7 +429,11 @@ static void consider(struct trial_choice *c, const struct trial *t, int cost)
 	else
 		cost = (cost + count_similar(c->s, t) * COST_SIMILAR) * NOISE +
 		       (int)((noise >> 20) % (2 * NOISE));
-	if (c->found && cost >= c->cost)
+	if (c->found && cost > c->cost)
+		return;
+	/* The services take turns, since any of them may have the bug. */
+	if (c->found && cost == c->cost &&
+	    count_at_service(c->s, t) >= count_at_service(c->s, &c->best))
 		return;
 	c->best = *t;
 	c->cost = cost;
@@ -577,6 +611,7 @@ bool strategy__next(const struct strategy *s, struct trial *ret)
 		if (s->v[i].origin != ORIGIN_SEARCH)
 			continue;
 		tried[i] = trial__kind(t);
+		c.classes |= t->n ? 1u << trial__class(t) : 0;
 		if (t->n && !has_group(&c, group_of(t)))
 			groups[c.n_groups++] = group_of(t);
 	}

@@ -69,6 +69,16 @@ bool trial_fault__is_kind(const struct trial_fault *f, const struct trial_fault 
 	       (f->peer != VICTIM_NODE || f->peer_class == kind->peer_class);
 }
 
+int trial_fault__service(const struct trial_fault *f)
+{
+	return f->target == VICTIM_NODE ? (int)f->class : -1;
+}
+
+int trial_fault__peer_service(const struct trial_fault *f)
+{
+	return f->peer == VICTIM_NODE ? (int)f->peer_class : -1;
+}
+
 /* ---- timing ---- */
 
 static int64_t start_of(const struct trial *t, size_t i, int64_t elect_ns)

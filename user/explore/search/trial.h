@@ -96,6 +96,10 @@ enum trial_class trial__class(const struct trial *t);
 const char *trial_class__name(enum trial_class c);
 /* Returns whether @f and @kind differ only in their times and triggers. */
 bool trial_fault__is_kind(const struct trial_fault *f, const struct trial_fault *kind);
+/* Returns the class of the node that @f targets, or -1 for the members of the resource. */
+int trial_fault__service(const struct trial_fault *f);
+/* The same for its peer. */
+int trial_fault__peer_service(const struct trial_fault *f);
 
 /* Returns the actions of @t, as a bit mask. */
 unsigned int trial__actions(const struct trial *t);

@@ -372,6 +372,7 @@ size_t trials__next_suspect(const struct trials *t)
 
 int trials__repeat_suspect(struct trials *t, size_t id, struct error *err)
 {
+	t->ui->suspect(id);
 	t->log.v[id].suspect = SUSPECT_REPEATED;
 	t->log.v[id].result = (struct trial_result){.verdict = RESULT_RUNNING};
 	return run(t, id, err);
