@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "explore/search/servers.h"
 
+#include "judge/analysis/traffic.h"
 #include "lib/addr.h"
 #include "lib/array.h"
 #include "lib/cleanup.h"
@@ -265,11 +266,9 @@ static double packets_of(const struct history *h, const char *name)
 		const int ends[] = {b->client, b->server};
 
 		for (size_t i = 0; i < ARRAY_SIZE(ends); i++) {
-			if (ends[i] == HISTORY_OTHER ||
-			    strcmp(history__node(h, h->endpoint_of[ends[i]]), name) != 0)
-				continue;
-			for (size_t k = 0; b->counts[BINS_PACKETS] && k < b->n; k++)
-				n += (double)b->counts[BINS_PACKETS][k];
+			if (ends[i] != HISTORY_OTHER &&
+			    !strcmp(history__node(h, h->endpoint_of[ends[i]]), name))
+				n += bins__sum(b, BINS_PACKETS);
 		}
 	}
 	return n;
