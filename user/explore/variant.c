@@ -42,11 +42,19 @@ bool variant__can_expect(const char *text, bool has_faults)
 	       expect__test(e, (struct metric_value){VALUE_EXACT, 0});
 }
 
+/* Returns true if @e limits how bad a value may be, and does not ask for a bad one. */
+static bool is_limit(const struct expect *e)
+{
+	if (e->metric->worse == WORSE_LOWER)
+		return e->op == EXPECT_GE || e->op == EXPECT_GT;
+	return e->metric->worse == WORSE_HIGHER &&
+	       (e->op == EXPECT_LE || e->op == EXPECT_LT || (e->op == EXPECT_EQ && !e->number));
+}
+
 /* Returns true for an upper limit on a latency, an error rate or another metric of performance. */
 static bool is_performance_limit(const struct expect *e)
 {
-	return e->metric->performance && e->metric->worse == WORSE_HIGHER &&
-	       (e->op == EXPECT_LE || e->op == EXPECT_LT || (e->op == EXPECT_EQ && !e->number));
+	return e->metric->performance && e->metric->worse == WORSE_HIGHER && is_limit(e);
 }
 
 bool variant__depends_on_duration(const char *text)
@@ -85,13 +93,6 @@ int64_t variant__time_limit(const char *text)
 	return (int64_t)(e->number * NS_PER_S);
 }
 
-/* Returns true if @e says that something bad never happens. */
-static bool forbids(const struct expect *e)
-{
-	return e->metric->worse == WORSE_HIGHER && e->metric->unit == UNIT_COUNT && !e->number &&
-	       (e->op == EXPECT_EQ || e->op == EXPECT_LE);
-}
-
 char *variant__without_faults(const char *text)
 {
 	_cleanup_(cleanup_expect) struct expect *e = NULL;
@@ -99,10 +100,10 @@ char *variant__without_faults(const char *text)
 	struct error err = {0};
 	const char *phase = strstr(text, " in ");
 
-	if (!phase || expect__parse(text, &e, &err) || !(is_performance_limit(e) || forbids(e)) ||
-	    (e->phase != IN_FAULT && e->phase != IN_RECOVERY))
+	if (!phase || !variant__can_expect(text, true) || expect__parse(text, &e, &err) ||
+	    !is_limit(e) || (e->phase != IN_FAULT && e->phase != IN_RECOVERY))
 		return xstrdup(text);
-	whole = xasprintf("%.*s %s", (int)(phase - text), text, phase + strcspn(phase, "<="));
+	whole = xasprintf("%.*s %s", (int)(phase - text), text, phase + strcspn(phase, "<=>"));
 	return variant__can_evaluate(whole, false) ? TAKE_PTR(whole) : xstrdup(text);
 }
 

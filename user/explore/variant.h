@@ -50,8 +50,8 @@ bool variant__is_met_by_length(const char *text);
 int64_t variant__time_limit(const char *text);
 
 /*
- * Returns the expectation @text as a run without faults has it: a limit on performance or a count
- * of 0, `in fault` or `in recovery`, applies to the whole run. The caller frees it.
+ * Returns the expectation @text as a run without faults has it: a limit `in fault` or `in recovery`
+ * applies to the whole run. The caller frees it.
  */
 char *variant__without_faults(const char *text);
 /* Remove what a variant cannot evaluate from `expect` and `guard` of @spec. */

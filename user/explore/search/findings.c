@@ -36,7 +36,8 @@ struct trial_tally findings__count(const struct strategy *s, const struct trial 
 		    trial__hash(&s->v[i].trial) != hash)
 			continue;
 		/* A run proves nothing if it may have ended too soon, or have hit other servers. */
-		if (r->verdict == RESULT_PASS &&
+		if ((r->verdict == RESULT_PASS ||
+		     (r->verdict == RESULT_FAIL && !trial_result__shows(r, v))) &&
 		    (s->v[i].trial.tail_ns < trial->tail_ns ||
 		     (s->v[i].trial.seed != trial->seed && trial__draws_servers(trial))))
 			continue;

@@ -26,7 +26,7 @@ enum { CONTROL_ATTEMPTS = 2 };
 struct corners {
 	uint64_t hash;	   /* of them and of all values; it identifies this search */
 	bool only_faults;  /* all trials are the same until their first fault */
-	bool moves_faults; /* they differ in the time that is left after the faults */
+	bool moves_faults; /* they may differ in the time that is left after the faults */
 };
 
 struct variation {
@@ -100,21 +100,23 @@ static int load(const struct vary_options *vary, struct grid_point p, uint64_t s
 	return 0;
 }
 
+/* Any variable may move a fault that waits for an event. */
+static bool has_triggered_end(const struct experiment *e)
+{
+	for (const struct fault *f = e->faults; f < e->faults + e->n_faults; f++)
+		if (f->for_ns > 0 && f->after.set)
+			return true;
+	return false;
+}
+
 /* Return a hash of the schedule of the faults of @e that have a `for`. */
 static uint64_t hash_schedule(const struct experiment *e)
 {
 	uint64_t hash = HASH_INIT;
 
 	for (const struct fault *f = e->faults; f < e->faults + e->n_faults; f++) {
-		const int64_t times[] = {e->duration_ns,
-					 f->at_ns,
-					 f->for_ns,
-					 f->every_ns,
-					 f->times,
-					 f->after.writes,
-					 f->after.packets,
-					 f->after.after_start_ns,
-					 f->after.after_end_ns};
+		const int64_t times[] = {e->duration_ns, f->at_ns, f->for_ns, f->every_ns,
+					 f->times};
 
 		if (f->for_ns > 0)
 			hash = hash__update(hash, times, sizeof(times));
@@ -142,7 +144,7 @@ static int check_corners(const struct vary_options *vary, struct corners *ret, s
 		if (r)
 			return r;
 		schedule = i ? schedule : hash_schedule(e);
-		c.moves_faults |= hash_schedule(e) != schedule;
+		c.moves_faults |= hash_schedule(e) != schedule || has_triggered_end(e);
 		first = first ?: xstrdup(plain);
 		c.only_faults &= !strcmp(first, plain);
 		c.hash = hash__update(c.hash, e->resolved, strlen(e->resolved));
