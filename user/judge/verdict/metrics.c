@@ -1059,6 +1059,7 @@ const struct metric metric_table[] = {
 	 .at_least = OF(replication.staleness.at_least),
 	 .at_most = OF(replication.staleness.at_most),
 	 .help = "Highest age of the oldest acknowledged write that a replica still lacked, sampled every 100 ms until the clients stop; lost writes do not count. The replicas are the servers that the clients use, so with a `target` there is one. " SAMPLED_WRITES,
+	 .if_at_least = "a replica did not respond or catch up, its samples cover only some writes, or the `target` is several servers, which `endpoints` can list instead",
 	 .finite = true,
 	 .needs = {&need_workloads, &need_sets},
 	 .if_absent = "no write was acknowledged, or no replica was read",

@@ -40,6 +40,10 @@
 /* The audit skips writes if it could not read them all within this many samples. */
 #define AUDIT_BACKLOG_SAMPLES 10
 
+/* The reads that confirm an arrival at a target, and at one that has turned out to be several servers. */
+#define CONFIRMATIONS 2
+#define CONFIRMATIONS_BALANCED 16
+
 /* What the replica is known to have of the writes of one instance. */
 struct position {
 	uint64_t next;	    /* it has all batches before this one */
@@ -70,6 +74,7 @@ struct replica_reader {
 	struct audit audit;
 	int64_t read_ns;    /* when the last read began */
 	int64_t latency_ns; /* of the last read */
+	bool balanced;	    /* a write that had arrived was missing again at once */
 	bool failed;	    /* a read of this sample has failed */
 };
 
@@ -90,13 +95,38 @@ static bool has(struct replica_reader *r, int64_t value)
 	return !r->failed && resp.found;
 }
 
+/*
+ * The same for a @value that was missing. A target may be a load balancer, which sends one read to a
+ * server that has it while another still lacks it.
+ */
+static bool has_arrived(struct replica_reader *r, int64_t value)
+{
+	const int64_t start = clock__now();
+	const int n = r->balanced ? CONFIRMATIONS_BALANCED : CONFIRMATIONS;
+
+	if (!has(r, value))
+		return false;
+	for (int i = 0; r->load->cfg.w.target && i < n && clock__now() - start < SAMPLE_EVERY_NS;
+	     i++)
+		if (!has(r, value)) {
+			r->balanced |= !r->failed;
+			return false;
+		}
+	return true;
+}
+
+static bool has_at(struct replica_reader *r, const struct position *p, int64_t value)
+{
+	return value == p->missing.value ? has_arrived(r, value) : has(r, value);
+}
+
 /* Read batch @i of @instance. If it is missing, it is stored in @p->missing. */
 static bool has_batch(struct replica_reader *r, size_t instance, uint64_t i, struct position *p)
 {
 	struct write_batch b = ledger__batch(r->load->ledger, instance, i);
 
-	if (has(r, b.value)) {
-		if (b.in_order == b.value || b.in_order == NO_VALUE || has(r, b.in_order)) {
+	if (has_at(r, p, b.value)) {
+		if (b.in_order == b.value || b.in_order == NO_VALUE || has_at(r, p, b.in_order)) {
 			p->newest = b.value;
 			return true;
 		}
@@ -296,7 +326,7 @@ static bool has_awaited_write(struct replica_reader *r)
 
 	if (!a->missing_ns)
 		return true;
-	if (has(r, a->missing.value)) {
+	if (has_arrived(r, a->missing.value)) {
 		note_visibility(r, a->instance, a->missing_ns - a->missing.acked_ns);
 		a->missing_ns = 0;
 	} else if (!r->failed) {
@@ -428,7 +458,7 @@ void *replica__sample(void *worker)
 	if (n > INSTANCES_AT_FULL_RATE)
 		every = every * (int64_t)n / INSTANCES_AT_FULL_RATE;
 	for (size_t i = 0; i < n; i++)
-		positions[i].newest = NO_VALUE;
+		positions[i].newest = positions[i].missing.value = NO_VALUE;
 	r.store = store__open(l->ops, &spec);
 	while (!halt__wait_until(&p->worker.halt, due)) {
 		responded = sample(&r, !responded);

@@ -14,6 +14,8 @@
  * RESOLUTION_NS, the value is exact; otherwise, as while a replica does not respond, it is a bound.
  * The samples of a cluster node cover only the writes of its own clients, so they give no upper
  * bound. Nor do those of a replica that lacks a lost write, since they show only the oldest.
+ * Nor do those of a target at which a client misses a write that they have found: it is several
+ * servers, and they may reach only one.
  * By SSH, a sample learns of the writes of other machines with a delay, and cannot see a shorter lag.
  * So a value is exact only if it exceeds this delay, and the delay is at most SILENCE_NS.
  * Without a set, only the final reads show when the replicas converged.
@@ -388,6 +390,20 @@ static bool ends_stuck(const struct observation *v, size_t n, int64_t staleness_
 	return false;
 }
 
+/* Returns whether a client has missed a write in @w that an earlier sample had shown to be there. */
+static bool contradicts_samples(const struct observation *v, size_t n, const struct windows *w)
+{
+	int64_t has_until_ns = HISTORY_NONE;
+
+	for (const struct observation *o = v; o < v + n; o++)
+		if (o->source == SEEN_BY_SAMPLE)
+			has_until_ns = o->has_until_ns;
+		else if (o->source == SEEN_BY_CLIENT && o->stale_from_ns < has_until_ns &&
+			 last_within(w, o->t_ns, o->t_ns) != HISTORY_NONE)
+			return true;
+	return false;
+}
+
 struct estimates {
 	struct heals heals;
 	const struct windows *windows;
@@ -419,6 +435,9 @@ static void analyze_set(const struct history *h, const struct writes *w, int wor
 			e->stalest = (int)node;
 			e->staleness.growing = n && ends_stuck(all.v + i, n, e->staleness.lower);
 		}
+		if (n && h->workloads[workload].target >= 0 &&
+		    contradicts_samples(all.v + i, n, e->windows))
+			e->staleness.upper = HISTORY_T_MAX;
 		if (all.n && x->is_replica[node])
 			replica_convergence(all.v + i, n, &e->heals, x->last[node] && !x->unsettled,
 					    &e->convergence);
