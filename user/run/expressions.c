@@ -87,7 +87,7 @@ static size_t find_requested(const struct experiment *e, const char **ret)
 	for (size_t i = 0; i < e->n_workloads; i++) {
 		const struct workload *w = &e->workloads[i];
 
-		if (strcmp(w->check, "none") != 0)
+		if (w->consumer.log)
 			continue;
 		if (w->target)
 			ret[n++] = w->target;

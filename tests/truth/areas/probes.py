@@ -85,16 +85,16 @@ def failing_fast_is_no_worse_than_hanging(t, run):
     if t.real or t.s['family'] != 'health' or not t.s['probes'] or t.s['seed'] % 2:
         return
     rng, s = random.Random(t.s['seed']), copy.deepcopy(t.s)
-    status, start = rng.choice([500, 502, 503, 504, None]), rng.choice([2, 2, 11])
+    status, start = rng.choice([404, 500, 503, 504, None]), rng.choice([2, 2, 11])
     s.update(duration=16, script=[], faults=[], impairments=[], expect=[], allow=[])
     add_fault(s, 'delay', 2, 3, source='c1', target='n1', latency=0.01)
     add_episode(s, 'errors' if status else 'hang', ['n1'], start, start + 3, status=status)
     result = next(d for d in chaos.run_virtual(s)[1].summary['defaults'] if d['expr'].startswith('probes'))
-    if result['verdict'] != ('unknown' if start == 2 and status != 500 else 'fail'):
+    if result['verdict'] != ('unknown' if start == 2 and status != 404 else 'fail'):
         yield f'status {status} from {start} s: {result}'
 
 
-defect('probes: 503 during a fault is a violation', 'user/judge/analysis/probes.c', 'a->status <= 504', 'a->status <= 502',
+defect('probes: 503 during a fault is a violation', 'user/judge/analysis/probes.c', 'a->status / 100 == 5', 'a->status == 500',
        family='health', caught_by='failing_fast_is_no_worse_than_hanging')
 defect('probes: a failed probe does not fail the run', 'user/judge/verdict/metrics.c',
        '.by_default = "== pass",\n\t .default_needs = {&need_probe_start,', '.default_needs = {&need_probe_start,',

@@ -162,6 +162,11 @@ static bool has_final_reads(const struct metric_at *at)
 	return at->a->writes.has_final;
 }
 
+static bool lacks_final_read(const struct metric_at *at)
+{
+	return at->a->writes.lacks_final;
+}
+
 static void add_final_error(const struct metric_at *at, struct text *t)
 {
 	const struct history *h = at->a->h;
@@ -176,6 +181,7 @@ static void add_final_error(const struct metric_at *at, struct text *t)
 const struct evidence need_final_reads = {
 	.name = "the final reads",
 	.holds = has_final_reads,
+	.is_partial = lacks_final_read,
 	.why = "there was no final read",
 	.explain = add_final_error,
 	.final = true,

@@ -60,7 +60,7 @@ static const struct {
 	/* test: no_response_proves_no_violation */
 	{.rule = "A probe that fails for lack of a response, during a fault or from the start, makes the run unknown instead."},
 	/* test: no_response_proves_no_violation */
-	{.rule = "During a fault, the status 502, 503 or 504 counts as no response. So does a command that exits with a status above 1, as curl does, or with any but 0 if it has `ok` or `expect`."},
+	{.rule = "During a fault, a status 5xx counts as no response. So does a command that exits with a status above 1, as curl does, or with any but 0 if it has `ok` or `expect`."},
 	/* test: an_outage_without_a_fault */
 	{.rule = "While no fault is active, no workload has an outage of more than 10 s."},
 	/* test: the_next_fault_cuts_an_outage_short */

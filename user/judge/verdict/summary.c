@@ -135,14 +135,32 @@ static void set_unknown(struct summary_builder *b, const struct metric *m,
 			    json_utf8(why ?: own ?: m->if_absent ?: "it was not measured"));
 }
 
+/* With only a part of its evidence, a count @v is a lower bound. Returns that evidence if none is left. */
+static const struct evidence *bound_by_evidence(const struct metric *m, const struct metric_at *at,
+						struct metric_value *v)
+{
+	for (size_t i = 0; i < METRIC_NEEDS_MAX && m->needs[i] && m->unit == UNIT_COUNT; i++) {
+		if (!m->needs[i]->is_partial || !m->needs[i]->is_partial(at))
+			continue;
+		if (!v->number || v->kind == VALUE_AT_MOST) {
+			*v = (struct metric_value){VALUE_UNKNOWN};
+			return m->needs[i];
+		}
+		v->kind = VALUE_AT_LEAST;
+	}
+	return NULL;
+}
+
 /* Returns the JSON for the current path, in place of @listed (new reference). */
 static json_t *value_json(struct summary_builder *b, const struct metric *m,
 			  const struct metric_at *at, json_t *listed)
 {
 	const struct evidence *lacks = evidence__missing(m->needs, METRIC_NEEDS_MAX, at);
 	struct metric_value v = lacks ? (struct metric_value){0} : measure(m, at, listed);
-	bool applies = v.kind != VALUE_UNKNOWN || !(lacks ? lacks->optional : m->optional);
+	bool applies;
 
+	lacks = lacks ?: bound_by_evidence(m, at, &v);
+	applies = v.kind != VALUE_UNKNOWN || !(lacks ? lacks->optional : m->optional);
 	if (v.kind == VALUE_UNKNOWN)
 		set_unknown(b, m, lacks, at);
 	if (metric_value__bound(v))

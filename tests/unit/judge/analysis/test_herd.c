@@ -166,6 +166,26 @@ static void a_connection_storm(void **state)
 	assert_number(s, "traffic.resets.1.packets", 4);
 }
 
+static void the_queue_of_a_paused_server_is_not_a_connection_storm(void **state)
+{
+	struct ev_record e;
+	_cleanup_json_ json_t *s = NULL;
+
+	(void)state;
+	ev__run(&e,
+		(struct ev_run){"{\"name\":\"p\",\"parts\":[\"pause\"],\"processes_of\":[\"n2\"],"
+				"\"windows\":[[10000" MS_JSON ",20600" MS_JSON "]]}",
+				"", ""});
+	ev__armed(&e, "p", 10000);
+	ev__cleared(&e, "p", 20600, 0);
+	bins(&e, (struct herd_series){"n1", "n2", 80, 100, 300, surge, .first_bytes = steady});
+	listen(&e, 100, 3, 0);
+	listen(&e, 20500, 129, 40);
+	s = ev__until(&e, 30000, "end");
+	assert_false(any_contains(at(s, "herd.evidence"), "kind", "connection storm"));
+	assert_true(any_contains(at(s, "findings"), NULL, "the accept queue of n2:80 was full"));
+}
+
 static int until_the_fault(int i)
 {
 	return i < 100 && i % 2;
@@ -757,6 +777,7 @@ int main(void)
 		cmocka_unit_test(short_connections_are_not_a_mass_close),
 		cmocka_unit_test(steady_traffic_is_not_a_herd),
 		cmocka_unit_test(a_connection_storm),
+		cmocka_unit_test(the_queue_of_a_paused_server_is_not_a_connection_storm),
 		cmocka_unit_test(a_full_queue_is_not_a_connection_storm),
 		cmocka_unit_test(a_periodic_job_is_no_herd),
 		cmocka_unit_test(a_rate_that_the_fault_has_reached_is_no_flood),

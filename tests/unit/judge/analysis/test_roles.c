@@ -167,6 +167,24 @@ static void the_gap_of_a_demoted_primary_ends_at_the_heal(void **state)
 	assert_float_equal(json_number_value(at(s, "availability.gap_s")), 10.1, 0.1);
 }
 
+/* The first request at the primary after the last refusal of the baseline is in the fault. */
+static void a_refusal_does_not_carry_the_fault_into_the_baseline(void **state)
+{
+	_cleanup_json_ json_t *s = NULL;
+	struct ev_record e;
+
+	(void)state;
+	ev__run(&e, (struct ev_run){.resources = "", .workloads = WORKLOAD_OF("redis")});
+	ev__armed(&e, "cut", 10000);
+	ev__cleared(&e, "cut", 20000, 1);
+	for (int k = 1; k < 60; k++) {
+		ev__add(&e, "n1", k, 500 * k, 500 * k + 1, k >= 20 && k < 40 ? "unknown" : "ok");
+		refuse(&e, "add", 500 * k + 10, "read_only");
+	}
+	s = ev__complete(&e, 30000);
+	assert_number(s, "requests.baseline_error_rate", 0);
+}
+
 /* n2 is the primary until it is cut off from n3. Without @places, that may be a network with n1 in it. */
 static double gap_of_former_primary(const char *places)
 {
@@ -550,6 +568,7 @@ int main(void)
 		cmocka_unit_test(a_gap_that_ends_hides_no_shared_epoch),
 		cmocka_unit_test(an_untested_overlap_proves_no_upper_limit),
 		cmocka_unit_test(failing_probes_are_a_lost_source),
+		cmocka_unit_test(a_refusal_does_not_carry_the_fault_into_the_baseline),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -481,6 +481,47 @@ static void relayed_writes(void **state)
 	}
 }
 
+static void a_client_contradicts_the_samples(void **state)
+{
+	(void)state;
+	for (int missed = 0; missed <= 1; missed++) {
+		_cleanup_json_ json_t *s = NULL;
+		struct ev_record e;
+
+		ev__run(&e,
+			(struct ev_run){
+				.workloads =
+					"{\"name\":\"set\",\"system\":\"etcd\",\"check\":\"set\",\"nodes\":[\"n1\"],\"target\":\"n2\"}"});
+		ev__add(&e, "n1", 1, 1000, 1010, "ok");
+		ev__read(&e, "n1", 1, 1310, 1320, "ok", !missed);
+		samples(&e, "n1", 0, 30000, 0);
+		s = ev__until(&e, 30000, "final");
+		assert_string_equal(bound_of(s, "reads.max_staleness_s"), missed ? "at least" : "");
+	}
+}
+
+static void a_set_without_a_final_read_hides_no_loss(void **state)
+{
+	(void)state;
+	for (int lost = 0; lost <= 1; lost++) {
+		_cleanup_json_ json_t *s = NULL;
+		struct ev_record e;
+
+		ev__run(&e,
+			(struct ev_run){
+				.workloads = CLIENTS
+				",{\"name\":\"other\",\"system\":\"etcd\",\"check\":\"set\",\"nodes\":[\"n3\"]}"});
+		ev__add(&e, "n1", 1, 1000, 1010, "ok");
+		ev__add(&e, "n1", 2, 2000, 2010, "ok");
+		ev__final(&e, "n1", 1, 30000, true, lost ? "[1,1]" : "[1,2]");
+		ev__final(&e, "n2", 1, 30000, true, lost ? "[1,1]" : "[1,2]");
+		s = ev__complete(&e, 31000);
+		assert_string_equal(json_string_value(at(s, "verdict")), lost ? "fail" : "unknown");
+		assert_string_equal(bound_of(s, "writes.lost"), lost ? "at least" : "");
+		assert_null_at(s, "writes.duplicated");
+	}
+}
+
 static void one_node_did_not_respond(void **state)
 {
 	struct ev_record e;
@@ -643,6 +684,8 @@ int main(void)
 		cmocka_unit_test(staleness_and_convergence),
 		cmocka_unit_test(stuck_until_the_end),
 		cmocka_unit_test(relayed_writes),
+		cmocka_unit_test(a_client_contradicts_the_samples),
+		cmocka_unit_test(a_set_without_a_final_read_hides_no_loss),
 		cmocka_unit_test(one_node_did_not_respond),
 		cmocka_unit_test(stale_reads),
 		cmocka_unit_test(as_brute_force),

@@ -27,6 +27,7 @@
 
 #include <math.h>
 #include <stdlib.h>
+#include <string.h>
 
 #define AFTER_CLOSE_NS (5 * NS_PER_S)
 #define SHORT_NS (2 * NS_PER_S)
@@ -449,6 +450,19 @@ static bool is_surge(const struct connections *c, const struct history_listen *l
 	       (sum >= least && exceeds(sum, bins * c->baseline, 1.5, 5));
 }
 
+/* A server that resumes responds at once, but its queue has filled because it could not accept. */
+static bool is_paused(const struct history *h, const struct history_listen *l)
+{
+	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++)
+		for (size_t i = 0; i < f->processes_of.n; i++)
+			if (h->endpoint_of[f->processes_of.v[i]] == h->endpoint_of[l->node] &&
+			    f->types.n && !strcmp(f->types.v[0], "pause") &&
+			    windows__overlap(&f->actual,
+					     (struct window){l->t_ns - HERD_BIN_NS, l->t_ns}))
+				return true;
+	return false;
+}
+
 /* Returns the first of the @n samples at which a surge filled the queue, or NULL. */
 static const struct history_listen *find_storm(const struct history *h, const struct connections *c,
 					       const struct history_listen *v, size_t n)
@@ -460,7 +474,7 @@ static const struct history_listen *find_storm(const struct history *h, const st
 		struct window next = {v[i].t_ns, v[i].t_ns + NS_PER_S / 2 + responses.width_ns};
 
 		if (is_full(v, i) && !(i && is_full(v, i - 1)) && is_surge(c, &v[i]) &&
-		    sum_in(&responses, next) > 0)
+		    sum_in(&responses, next) > 0 && !is_paused(h, &v[i]))
 			return &v[i];
 	}
 	return NULL;

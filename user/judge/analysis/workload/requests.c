@@ -67,6 +67,15 @@ static bool has_wrong_body(const struct history_op *o)
 	       o->cause == CAUSE_INVALID_VALUE;
 }
 
+static bool is_in_baseline(const struct history *h, const struct timing *t,
+			   const struct outcomes *x, size_t i)
+{
+	const struct history_op o = history__op(h, i);
+
+	return !t->faults.n || (outcomes__time(x, t, &o) < t->first_fault_ns &&
+				!h->workloads[o.workload].command.junit);
+}
+
 static void count_all(const struct history *h, const struct timing *t, const struct outcomes *x,
 		      struct requests *r)
 {
@@ -81,10 +90,9 @@ static void count_all(const struct history *h, const struct timing *t, const str
 		count(&r->all, &o, x->result[i]);
 		r->all.would_fail += would_fail;
 		count(&r->by_endpoint[target < 0 ? o.node : target], &o, x->result[i]);
-		if (!t->faults.n || (outcomes__time(x, t, &o) < t->first_fault_ns &&
-				     !h->workloads[o.workload].command.junit)) {
+		if (is_in_baseline(h, t, x, i)) {
 			count(&r->baseline, &o, x->result[i]);
-			r->baseline.would_fail += would_fail;
+			r->baseline.would_fail += would_fail && is_in_baseline(h, t, x, k);
 		}
 		r->all.has_unknown_causes |=
 			request__has_failed(x->result[i]) && h->workloads[o.workload].command.junit;

@@ -324,7 +324,7 @@ static void analyze_workload(const struct history *h, const struct timing *t,
 	if (!h->workloads[i].is_set)
 		return; /* see checks.c */
 	w->n_sets++;
-	w->has_final &= x->finals.responded > 0;
+	w->lacks_final |= !x->finals.responded;
 	known = x->finals.responded ? &x->finals.any : NULL;
 	if (known)
 		account(h, t, (int)i, x);
@@ -384,12 +384,19 @@ static void bound_totals(struct writes *w)
 		lost += w->workloads[i].lost_proved;
 		vanished += w->workloads[i].vanished_is_upper_bound ? 0 : w->workloads[i].vanished;
 	}
-	w->lost_is_lower_bound = lost && lost < w->all.lost;
+	w->lost_is_lower_bound = lost && (lost < w->all.lost || w->lacks_final);
 	w->all.lost_is_upper_bound = !lost && w->all.lost;
 	w->all.lost = lost ?: w->all.lost;
 	w->vanished_is_lower_bound = vanished && vanished < w->all.vanished;
 	w->all.vanished_is_upper_bound = !vanished && w->all.vanished;
 	w->all.vanished = vanished ?: w->all.vanished;
+}
+
+static bool proves_violation(const struct workload_writes *x)
+{
+	return (x->lost && !x->lost_is_upper_bound) ||
+	       (x->vanished && !x->vanished_is_upper_bound) || x->unreplicated > 0 ||
+	       x->duplicated || x->failed_present || x->unexpected;
 }
 
 void writes__compute(const struct history *h, const struct timing *t, const struct claims *claims,
@@ -405,7 +412,6 @@ void writes__compute(const struct history *h, const struct timing *t, const stru
 	ret->staleness_ns = xcalloc(h->n_ops + 1, sizeof(*ret->staleness_ns));
 	ret->lost = (struct window){INT64_MAX, INT64_MIN};
 	ret->n_workloads = h->n_workloads;
-	ret->has_final = true;
 	count_ops(h, ret);
 	for (size_t i = 0; i < h->n_workloads; i++) {
 		analyze_workload(h, t, claims, i, ret);
@@ -420,7 +426,7 @@ void writes__compute(const struct history *h, const struct timing *t, const stru
 	if (!stateful)
 		ret->all.diverged = -1;
 	bound_totals(ret);
-	ret->has_final &= ret->n_sets > 0;
+	ret->has_final = ret->n_sets && (!ret->lacks_final || proves_violation(&ret->all));
 }
 
 const struct messages *writes__messages(const struct history *h, const struct writes *w,

@@ -40,7 +40,8 @@ struct writes {
 	bool lost_is_lower_bound,
 		vanished_is_lower_bound; /* the totals leave out what is not proved */
 	size_t n_sets;			 /* number of workloads that use a set */
-	bool has_final;			 /* each of them has a final read */
+	bool lacks_final;		 /* one of them has no final read */
+	bool has_final;			 /* each has one, or the others prove a violation */
 	struct window lost;	  /* from the first to the last acknowledgement of a lost write */
 	int64_t *lost_by_side;	  /* by the side of workload__location() */
 	int64_t *missing_by_side; /* the same, with those whose loss is not proved */
