@@ -385,8 +385,8 @@ static int command(int argc, char **argv)
 			EXIT_USAGE,
 			"%s: `steps` schedule the faults of the file and end its run, but each trial has faults of its own; remove `steps` and the probes that have a `step`, or use --vary",
 			e->file);
-	/* Without a lab, all trials use the same servers. */
-	if (!e->has_lab)
+	/* All trials use the same servers outside of a lab. */
+	if (!experiment__is_self_contained(e) && !a.opts.cluster.image)
 		a.opts.jobs = 1;
 	a.source = e->source;
 	a.vary.load = load_varied;

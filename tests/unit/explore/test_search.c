@@ -185,11 +185,24 @@ static void test_shipped_files(void **state)
 		/* The search needs a lab. */
 		if (!e->n_nodes)
 			continue;
+		assert_true(experiment__is_self_contained(e));
 		faults = xasprintf("- {at: 1s, for: 1s, partition: {isolate: %s}}",
 				   e->endpoints[0].name);
 		assert_runs(e, NULL);
 		assert_runs(e, faults);
 	}
+}
+
+static void test_endpoint_outside_of_the_lab(void **state)
+{
+	_cleanup_free_ char *text = xasprintf("%s  endpoints: {web: \"netns:web\"}\n", source);
+	_cleanup_(cleanup_experiment) struct experiment *e = NULL;
+	struct error err = {0};
+
+	(void)state;
+	if (experiment__parse("x.yaml", text, strlen(text), 1, &e, &err))
+		fail_msg("%s", err.msg);
+	assert_false(experiment__is_self_contained(e));
 }
 
 static void test_conditions(void **state)
@@ -761,6 +774,7 @@ int main(void)
 		cmocka_unit_test(test_result),
 		cmocka_unit_test(test_shipped_files),
 		cmocka_unit_test(test_conditions),
+		cmocka_unit_test(test_endpoint_outside_of_the_lab),
 		cmocka_unit_test(test_limits),
 		cmocka_unit_test(test_order_of_claims),
 		cmocka_unit_test(test_control_result),

@@ -342,7 +342,7 @@ static void compare_with_baseline(const json_t *baseline, const json_t *summary,
 }
 
 /*
- * Without a lab, a trial that left the servers broken or slow would decide the result of all later
+ * Outside of a lab, a trial that left the servers broken or slow would decide the result of all later
  * ones. So they are measured before the first trial, also on resumption, and again after each that
  * does not pass.
  */
@@ -354,7 +354,8 @@ static int check_servers(struct variation *v, struct error *err)
 	json_auto_t *baseline = NULL;
 	struct trial_result result;
 
-	if (v->e->has_lab || (count_started(v) && b->v[b->n - 1].verdict == RESULT_PASS))
+	if (experiment__is_self_contained(v->e) || v->o->cluster.image ||
+	    (count_started(v) && b->v[b->n - 1].verdict == RESULT_PASS))
 		return 0;
 	baseline = b->n ? json_load_file(path, 0, NULL) : NULL;
 	for (int i = 0; i < CONTROL_ATTEMPTS; i++) {

@@ -82,6 +82,15 @@ bool experiment__is_here(const struct experiment *e, const struct selector *s)
 	return !e->has_ssh || !machine || (e->machine && !strcmp(machine, e->machine));
 }
 
+bool experiment__is_self_contained(const struct experiment *e)
+{
+	for (const struct endpoint *ep = e->endpoints; ep < e->endpoints + e->n_endpoints; ep++)
+		for (size_t i = 0; i < ep->n_selectors; i++)
+			if (ep->selectors[i].query && ep->selectors[i].kind != SELECTOR_CIDR)
+				return false;
+	return e->has_lab;
+}
+
 bool experiment__is_local(const struct experiment *e)
 {
 	return !e->machine || !strcmp(e->machine, MACHINE_LOCAL);

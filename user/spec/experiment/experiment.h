@@ -385,6 +385,9 @@ static inline bool experiment__is_coordinated(const struct experiment *e)
 	return e->has_ssh && !e->machine;
 }
 
+/* True if @e has a lab and selects nothing outside of it, so that its runs cannot affect each other. */
+bool experiment__is_self_contained(const struct experiment *e);
+
 /* True if this process resolves @s. Addresses are resolved everywhere, even by the coordinator. */
 bool experiment__is_here(const struct experiment *e, const struct selector *s);
 /* True if this process runs the probes and clients that have no namespace of their own. */
