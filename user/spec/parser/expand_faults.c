@@ -193,10 +193,12 @@ static const struct yaml_node *probe_of(struct fault_expansion *m, const struct 
 	}
 	if (matches == 1)
 		return found;
-	reader__error(m->r, role->pos, "%s",
-		      matches	 ? "the role is ambiguous; expected `resource`"
-		      : resource ? "no such resource; expected one of `observe.roles`"
-				 : "there is no role probe; expected `observe.roles` too");
+	reader__error(
+		m->r, role->pos, "%s",
+		matches ? "the role is ambiguous; expected `resource`"
+		: resource
+			? "no such resource; expected one of `observe.roles`"
+			: "there is no role probe with a `resource`; expected one in `observe.roles`");
 	return NULL;
 }
 
