@@ -4,6 +4,7 @@
 
 #include "k8s/client/json.h"
 #include "k8s/pods/label_pool.h"
+#include "k8s/resource/timestamp.h"
 #include "lib/array.h"
 #include "lib/cleanup.h"
 #include "lib/compare.h"
@@ -37,9 +38,10 @@ struct pod {
 	bool host_network, deleting;
 	uint8_t n_containers;
 	bool large; /* see LARGE_BYTES */
+	int64_t created_ns;
 	uint64_t annotations[];
 };
-_Static_assert(sizeof(struct pod) == 24, "the data after it must be 8-byte aligned");
+_Static_assert(sizeof(struct pod) == 32, "the data after it must be 8-byte aligned");
 
 struct cluster_node {
 	uint32_t name;
@@ -146,6 +148,7 @@ struct pod_fields {
 	size_t n_containers;
 	uint8_t phase;
 	bool host_network, deleting;
+	int64_t created_ns;
 };
 
 static bool pod_ip__parse(const char *s, struct pod_ip *ret)
@@ -244,6 +247,7 @@ static int read_fields(const json_t *json, struct pod_fields *ret)
 		.node = get_string(spec, "nodeName", NAME_MAX_LEN, &bad),
 		.host_network = is_true(spec, "hostNetwork", &bad),
 		.deleting = get_string(meta, "deletionTimestamp", 64, &bad) != NULL,
+		.created_ns = timestamp__get(meta, "creationTimestamp"),
 	};
 	read_ips(status, ret, &bad);
 	read_containers(status, "containerStatuses", ret, &bad);
@@ -321,6 +325,7 @@ static struct pod *new_pod(const struct pod_fields *x)
 	pod->phase = x->phase;
 	pod->host_network = x->host_network;
 	pod->deleting = x->deleting;
+	pod->created_ns = x->created_ns;
 	pod->large = is_large(x);
 	memcpy((void *)pod__ips(pod), x->ips, x->n_ips * sizeof(*x->ips));
 	memcpy((void *)pod__name(pod), x->name, name);
@@ -612,6 +617,7 @@ struct pod_info pod__info(const struct pods *p, const struct pod *pod)
 		.phase = (enum pod_phase)pod->phase,
 		.host_network = pod->host_network,
 		.deleting = pod->deleting,
+		.created_ns = pod->created_ns,
 		.n_ips = pod->n_ips,
 	};
 }

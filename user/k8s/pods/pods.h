@@ -62,6 +62,7 @@ struct pod_info {
 	bool host_network;
 	bool deleting; /* it is terminating, but may still send packets */
 	size_t n_ips;
+	int64_t created_ns; /* CLOCK_REALTIME; 0: not known */
 };
 struct pod_info pod__info(const struct pods *p, const struct pod *pod);
 /* Write address @i into @buf, and return it. */

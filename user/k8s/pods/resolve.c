@@ -482,14 +482,61 @@ static void keep_picked(struct resolver *r, const char *key, struct pod_candidat
 			    json_is_array(list) ? json_incref(list) : json_array());
 }
 
+/* The status lists the pods of `mode: all` only if they are this few. */
+enum { LISTED_MAX = 100 };
+
+/* The steps of a Workflow select their pods when they start, and so follow the labels. */
+static bool selects_once(const struct cluster_object *o)
+{
+	return o->kind != &run_kinds[RUN_EXPERIMENT] && o->kind != &run_kinds[RUN_WORKFLOW];
+}
+
+static void list_all(struct resolver *r, const char *key, const struct pod_candidates *c,
+		     const struct pod_candidates *starting)
+{
+	json_t *list;
+
+	if (c->n + starting->n > LISTED_MAX)
+		return;
+	list = json_array();
+	for (size_t i = 0; i < c->n + starting->n; i++)
+		json_array_append_new(
+			list, pod_name(i < c->n ? &c->v[i].info : &starting->v[i - c->n].info));
+	json_object_set_new(r->ret.picked, key, list);
+}
+
+/*
+ * Keep the listed pods, and those of the matching ones @c that are newer than the object. An
+ * operator that moves a label at a failover then does not move the fault.
+ */
+static void keep_listed_and_new(struct resolver *r, const char *key, struct pod_candidates *c)
+{
+	const json_t *list = json_object_get(r->picked, key);
+	_cleanup_(cleanup_candidates) struct pod_candidates added = {0};
+
+	for (const struct pod_candidate *x = c->v; x < c->v + c->n; x++)
+		if ((!x->info.created_ns || x->info.created_ns >= r->o->created_ns) &&
+		    !is_listed(list, &x->info))
+			*ARRAY_ADD(added.v, added.n) = *x;
+	keep_picked(r, key, c);
+	for (size_t i = 0; i < added.n; i++)
+		c->v[c->n++] = added.v[i];
+	qsort(c->v, c->n, sizeof(*c->v), by_name);
+}
+
 static int pick(struct resolver *r, const struct endpoint *ep, size_t index,
-		struct pod_candidates *c)
+		struct pod_candidates *c, const struct skipped_pods *skipped)
 {
 	const struct selector *s = &ep->selectors[index];
 	_cleanup_free_ char *key = xasprintf("%s/%zu", ep->name, index);
 
-	if (s->query->pick.mode == PICK_ALL)
+	if (s->query->pick.mode == PICK_ALL) {
+		if (selects_once(r->o) && !r->picked)
+			list_all(r, key, c, &skipped->by_reason[SKIP_NO_ADDRESS]);
+		else if (selects_once(r->o) && json_is_array(json_object_get(r->picked, key)))
+			keep_listed_and_new(r, key, c);
 		return 0;
+	}
 	if (!r->picked)
 		return pick_now(r, ep, s, key, c);
 	if (r->o->kind == &run_kinds[RUN_WORKFLOW])
@@ -640,7 +687,7 @@ static int resolve_selector(struct resolver *r, const struct endpoint *ep, size_
 		if (e)
 			return e;
 	}
-	e = pick(r, ep, index, &c);
+	e = pick(r, ep, index, &c, &skipped);
 	if (e)
 		return e;
 	/* Any pod may send the StatusChecks, so none is left out there. */

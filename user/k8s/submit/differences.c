@@ -54,7 +54,7 @@ static void add_differences(json_t *set, const char *kind, const json_t *spec)
 static void collect(json_t *set, const char *kind, const json_t *spec);
 
 /* The key of an embedded spec is its kind, with some letters in lower case. */
-static void collect_embedded(json_t *set, const char *kind, const json_t *parent)
+static const json_t *embedded(const char *kind, const json_t *parent)
 {
 	const json_t *spec = NULL, *value;
 	const char *key;
@@ -62,7 +62,18 @@ static void collect_embedded(json_t *set, const char *kind, const json_t *parent
 	json_object_foreach((json_t *)parent, key, value)
 		if (!strcasecmp(key, kind))
 			spec = value;
-	collect(set, kind, spec);
+	return spec;
+}
+
+static void collect_embedded(json_t *set, const char *kind, const json_t *parent)
+{
+	collect(set, kind, embedded(kind, parent));
+}
+
+static bool picks_pods(const json_t *spec)
+{
+	return strcmp(json__text(spec, "mode", "all"), "all") != 0 ||
+	       strcmp(json__text(json_object_get(spec, "target"), "mode", "all"), "all") != 0;
 }
 
 static void collect(json_t *set, const char *kind, const json_t *spec)
@@ -73,8 +84,14 @@ static void collect(json_t *set, const char *kind, const json_t *spec)
 	add_differences(set, kind, spec);
 	if (spec && !strcmp(kind, "Schedule"))
 		collect_embedded(set, json__text(spec, "type", ""), spec);
-	json_array_foreach(json_object_get(spec, "templates"), i, step)
+	json_array_foreach(json_object_get(spec, "templates"), i, step) {
+		const json_t *schedule = json_object_get(step, "schedule");
+
+		if (picks_pods(embedded(json__text(schedule, "type", ""), schedule)))
+			add(set,
+			    "a Schedule step picks its pods once for all occurrences, and others only when those are gone");
 		collect_embedded(set, json__text(step, "templateType", ""), step);
+	}
 }
 
 json_t *differences__of(const json_t *obj)

@@ -355,6 +355,38 @@ static void test_unscheduled(void **state)
 	assert_members(p, &o, r.picked, "selected/0: [selected/a] selected/b");
 }
 
+static void put_created(struct pods *p, const char *name, const char *role, const char *time)
+{
+	json_t *pod = make_pod(name, "n1", role, "10.1.0.60");
+
+	json_object_set_new(json_object_get(pod, "metadata"), "creationTimestamp",
+			    json_sprintf("2026-01-31T%s:00Z", time));
+	put(p, pod);
+}
+
+static void test_labels_that_move(void **state)
+{
+	json_auto_t *j = json(
+		"{'apiVersion': 'chaos-mesh.org/v1alpha1', 'kind': 'PodChaos', 'metadata': {'name': 'x', "
+		"'namespace': 'shop', 'uid': '1', 'creationTimestamp': '2026-01-31T12:00:00Z'}, "
+		"'spec': {'action': 'pod-failure', 'mode': 'all', 'duration': '9s', "
+		"'selector': {'labelSelectors': {'role': 'primary'}}}}");
+	PODS p = cluster();
+	OBJECT o = {0};
+	RESOLUTION r = {0};
+	struct error err = {0};
+
+	assert_int_equal(object__load(j, &o, &err), 0);
+	put_created(p, "shop/a", "'role': 'primary'", "11:00");
+	put_created(p, "shop/b", "'role': 'replica'", "11:00");
+	assert_int_equal(resolve__pods(p, &o, "n1", NULL, &r, &err), 0);
+	put_created(p, "shop/a", "'role': 'replica'", "11:00");
+	put_created(p, "shop/b", "'role': 'primary'", "11:00");
+	assert_members(p, &o, r.picked, "selected/0: selected/a");
+	put_created(p, "shop/c", "'role': 'primary'", "12:01");
+	assert_members(p, &o, r.picked, "selected/0: selected/a selected/c");
+}
+
 /* `mode: one` twice on the same labels: one pod against another, under each seed. */
 static void test_one_against_another(void **state)
 {
@@ -418,6 +450,7 @@ int main(void)
 		cmocka_unit_test(test_refused),
 		cmocka_unit_test(test_left_out),
 		cmocka_unit_test(test_unscheduled),
+		cmocka_unit_test(test_labels_that_move),
 		cmocka_unit_test(test_one_against_another),
 		cmocka_unit_test(test_container),
 		cmocka_unit_test(test_work_is_bounded),
