@@ -53,7 +53,7 @@ optIn: true
 rcuExpedited: true
 rbac: {aggregate: true}
 monitoring: {alerts: true, dashboard: true, podMonitor: true, labels: {release: prometheus}}
-reports: {enabled: true, storage: 1Gi, keepRuns: 2000000}
+reports: {enabled: true, storage: 1Gi, keepRuns: 2000000, nodeSelector: {pool: b}, resources: {limits: {memory: 512Mi}}}
 END
 is "-n moves everything" 0 "$(grep -cE '"netchaos"|serviceaccount:netchaos:' "$work/all")"
 is "the values reach the agents' pod" '[[{"name":"registry"}],"1Gi",null,{"pool":"a"},"high"]' \
@@ -66,6 +66,8 @@ is "monitoring is rendered" '"prometheus" "prometheus" "Chaos"' \
 	"$(query all PrometheusRule .metadata.labels.release) $(query all PodMonitor .metadata.labels.release) $(query all ConfigMap '.data[] | fromjson.title')"
 is "and so are the reports" '"1Gi" "2000000"' \
 	"$(query all PersistentVolumeClaim .spec.resources.requests.storage) $(query all Deployment '.spec.template.spec.containers[0].args[-5]')"
+is "with a placement and resources of their own" '[{"pool":"b"},"512Mi"]' \
+	"$(query all Deployment '.spec.template.spec | [.nodeSelector, .containers[0].resources.limits.memory]')"
 check "the API server accepts these objects" eval 'jq -c "select(.kind | test(\"PodMonitor|PrometheusRule|CustomResource\") | not)" "$work/all" |
 	sed "s/\"tools\"/\"$ns\"/g" | k apply --dry-run=server -f -'
 

@@ -55,6 +55,9 @@ reports:
   keepRuns: 1000
   keepAge: 2160h
   keepSize: 4GiB
+  resources: {requests: {cpu: 10m, memory: 32Mi}, limits: {memory: 256Mi}}
+  tolerations: []
+  nodeSelector: {}
 
 # Let the agents set the node-wide /sys/kernel/rcu_expedited while they attach to many pods. Runs start and end faster, but RCU
 # interrupts all CPUs meanwhile. See "Resource usage on a node" in chaos/docs/kubernetes.md.

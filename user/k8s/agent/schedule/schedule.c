@@ -137,7 +137,9 @@ json_t *schedule__object(const json_t *schedule, int64_t at_s, struct error *err
 		err__set(err, -EINVAL, "spec.%s: missing; type is %s", k->template, type);
 		return NULL;
 	}
-	snprintf(object_name, sizeof(object_name), "%.240s-%" PRId64, name, at_s);
+	/* No part of a name may begin with a hyphen. */
+	snprintf(object_name, sizeof(object_name), "%.*s-%" PRId64,
+		 strlen(name) > 240 && name[239] == '.' ? 239 : 240, name, at_s);
 	return json_pack("{s:s,s:s,s:{s:s,s:s,s:o,s:{s:s},s:[{s:s,s:s,s:s,s:s,s:b}]},s:O}",
 			 "apiVersion", k->group_version, "kind", k->kind, "metadata", "name",
 			 object_name, "namespace", ns, "annotations",
