@@ -4,6 +4,7 @@
 #include "k8s/pods/access.h"
 #include "k8s/pods/quota.h"
 #include "k8s/pods/resolve_errors.h"
+#include "k8s/resource/timestamp.h"
 #include "lib/array.h"
 #include "lib/cleanup.h"
 #include "lib/compare.h"
@@ -11,9 +12,12 @@
 #include "inject/selection/plan.h"
 
 #include <string.h>
+#include <sys/param.h>
 
 /* In status.picked, this is followed by the name of a node; see acting_node(). */
 #define UNSCHEDULED "@unscheduled/"
+/* In status.picked, this list has one timestamp; see newest_at_selection(). */
+#define NEWEST "@newest"
 
 void resolution__reset(struct resolution *r)
 {
@@ -485,43 +489,77 @@ static void keep_picked(struct resolver *r, const char *key, struct pod_candidat
 /* The status lists the pods of `mode: all` only if they are this few. */
 enum { LISTED_MAX = 100 };
 
-/* The steps of a Workflow select their pods when they start, and so follow the labels. */
-static bool selects_once(const struct cluster_object *o)
+/* The names of the matching pods @c and of those that are @starting, or NULL if they are too many. */
+static json_t *list_all(const struct pod_candidates *c, const struct pod_candidates *starting)
 {
-	return o->kind != &run_kinds[RUN_EXPERIMENT] && o->kind != &run_kinds[RUN_WORKFLOW];
-}
+	json_t *list = c->n + starting->n <= LISTED_MAX ? json_array() : NULL;
 
-static void list_all(struct resolver *r, const char *key, const struct pod_candidates *c,
-		     const struct pod_candidates *starting)
-{
-	json_t *list;
-
-	if (c->n + starting->n > LISTED_MAX)
-		return;
-	list = json_array();
-	for (size_t i = 0; i < c->n + starting->n; i++)
+	for (size_t i = 0; list && i < c->n + starting->n; i++)
 		json_array_append_new(
 			list, pod_name(i < c->n ? &c->v[i].info : &starting->v[i - c->n].info));
-	json_object_set_new(r->ret.picked, key, list);
+	return list;
+}
+
+/* Returns the creation time of the newest pod at the initial selection, which the result keeps. */
+static int64_t newest_at_selection(struct resolver *r)
+{
+	json_t *kept = json_object_get(r->picked ?: r->ret.picked, NEWEST);
+	const struct pod *pod;
+	int64_t ns = 0;
+	char text[32];
+
+	if (kept) {
+		timestamp__parse(json_string_value(json_array_get(kept, 0)) ?: "", &ns);
+		json_object_set(r->ret.picked, NEWEST, kept);
+		return ns;
+	}
+	for (size_t i = 0; !r->picked && (pod = access__next(&r->access, &i)) != NULL; i++)
+		ns = MAX(ns, pod__info(r->p, pod).created_ns);
+	json_object_set_new(r->ret.picked, NEWEST,
+			    json_pack("[s]", timestamp__format_seconds(ns, text, sizeof(text))));
+	return ns;
 }
 
 /*
- * Keep the listed pods, and those of the matching ones @c that are newer than the object. An
- * operator that moves a label at a failover then does not move the fault.
+ * Of the pods that existed at the initial selection, keep the listed ones instead of the matching
+ * ones @c. An operator that moves a label at a failover then does not move the fault. A step of a
+ * Workflow selects when it starts, so until then its list is replaced if the labels change.
  */
-static void keep_listed_and_new(struct resolver *r, const char *key, struct pod_candidates *c)
+static void keep_listed_and_new(struct resolver *r, const char *key, struct pod_candidates *c,
+				const struct pod_candidates *starting)
 {
 	const json_t *list = json_object_get(r->picked, key);
+	const int64_t newest_ns = newest_at_selection(r);
 	_cleanup_(cleanup_candidates) struct pod_candidates added = {0};
+	json_auto_t *matching = list_all(c, starting);
+	size_t n_listed = 0;
+	bool gained = false;
 
 	for (const struct pod_candidate *x = c->v; x < c->v + c->n; x++)
-		if ((!x->info.created_ns || x->info.created_ns >= r->o->created_ns) &&
-		    !is_listed(list, &x->info))
+		if (is_listed(list, &x->info))
+			n_listed++;
+		else if (!x->info.created_ns || x->info.created_ns > newest_ns)
 			*ARRAY_ADD(added.v, added.n) = *x;
+		else
+			gained = true;
 	keep_picked(r, key, c);
+	if (r->o->kind == &run_kinds[RUN_WORKFLOW] && matching && (gained || c->n > n_listed))
+		json_object_set(r->ret.replacements, key, matching);
 	for (size_t i = 0; i < added.n; i++)
 		c->v[c->n++] = added.v[i];
 	qsort(c->v, c->n, sizeof(*c->v), by_name);
+}
+
+/* Chaos Mesh selects once, whereas an Experiment follows the labels. */
+static void pick_all(struct resolver *r, const char *key, struct pod_candidates *c,
+		     const struct pod_candidates *starting)
+{
+	if (r->o->kind == &run_kinds[RUN_EXPERIMENT])
+		return;
+	if (json_is_array(json_object_get(r->picked, key)))
+		keep_listed_and_new(r, key, c, starting);
+	else if (!r->picked && !json_object_set_new(r->ret.picked, key, list_all(c, starting)))
+		newest_at_selection(r);
 }
 
 static int pick(struct resolver *r, const struct endpoint *ep, size_t index,
@@ -531,10 +569,7 @@ static int pick(struct resolver *r, const struct endpoint *ep, size_t index,
 	_cleanup_free_ char *key = xasprintf("%s/%zu", ep->name, index);
 
 	if (s->query->pick.mode == PICK_ALL) {
-		if (selects_once(r->o) && !r->picked)
-			list_all(r, key, c, &skipped->by_reason[SKIP_NO_ADDRESS]);
-		else if (selects_once(r->o) && json_is_array(json_object_get(r->picked, key)))
-			keep_listed_and_new(r, key, c);
+		pick_all(r, key, c, &skipped->by_reason[SKIP_NO_ADDRESS]);
 		return 0;
 	}
 	if (!r->picked)

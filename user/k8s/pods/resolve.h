@@ -18,7 +18,7 @@ struct resolution {
 	json_t *picked; /* {"ENDPOINT/SELECTOR": ["NS/NAME", ...]} of the selectors with a `pick` */
 	/*
 	 * During a run: the lists of @picked that have lost pods, each with other pods in their
-	 * place, or null if there are too few.
+	 * place, or null if there are too few. Also those of `mode: all` whose labels have changed.
 	 */
 	json_t *replacements;
 	size_t n_local; /* pods on @node, each counted once */
@@ -34,7 +34,7 @@ void resolution__reset(struct resolution *r);
  *
  * A selector with `pick` keeps its picked pods. A new pod with the name of a picked one replaces
  * it. Initially, `pick` prefers pods that no earlier selector has selected, so that two endpoints
- * get different pods. Selectors without `pick` include pods that appear later. Those of a fault of
+ * get different pods. Selectors without `pick` include pods that appear later. Those of an object of
  * Chaos Mesh are in @picked too, if they are few, and then ignore changes of labels. A pod is a member
  * while it has an address and has not terminated. During the run, a pod on @node is a member as
  * soon as it is bound to the node. A pod-kill of Chaos Mesh selects pods in any state, also with

@@ -377,14 +377,39 @@ static void test_labels_that_move(void **state)
 	struct error err = {0};
 
 	assert_int_equal(object__load(j, &o, &err), 0);
+	put_created(p, "shop/a", "'role': 'primary'", "12:01");
+	put_created(p, "shop/b", "'role': 'replica'", "12:01");
+	assert_int_equal(resolve__pods(p, &o, "n1", NULL, &r, &err), 0);
+	put_created(p, "shop/a", "'role': 'replica'", "12:01");
+	put_created(p, "shop/b", "'role': 'primary'", "12:01");
+	assert_members(p, &o, r.picked, "selected/0: selected/a");
+	put_created(p, "shop/c", "'role': 'primary'", "12:02");
+	assert_members(p, &o, r.picked, "selected/0: selected/a selected/c");
+}
+
+static void test_labels_that_move_in_a_workflow(void **state)
+{
+	json_auto_t *j = json(
+		"{'apiVersion': 'chaos-mesh.org/v1alpha1', 'kind': 'Workflow', 'metadata': {'name': 'x', "
+		"'namespace': 'shop', 'uid': '1'}, 'spec': {'entry': 'e', 'templates': [{'name': 'e', "
+		"'templateType': 'PodChaos', 'deadline': '9s', 'podChaos': {'action': 'pod-failure', "
+		"'mode': 'all', 'selector': {'labelSelectors': {'role': 'primary'}}}}]}}");
+	json_auto_t *expected = json("['shop/b']");
+	PODS p = cluster();
+	OBJECT o = {0};
+	RESOLUTION r = {0}, later = {0};
+	struct error err = {0};
+
+	assert_int_equal(object__load(j, &o, &err), 0);
 	put_created(p, "shop/a", "'role': 'primary'", "11:00");
 	put_created(p, "shop/b", "'role': 'replica'", "11:00");
 	assert_int_equal(resolve__pods(p, &o, "n1", NULL, &r, &err), 0);
 	put_created(p, "shop/a", "'role': 'replica'", "11:00");
 	put_created(p, "shop/b", "'role': 'primary'", "11:00");
-	assert_members(p, &o, r.picked, "selected/0: selected/a");
-	put_created(p, "shop/c", "'role': 'primary'", "12:01");
-	assert_members(p, &o, r.picked, "selected/0: selected/a selected/c");
+	assert_int_equal(resolve__pods(p, &o, "n1", r.picked, &later, &err), 0);
+	assert_true(json_equal(later.members, r.members) && json_equal(later.picked, r.picked));
+	assert_true(
+		json_equal(json_object_iter_value(json_object_iter(later.replacements)), expected));
 }
 
 /* `mode: one` twice on the same labels: one pod against another, under each seed. */
@@ -451,6 +476,7 @@ int main(void)
 		cmocka_unit_test(test_left_out),
 		cmocka_unit_test(test_unscheduled),
 		cmocka_unit_test(test_labels_that_move),
+		cmocka_unit_test(test_labels_that_move_in_a_workflow),
 		cmocka_unit_test(test_one_against_another),
 		cmocka_unit_test(test_container),
 		cmocka_unit_test(test_work_is_bounded),
