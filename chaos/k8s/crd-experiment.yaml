@@ -3907,7 +3907,7 @@ spec:
                               field:
                                 minLength: 1
                                 type: string
-                                description: "Instead of `condition`: the field whose value is the response, for `ok` or `expect`."
+                                description: "Instead of `condition`: the field whose value is the response, for `ok` or `expect`. An index follows a dot too: `spec.ports.0.port`."
                               default:
                                 minLength: 1
                                 type: string
@@ -4523,7 +4523,7 @@ spec:
                           field:
                             minLength: 1
                             type: string
-                            description: "Instead of `condition`: the field whose value is the response, for `ok` or `expect`."
+                            description: "Instead of `condition`: the field whose value is the response, for `ok` or `expect`. An index follows a dot too: `spec.ports.0.port`."
                           default:
                             minLength: 1
                             type: string

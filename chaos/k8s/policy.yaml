@@ -1293,6 +1293,8 @@ spec:
       message: "a key of a Secret: `name` is not a valid name of a Secret"
     - expression: "variables.t60.all(self, ['container'].all(k, !(k in self) || (type(self[k]) == list ? self[k] : [self[k]]).all(x, type(x) == map || [string(x)].all(v, v.matches(r'^[a-z0-9-][a-z0-9.-]{0,252}$')))))"
       message: "a command in a pod: `container` is not valid; expected a-z, 0-9, `-` and `.`"
+    - expression: "variables.t61.all(self, ['field'].all(k, !(k in self) || (type(self[k]) == list ? self[k] : [self[k]]).all(x, type(x) == map || [string(x)].all(v, v.matches(r'^[A-Za-z0-9_./:-]+$')))))"
+      message: "the state of an object: `field` is not valid; expected keys and indexes with dots between them, as in status.containerStatuses.0.restartCount"
     - expression: "variables.t61.all(self, ['resource', 'name'].all(k, !(k in self) || (type(self[k]) == list ? self[k] : [self[k]]).all(x, type(x) == map || [string(x)].all(v, v.matches(r'^[a-z0-9-][a-z0-9.-]{0,252}$')))) && ['apiVersion'].all(k, !(k in self) || (type(self[k]) == list ? self[k] : [self[k]]).all(x, type(x) == map || [string(x)].all(v, v.matches(r'^[a-z0-9-][a-z0-9.-]{0,252}(/[a-z0-9-][a-z0-9.-]{0,252})?$')))))"
       message: "the state of an object: `apiVersion`, `resource` or `name` is not valid; expected a-z, 0-9, `-` and `.`"
     - expression: "variables.t61.all(self, has(self.field) ? !has(self.condition) : has(self.condition) && !has(self.default))"

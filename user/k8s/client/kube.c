@@ -10,7 +10,6 @@
 #include <sys/random.h>
 
 #define REQUEST_TIMEOUT_NS (30 * NS_PER_S)
-#define TEXT_MAX 4096
 
 /* A request in flight. A retry after Retry-After replaces its transfer. */
 struct pending_request {
@@ -131,11 +130,21 @@ static bool retry(struct pending_request *p, struct transfer *t)
 	return true;
 }
 
+static char *text_of(const struct transfer *t)
+{
+	const size_t n = t->body.n < KUBE_TEXT_MAX ? t->body.n : KUBE_TEXT_MAX;
+	char *text = xcalloc(n + 1, 1);
+
+	for (size_t i = 0; i < n; i++)
+		text[i] = (char)(t->body.v[i] ?: ' ');
+	return text;
+}
+
 static void request_done(struct transfer *t, CURLcode code)
 {
 	const struct pending_request p = *(struct pending_request *)t->owner;
 	struct kube_response resp = {.status = t->status};
-	char text[TEXT_MAX + 1] = "";
+	_cleanup_free_ char *text = NULL;
 	json_auto_t *body = NULL;
 	struct error err = {0};
 
@@ -150,10 +159,8 @@ static void request_done(struct transfer *t, CURLcode code)
 		kube_transport__refresh_credentials(p.k->transport, true, &err);
 	transfer__result(t, code, &body, resp.message, sizeof(resp.message));
 	resp.body = body;
-	if (!body && t->body.n) {
-		memcpy(text, t->body.v, t->body.n < TEXT_MAX ? t->body.n : TEXT_MAX);
-		resp.text = text;
-	}
+	if (!body && t->body.n)
+		resp.text = text = text_of(t);
 	if (t->status == 101 && !t->error && t->body.n) {
 		resp.frames = t->body.v;
 		resp.frames_len = t->body.n;

@@ -32,6 +32,7 @@ enum {
 	KUBE_RESPONSE_MAX =
 		8 * 1024 * 1024, /* lists and watches truncate larger objects; see frame.h */
 	KUBE_PAGE_BYTES_MAX = 128 * 1024 * 1024,
+	KUBE_TEXT_MAX = 128 * 1024,
 	KUBE_DEPTH_MAX = 128,
 	KUBE_VALUES_MAX = 1000000,
 	KUBE_PAGE = 500, /* objects in a page of a list */
@@ -118,7 +119,7 @@ struct kube_response {
 	int status;	    /* the HTTP status; 0 if there was no response */
 	int error;	    /* why there was no response, such as -ETIMEDOUT; else 0 */
 	const json_t *body; /* NULL if empty, not JSON, incomplete or above the limits */
-	const char *text;   /* the first 4 KiB of a response that is not JSON; else NULL */
+	const char *text;   /* up to KUBE_TEXT_MAX bytes that are not JSON, with spaces for NULs */
 	const char *frames; /* all that the server has sent on a WebSocket; else NULL */
 	size_t frames_len;
 	char message[256]; /* Status.message or libcurl's error; "" on success */

@@ -148,23 +148,53 @@ static int condition_result(const char *type, const json_t *obj, struct text *re
 	return strcmp(value, "True") != 0;
 }
 
+/* Returns the member of @obj with which *@path begins, and skips it. A key may contain dots. */
+static const json_t *next_member(const json_t *obj, const char **path)
+{
+	const json_t *member = NULL;
+	const char *end = *path;
+
+	while (*end && !member) {
+		end += strcspn(end, ".");
+		member = json_object_getn(obj, *path, (size_t)(end - *path));
+		end += *end == '.';
+	}
+	*path = end;
+	return member;
+}
+
 int api_probe__state_result(const json_t *request, const json_t *obj, struct text *ret)
 {
-	const char *field = json__text(request, "field", NULL);
-	_cleanup_free_ char *path = xstrdup(field ?: ""), *json = NULL;
+	const char *field = json__text(request, "field", NULL), *path;
+	_cleanup_free_ char *json = NULL;
 
 	if (!field)
 		return condition_result(json__text(request, "condition", ""), obj, ret);
-	for (char *rest = path + (*path == '.'), *key; obj && (key = strsep(&rest, "."));) {
+	path = field + (*field == '.');
+	for (const char *rest = path; *rest && obj && !json_is_null(obj);) {
+		const size_t digits = strspn(rest, "0123456789");
+
 		/* What kube_json__load() has left out must not get the default. */
 		if (json_object_get(obj, KUBE_TRUNCATED) ||
-		    (json_is_false(obj) && !strncmp(path + (*path == '.'), "metadata", 8))) {
+		    (json_is_false(obj) && !strncmp(path, "metadata", 8))) {
 			text__add(ret, "the object is too large to read %s", field);
 			return AGENT_NO_RESULT;
 		}
-		obj = json_is_array(obj) && isdigit((unsigned char)*key)
-			      ? json_array_get(obj, strtoul(key, NULL, 10))
-			      : json_object_get(obj, key);
+		if (json_is_object(obj)) {
+			obj = next_member(obj, &rest);
+			continue;
+		}
+		/* Nor must a path that no object of this kind can have. */
+		if (!json_is_array(obj) || !digits || (rest[digits] && rest[digits] != '.')) {
+			text__add(ret, "%.*s is %s, so there is no field %s",
+				  (int)(rest - 1 - path), path,
+				  json_is_array(obj) ? "a list, which needs an index"
+						     : "a single value",
+				  field);
+			return AGENT_NO_RESULT;
+		}
+		obj = json_array_get(obj, strtoul(rest, NULL, 10));
+		rest += digits + (rest[digits] == '.');
 	}
 	if (!obj || json_is_null(obj))
 		obj = json_object_get(request, "default");

@@ -76,7 +76,7 @@ static int64_t time_step(const struct step_timing *x, size_t i, int64_t start, i
 	else if (s->kind == STEP_CHECK)
 		end = result_at(x, i, start, limit);
 	else if (s->kind == STEP_TASK)
-		end = result_at(x, i, start, earlier(limit, start + STEP_TASK_NS));
+		end = result_at(x, i, start, earlier(limit, start + step__task_timeout(s)));
 	x->ret[i] = (struct step_time){start, end, limit, false};
 	start = end;
 	for (size_t k = i + 1; k < i + s->size; k += x->v[k].size) {

@@ -37,8 +37,11 @@ struct experiment_step {
 	struct pos pos;
 };
 
-/* The timeout of a task without `for`. Its children start when it expires. */
-#define STEP_TASK_NS (3600 * 1000000000LL)
+/* Returns the timeout of the task @s, which is an hour without `for`. Its children then start. */
+static inline int64_t step__task_timeout(const struct experiment_step *s)
+{
+	return s->for_ns ?: 3600 * 1000000000LL;
+}
 
 #define STEP_TIME_UNKNOWN INT64_MAX
 /* The deadline of a step if neither it nor one that contains it has `for`. */

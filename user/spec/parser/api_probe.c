@@ -53,13 +53,18 @@ static const struct option_def state_options[] = {
 	FIELD("condition", STRING, api_probe, condition, .example = "Available",
 	      .help = "Type of a condition that must be True."),
 	FIELD("field", STRING, api_probe, field, .example = "status.readyReplicas",
-	      .help = "Instead of `condition`: the field whose value is the response, for `ok` or `expect`."),
+	      .help = "Instead of `condition`: the field whose value is the response, for `ok` or `expect`. An index follows a dot too: `spec.ports.0.port`."),
 	FIELD("default", STRING, api_probe, fallback, .example = "\"0\"",
 	      .help = "Value if the field is missing; Kubernetes omits many that are 0. Without it, there is no result."),
 };
 
+#define FIELD_CHARACTERS "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_./:-"
+#define FIELD_FORM \
+	"keys and indexes with dots between them, as in status.containerStatuses.0.restartCount"
+
 /* clang-format off */
 static const struct cel_rule state_policy[] = {
+	{CEL_MATCH("'field'", "^[A-Za-z0-9_./:-]+$"), "`field` is not valid; expected " FIELD_FORM},
 	{CEL_MATCH("'resource', 'name'", "^" DNS_SEGMENT_REGEX "$") " && " CEL_MATCH("'apiVersion'", "^" DNS_SEGMENT_REGEX "(/" DNS_SEGMENT_REGEX ")?$"),
 	 "`apiVersion`, `resource` or `name` is not valid; expected a-z, 0-9, `-` and `.`"},
 	{"has(self.field) ? !has(self.condition) : has(self.condition) && !has(self.default)",
@@ -123,6 +128,9 @@ static json_t *read_state(struct reader *r, const struct yaml_node *n, bool comp
 	check_segments(r, n, "apiVersion", 2);
 	check_segments(r, n, "resource", 1);
 	check_segments(r, n, "name", 1);
+	if (p.field && (!*p.field || p.field[strspn(p.field, FIELD_CHARACTERS)]))
+		reader__invalid(r, yaml__get(n, "field"),
+				"is not a valid field; expected " FIELD_FORM);
 	if (!p.field == !p.condition)
 		reader__error(r, n->pos, "expected one of condition, field");
 	else if (p.field && !compares)

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /* Parsing API objects: the result, the field paths in errors, and the round trip to the child. */
 #include "unit/k8s/cluster.h"
+#include "k8s/resource/api_probe.h"
 #include "lib/cleanup.h"
 
 #include "unit/like.h"
@@ -381,7 +382,33 @@ static void test_hostile(void **state)
 	}
 }
 
-UNIT_TESTS(cmocka_unit_test(test_experiment),
+static void test_fields_of_a_state_probe(void **state)
+{
+	static const struct {
+		const char *field, *value; /* NULL: no result */
+	} cases[] = {
+		{"status.list.0.count", "2"},
+		{".status.list.0.count", "2"},
+		{"status.list.1.count", "none"},
+		{"status.other.count", "none"},
+		{"data.a.b/c", "7"},
+		{"data.a", "none"},
+		{"status.list.count", NULL},
+		{"status.list.0.count.x", NULL},
+	};
+	json_auto_t *obj = json("{'status': {'list': [{'count': 2}]}, 'data': {'a.b/c': '7'}}");
+
+	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+		json_auto_t *request = json("{'field': '%s', 'default': 'none'}", cases[i].field);
+		_cleanup_(cleanup_text) struct text t = {0};
+		const int status = api_probe__state_result(request, obj, &t);
+
+		if (cases[i].value ? status || strcmp(t.v, cases[i].value) != 0 : !status)
+			fail_msg("%s: %s", cases[i].field, t.v);
+	}
+}
+
+UNIT_TESTS(cmocka_unit_test(test_fields_of_a_state_probe), cmocka_unit_test(test_experiment),
 	   cmocka_unit_test(test_a_pod_kill_selects_terminated_pods), cmocka_unit_test(test_mesh),
 	   cmocka_unit_test(test_refused), cmocka_unit_test(test_refused_mesh),
 	   cmocka_unit_test(test_system), cmocka_unit_test(test_hidden_namespaces),

@@ -13,6 +13,7 @@
 #include "spec/experiment/condition.h"
 
 #include <string.h>
+#include <sys/param.h>
 
 #define LABEL "netchaos.dev/task-of"
 /* How long a new pod may take to appear in the cache. */
@@ -66,7 +67,8 @@ static char *pod_name(const struct task_runner *tr, size_t step)
 /* The pod of step @step, with a deadline of @for_ns. */
 static json_t *build_pod(const struct task_runner *tr, size_t step, int64_t for_ns)
 {
-	const char *template = tr->object->spec.e->steps[step].template;
+	const struct experiment_step *s = &tr->object->spec.e->steps[step];
+	const char *template = s->template;
 	_cleanup_free_ char *name = pod_name(tr, step);
 	const json_t *t, *task = NULL;
 	json_t *spec;
@@ -80,8 +82,9 @@ static json_t *build_pod(const struct task_runner *tr, size_t step, int64_t for_
 	json_object_set_new(spec, "containers",
 			    json_pack("[O*]", json_object_get(task, "container")));
 	json_object_set_new(spec, "restartPolicy", json_string("Never"));
-	json_object_set_new(spec, "activeDeadlineSeconds",
-			    json_integer(CLAMP(for_ns, NS_PER_S, STEP_TASK_NS) / NS_PER_S));
+	json_object_set_new(
+		spec, "activeDeadlineSeconds",
+		json_integer(MAX(MIN(for_ns, step__task_timeout(s)), NS_PER_S) / NS_PER_S));
 	return json_pack("{s:s,s:s,s:{s:s,s:s,s:{s:s},s:[{s:s,s:s,s:s,s:s,s:b}]},s:o}",
 			 "apiVersion", "v1", "kind", "Pod", "metadata", "name", name, "namespace",
 			 tr->object->ns, "labels", LABEL, tr->object->uid, "ownerReferences",
@@ -189,6 +192,14 @@ static void select_in_preflight(const void *task)
 	select_branches(task, next, &err);
 }
 
+static bool reads_output(const struct experiment_step *task)
+{
+	for (const struct experiment_step *s = task + 1; s < task + task->size; s += s->size)
+		if (s->when && strstr(s->when, "stdout"))
+			return true;
+	return false;
+}
+
 static void on_log(struct api_call *c, const struct kube_response *resp)
 {
 	struct task_runner *tr = c->owner;
@@ -203,6 +214,13 @@ static void on_log(struct api_call *c, const struct kube_response *resp)
 	if ((!run_object__handle_response(tr->object, c, resp) && resp->status != 400) || !e ||
 	    tr->step >= e->n_steps)
 		return;
+	if (resp->text && strlen(resp->text) >= KUBE_TEXT_MAX &&
+	    reads_output(&e->steps[tr->step])) {
+		tr->failure = xasprintf(
+			"the branches of Task %s cannot be evaluated: its log has %d KiB or more, with a timestamp on each line",
+			e->steps[tr->step].name, KUBE_TEXT_MAX / 1024);
+		return;
+	}
 	output = output_of(resp->status == 400 ? NULL : resp->text);
 	t = (struct finished_task){&e->steps[tr->step], {tr->exit_code, output}};
 	/* The tenant writes both the patterns and the output. */
@@ -230,8 +248,8 @@ static void on_pod(struct api_call *c, const struct kube_response *resp)
 	/* Without a container status, the kubelet has terminated the pod, e.g. at its deadline. */
 	tr->exit_code = json_is_integer(code) ? (int)json_integer_value(code) : -1;
 	api_call__send(c, "GET", NULL, on_log,
-		       "/api/v1/namespaces/%s/pods/%s/log?timestamps=true&limitBytes=4096",
-		       tr->object->ns, kube__meta(resp->body, "name"));
+		       "/api/v1/namespaces/%s/pods/%s/log?timestamps=true&limitBytes=%d",
+		       tr->object->ns, kube__meta(resp->body, "name"), KUBE_TEXT_MAX);
 }
 
 static void on_created(struct api_call *c, const struct kube_response *resp)

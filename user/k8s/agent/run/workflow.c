@@ -240,7 +240,7 @@ char *workflow_runner__missed_task(struct workflow_runner *w, const struct pods 
 		    json_object_get(known, e->steps[i].name))
 			continue;
 		started = task_runner__has_started(w->tasks, i, pods);
-		if ((t < times[i].deadline_ns && t - start < STEP_TASK_NS) ||
+		if ((t < times[i].deadline_ns && t - start < step__task_timeout(&e->steps[i])) ||
 		    (started && e->steps[i].size == 1))
 			continue;
 		*ret_started = started;

@@ -162,6 +162,21 @@ static void its_result_selects_the_next_step(void **state)
 	assert_null(find(w, "PATCH", FLOW, "steps"));
 }
 
+static void a_truncated_log_selects_no_branch(void **state)
+{
+	static char log[KUBE_TEXT_MAX + 1];
+	struct world *w = *state;
+
+	put_pod(w, "web-1", "n1", "10.1.0.5");
+	put_running_flow(w, "");
+	respond(w, expect(w, "POST", "/api/v1/namespaces/shop/pods", NULL), 201, json_object());
+	memset(log, 'x', KUBE_TEXT_MAX);
+	finish_task(w, log);
+	advance_time(w, NS_PER_S);
+	assert_null(find(w, "PATCH", FLOW, "steps"));
+	expect(w, "PATCH", FLOW "/status", "stopped");
+}
+
 static void a_task_whose_pod_is_denied_fails_the_run(void **state)
 {
 	struct world *w = *state;
@@ -246,4 +261,4 @@ UNIT_TESTS(TEST(a_task_that_is_older_than_the_policy_is_refused),
 	   TEST(a_task_whose_pod_is_denied_fails_the_run), TEST(a_dry_run_precedes_the_run),
 	   TEST(what_is_not_admitted_is_refused),
 	   TEST(a_task_that_times_out_before_its_branches_fails_the_run),
-	   TEST(its_result_selects_the_next_step))
+	   TEST(its_result_selects_the_next_step), TEST(a_truncated_log_selects_no_branch))
