@@ -263,7 +263,8 @@ static void test_what_was_not_tried(void **state)
 		"\"Tried, but inconclusive: pause, kill.\", "
 		"\"Not tried: partial partition, one-way partition, partition of one port, other sequences of faults, restart, delay, reset, disk errors, slow disk. One trial of each would take about 5 min.\", "
 		"\"Excluded by --faults: loss.\", "
-		"\"Of the 38 single faults, counted by type and target, 35 were not tried. One trial of each would take about 18 min.\"]");
+		"\"Of the 38 single faults, counted by type and target, 35 were not tried. One trial of each would take about 18 min.\", "
+		"\"No fault was longer than 10s; --vary can test longer ones.\"]");
 }
 
 static void two_bugs(const struct trial *t, struct trial_result *r)

@@ -3,6 +3,7 @@
 
 #include "lib/cleanup.h"
 #include "lib/clock.h"
+#include "lib/units.h"
 
 #include <string.h>
 
@@ -122,6 +123,21 @@ static void describe_untargeted(const struct strategy *s, struct text *t)
 		text__add(t, ".");
 }
 
+static void describe_longest(const struct strategy *s, struct text *t)
+{
+	int64_t longest_ns = 0;
+	char time[32];
+
+	for (const struct trial_entry *x = s->v; x < s->v + s->n; x++)
+		for (size_t i = 0; i < x->trial.n; i++)
+			if (x->result.verdict != RESULT_RUNNING &&
+			    x->trial.v[i].for_ns > longest_ns)
+				longest_ns = x->trial.v[i].for_ns;
+	if (longest_ns)
+		text__add(t, "No fault was longer than %s; --vary can test longer ones.",
+			  units__format_duration(longest_ns, time, sizeof(time)));
+}
+
 /* List the equivalent servers, of which the search faults only one. */
 static void describe_equivalent(const struct trial_servers *p, struct text *t)
 {
@@ -180,6 +196,8 @@ static json_t *describe_classes(const struct strategy *s, const struct trial_fau
 			  n_kinds, untried, untried == 1 ? "was" : "were");
 		add_estimate(s, untried, jobs, &t);
 	}
+	add_sentence(list, &t);
+	describe_longest(s, &t);
 	add_sentence(list, &t);
 	describe_untargeted(s, &t);
 	add_sentence(list, &t);

@@ -345,33 +345,38 @@ void findings__derive(const struct strategy *s, const struct search_policy *poli
 
 /* ---- the next trial ---- */
 
-/* True if no finding before @i has the same violation. */
-static bool is_new(const struct search_findings *all, size_t i)
+size_t findings__count_earlier(const struct search_findings *all, size_t i)
 {
+	size_t n = 0;
+
 	for (size_t k = 0; k < i; k++)
-		if (all->v[k].stage != STAGE_FLAKY &&
-		    !strcmp(all->v[k].violation.expr, all->v[i].violation.expr) &&
-		    !strcmp(all->v[k].violation.anomaly, all->v[i].violation.anomaly))
-			return false;
-	return true;
+		n += all->v[k].stage != STAGE_FLAKY &&
+		     !strcmp(all->v[k].violation.expr, all->v[i].violation.expr) &&
+		     !strcmp(all->v[k].violation.anomaly, all->v[i].violation.anomaly);
+	return n;
 }
 
 /* Return the finding whose next run is the most informative, or NULL. */
 static const struct search_finding *most_urgent(const struct search_findings *all, bool out_of_time)
 {
-	/* By stage: for a further class of a known violation, and for a new violation. */
-	static const int ranks[][2] = {
-		[STAGE_CONFIRM] = {1, 0}, [STAGE_SHRINK] = {4, 2}, [STAGE_REPEAT] = {5, 3}};
+	/*
+	 * By stage: for a new violation, for its next two classes, and for any further one. A weakness
+	 * that every fault exposes must not keep the first from being shrunk.
+	 */
+	static const int ranks[][3] = {[STAGE_CONFIRM] = {0, 1, 3},
+				       [STAGE_SHRINK] = {2, 5, 5},
+				       [STAGE_REPEAT] = {4, 6, 6}};
 	const struct search_finding *best = NULL;
 	int best_rank = 0;
 
 	for (size_t i = 0; i < all->n; i++) {
 		const struct search_finding *f = &all->v[i];
+		const size_t earlier = findings__count_earlier(all, i);
 		int rank;
 
 		if (!f->wants_run)
 			continue;
-		rank = ranks[f->stage][is_new(all, i)];
+		rank = ranks[f->stage][(earlier > 0) + (earlier > 2)];
 		/* A regression must not count as seen only once for lack of time. */
 		if (out_of_time && rank && !(f->from_corpus && f->stage == STAGE_CONFIRM))
 			continue;

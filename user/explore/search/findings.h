@@ -62,6 +62,9 @@ void findings__reset(struct search_findings *f);
 struct trial_tally findings__count(const struct strategy *s, const struct trial *trial,
 				   const struct violation *v);
 
+/* Count the reproducible findings before number @i that have the same violation. */
+size_t findings__count_earlier(const struct search_findings *all, size_t i);
+
 /* Return the result of the last run that has shown @f. */
 const struct trial_result *findings__last_failure(const struct strategy *s,
 						  const struct search_finding *f);

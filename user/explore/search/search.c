@@ -253,10 +253,16 @@ static int report_finding(const struct trials *t, const struct search_finding *f
 	return r ? err__set(err, r, "cannot write to %s/corpus: %m", t->o->out) : 0;
 }
 
-/* Reproducible findings come first, and among them those that no overloaded host can cause. */
-static int order_of(const struct search_finding *f)
+/*
+ * Reproducible findings come first, among them one of each violation, and then those that no
+ * overloaded host can cause.
+ */
+enum { ORDERS = 8 };
+
+static int order_of(const struct search_findings *found, size_t i)
 {
-	return 2 * (f->stage == STAGE_FLAKY) + f->violation.availability;
+	return 4 * (found->v[i].stage == STAGE_FLAKY) +
+	       2 * (findings__count_earlier(found, i) > 0) + found->v[i].violation.availability;
 }
 
 static void add_missed(json_t *list, const char *kind, const char *name, int64_t first_ns,
@@ -350,7 +356,8 @@ static void describe_duplicates(const struct trials *t, const struct search_find
 				    trial_result__is_conclusive(&x->result, found->overloaded);
 
 		for (size_t i = 0; i < found->n; i++)
-			is_duplicate &= found->v[i].first_id != id;
+			is_duplicate &= found->v[i].first_id != id &&
+					trial__hash(&found->v[i].trial) != trial__hash(&x->trial);
 		if (is_duplicate)
 			text__add(&ids, "%s%zu", ids.n ? ", " : "", id);
 	}
@@ -404,9 +411,9 @@ static int write_result(const struct trials *t, const struct search_findings *fo
 	describe_failed_control(t, json_object_get(report, "classes"));
 	describe_duplicates(t, found, json_object_get(report, "classes"));
 	json_object_update_new(report, json_pack("{s:[],s:[]}", "found", "unconfirmed"));
-	for (int order = 0; order < 4; order++)
+	for (int order = 0; order < ORDERS; order++)
 		for (size_t i = 0; i < found->n; i++) {
-			r = order_of(&found->v[i]) == order
+			r = order_of(found, i) == order
 				    ? report_finding(t, &found->v[i], to_corpus, report, err)
 				    : 0;
 			if (r)

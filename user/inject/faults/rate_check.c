@@ -156,8 +156,7 @@ static void record_limit(const struct rate_check *c, const struct fault_state *f
 
 	journal__impair(c->ctx->journal, &event,
 			"%s: requested %.3g Gbit/s; this machine shaped %s%.2g Gbit/s", fs->f->name,
-			gbit_per_s(requested_rate(fs, s->from_ns, now)), bound_of(c, s),
-			throughput_of(s));
+			gbit_per_s(rate_at(fs, now)), bound_of(c, s), throughput_of(s));
 }
 
 /* This is no impairment, because the sender may have had no more to send. */
@@ -167,8 +166,7 @@ static void warn_of_busy_host(const struct rate_check *c, const struct fault_sta
 	journal__note(
 		c->ctx->journal, NOTE_WARNING,
 		"%s: the link carried %s%.2g of %.3g Gbit/s while %s busy; this machine may be the limit",
-		fs->f->name, bound_of(c, s), throughput_of(s),
-		gbit_per_s(requested_rate(fs, s->from_ns, now)),
+		fs->f->name, bound_of(c, s), throughput_of(s), gbit_per_s(rate_at(fs, now)),
 		all_cpus ? "all CPUs were" : "the delay line was");
 }
 
