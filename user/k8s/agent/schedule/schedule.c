@@ -27,6 +27,12 @@
 
 /* With this many unfinished objects in a namespace, its schedules no longer overlap themselves. */
 enum { UNFINISHED_MAX = 32 };
+/*
+ * The schedules of a namespace create at most this many objects in this time. Each costs many requests,
+ * and the API server throttles the agents as a whole.
+ */
+enum { RECENT_MAX = 20 };
+#define RECENT_NS (10 * NS_PER_S)
 
 struct agent_schedule {
 	struct schedules *all;
@@ -49,6 +55,7 @@ struct agent_schedule {
 	int64_t missed_s;     /* the first scheduled time that is skipped for @creating_s, or 0 */
 	int64_t due_since_ns; /* since when it waits for its turn in schedules__step(), or 0 */
 	int64_t created_ns;   /* when the object for @creating_s was known to exist */
+	int64_t requested_ns; /* when this agent last asked to create one, or 0 */
 	struct api_call create, change, patch;
 };
 
@@ -75,9 +82,9 @@ struct schedules {
 
 /* --- pure functions --------------------------------------------------------------------------- */
 
-static int64_t created_at(const json_t *schedule)
+static int64_t created_at(const json_t *obj)
 {
-	return timestamp__get(json_object_get(schedule, "metadata"), "creationTimestamp");
+	return timestamp__get(json_object_get(obj, "metadata"), "creationTimestamp");
 }
 
 int64_t schedule__latest(const struct cron *c, int64_t last_s, int64_t now_s)
@@ -203,6 +210,7 @@ struct owned_objects {
 	bool paused;	       /* the schedule is, and so its objects should be */
 	const json_t *differs; /* an active object whose status says otherwise */
 	size_t in_namespace, unfinished_in_namespace; /* whoever owns them */
+	size_t recent; /* in the namespace: those with any owner that are younger than RECENT_NS */
 };
 
 /* Anyone can name any UID as an owner, so as in Kubernetes it counts only in the same namespace. */
@@ -240,6 +248,8 @@ static void count_owned(void *arg, const json_t *obj, const json_t *live)
 	if (!strcmp(kube__meta(obj, "namespace") ?: "", m->ns)) {
 		m->in_namespace++;
 		m->unfinished_in_namespace += !finished;
+		m->recent += json_object_get(json_object_get(obj, "metadata"), "ownerReferences") &&
+			     created_at(obj) > m->real_ns - RECENT_NS;
 	}
 	if (!dash || !owned_by(obj, m->ns, m->uid))
 		return;
@@ -363,6 +373,7 @@ static void create(struct agent_schedule *x, int64_t first_s, int64_t at_s)
 		return;
 	k = run_kind__of(obj);
 	x->creating_s = at_s;
+	x->requested_ns = now_ns(x->all);
 	x->missed_s = first_s < at_s ? first_s : 0;
 	api_call__send(&x->create, "POST", obj, on_created, "/apis/%s/namespaces/%s/%s",
 		       k->group_version, x->ns, k->plural);
@@ -552,6 +563,17 @@ static bool is_missed(const struct agent_schedule *x, int64_t at_s, int64_t now_
 	return json_is_integer(deadline) && now_s - at_s > json_integer_value(deadline);
 }
 
+/* The objects of these schedules may not be in the cache yet. */
+static size_t count_recent_requests(const struct schedules *s, const char *ns)
+{
+	const int64_t since_ns = now_ns(s) - RECENT_NS;
+	size_t n = 0;
+
+	for (const struct agent_schedule *x = s->first; x; x = x->next)
+		n += x->requested_ns && x->requested_ns > since_ns && !strcmp(x->ns, ns);
+	return n;
+}
+
 /* As in Chaos Mesh and for a CronJob, Forbid defers a scheduled time and does not drop it. */
 static bool must_defer(const struct agent_schedule *x, const struct owned_objects *m)
 {
@@ -561,6 +583,8 @@ static bool must_defer(const struct agent_schedule *x, const struct owned_object
 
 	/* An object over the limit would be ignored, and so never be counted or deleted. */
 	if (m->in_namespace + RETAIN_SCHEDULES_MAX >= RETAIN_RUNS_MAX)
+		return true;
+	if (m->recent >= RECENT_MAX || count_recent_requests(x->all, x->ns) >= RECENT_MAX)
 		return true;
 	if (m->unfinished_in_namespace >= UNFINISHED_MAX)
 		return m->active || unseen;

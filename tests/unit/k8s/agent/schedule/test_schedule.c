@@ -279,6 +279,25 @@ static void objects_that_never_start_do_not_pile_up(void **state)
 	assert_non_null(strstr(w->requests, "POST"));
 }
 
+static void a_namespace_creates_objects_at_a_limited_rate(void **state)
+{
+	struct world *w = *state;
+
+	for (int i = 0; i < 30; i++) {
+		json_t *s = schedule("");
+
+		json_object_set_new(json_object_get(s, "metadata"), "uid", json_sprintf("s-%d", i));
+		put(w, s);
+	}
+	advance(w, 40);
+	for (int i = 0; i < 5; i++)
+		advance(w, 1);
+	assert_int_equal(w->n, 20);
+	for (int i = 0; i < 10; i++)
+		advance(w, 1);
+	assert_int_equal(w->n, 30);
+}
+
 static void a_time_that_is_too_long_ago_is_missed(void **state)
 {
 	struct world *w = *state;
@@ -530,6 +549,7 @@ UNIT_TESTS(TEST(a_task_needs_a_policy_that_is_older_than_the_schedule),
 	   TEST(a_time_is_deferred_while_a_run_is_active), TEST(a_kill_does_not_defer_the_next),
 	   TEST(a_skipped_time_is_reported), TEST(policy_allow_permits_concurrent_runs),
 	   TEST(objects_that_never_start_do_not_pile_up),
+	   TEST(a_namespace_creates_objects_at_a_limited_rate),
 	   TEST(a_time_that_is_too_long_ago_is_missed),
 	   TEST(an_adopted_schedule_waits_for_its_next_time),
 	   TEST(a_schedule_that_chaos_mesh_stored_is_ignored),
