@@ -343,6 +343,27 @@ static void describe_failed_control(const struct trials *t, json_t *list)
 					   trial_log__dir(&t->log.v[id], id, dir, sizeof(dir))));
 }
 
+/* A trial that violates more than availability is not repeated to judge its recovery. */
+static void describe_unrecovered(const struct trials *t, json_t *list)
+{
+	_cleanup_(cleanup_text) struct text ids = {0};
+
+	for (size_t id = 0; id < t->log.n; id++) {
+		const struct trial_result *r = &t->log.v[id].result;
+
+		if (t->log.v[id].origin == ORIGIN_SEARCH && r->verdict == RESULT_FAIL &&
+		    r->unrecovered && r->n_violations &&
+		    !r->violations[r->n_violations - 1].availability)
+			text__add(&ids, "%s%zu", ids.n ? ", " : "", id);
+	}
+	if (ids.n)
+		json_array_append_new(
+			list,
+			json_sprintf(
+				"Trials that broke, and ended too soon to show whether the service recovers: %s.",
+				ids.v));
+}
+
 /* Name the trials of the search that broke and began no finding, so that none seems forgotten. */
 static void describe_duplicates(const struct trials *t, const struct search_findings *found,
 				json_t *list)
@@ -409,6 +430,7 @@ static int write_result(const struct trials *t, const struct search_findings *fo
 	describe_missed(t, json_object_get(report, "classes"));
 	describe_diluted(t, json_object_get(report, "classes"));
 	describe_failed_control(t, json_object_get(report, "classes"));
+	describe_unrecovered(t, json_object_get(report, "classes"));
 	describe_duplicates(t, found, json_object_get(report, "classes"));
 	json_object_update_new(report, json_pack("{s:[],s:[]}", "found", "unconfirmed"));
 	for (int order = 0; order < ORDERS; order++)
