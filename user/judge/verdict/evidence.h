@@ -20,7 +20,7 @@ struct evidence {
 	bool (*holds)(const struct metric_at *at);
 	const char *why;					     /* if it does not hold */
 	void (*explain)(const struct metric_at *at, struct text *t); /* adds to @why */
-	/* Whether it holds for only a part of the run, so that a count is a lower bound. May be NULL. */
+	/* Whether it holds only in part, so that a count is a lower bound. May be NULL. */
 	bool (*is_partial)(const struct metric_at *at);
 	/*
 	 * If it does not hold, the metric does not apply to this experiment, and its default is

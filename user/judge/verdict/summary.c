@@ -135,7 +135,10 @@ static void set_unknown(struct summary_builder *b, const struct metric *m,
 			    json_utf8(why ?: own ?: m->if_absent ?: "it was not measured"));
 }
 
-/* With only a part of its evidence, a count @v is a lower bound. Returns that evidence if none is left. */
+/*
+ * With only a part of its evidence, a count @v is a lower bound. If that bound says nothing, @v
+ * becomes unknown, and the evidence is returned.
+ */
 static const struct evidence *bound_by_evidence(const struct metric *m, const struct metric_at *at,
 						struct metric_value *v)
 {

@@ -486,8 +486,8 @@ static void keep_picked(struct resolver *r, const char *key, struct pod_candidat
 			    json_is_array(list) ? json_incref(list) : json_array());
 }
 
-/* The status lists the pods of `mode: all` only if they are this few. */
-enum { LISTED_MAX = 100 };
+/* The status lists the pods of `mode: all` only if this selector, and all before it, have so few. */
+enum { LISTED_MAX = 100, LISTED_BEFORE_MAX = 400 };
 
 /* The names of the matching pods @c and of those that are @starting, or NULL if they are too many. */
 static json_t *list_all(const struct pod_candidates *c, const struct pod_candidates *starting)
@@ -558,7 +558,8 @@ static void pick_all(struct resolver *r, const char *key, struct pod_candidates 
 		return;
 	if (json_is_array(json_object_get(r->picked, key)))
 		keep_listed_and_new(r, key, c, starting);
-	else if (!r->picked && !json_object_set_new(r->ret.picked, key, list_all(c, starting)))
+	else if (!r->picked && r->n_members <= LISTED_BEFORE_MAX &&
+		 !json_object_set_new(r->ret.picked, key, list_all(c, starting)))
 		newest_at_selection(r);
 }
 

@@ -34,10 +34,10 @@ void resolution__reset(struct resolution *r);
  *
  * A selector with `pick` keeps its picked pods. A new pod with the name of a picked one replaces
  * it. Initially, `pick` prefers pods that no earlier selector has selected, so that two endpoints
- * get different pods. Selectors without `pick` include pods that appear later. Those of an object of
- * Chaos Mesh are in @picked too, if they are few, and then ignore changes of labels. A pod is a member
- * while it has an address and has not terminated. During the run, a pod on @node is a member as
- * soon as it is bound to the node. A pod-kill of Chaos Mesh selects pods in any state, also with
+ * get different pods. Selectors without `pick` include pods that appear later. Those of an object
+ * of Chaos Mesh are in @picked too, if they are few, and then ignore changes of labels. A pod is a
+ * member while it has an address and has not terminated. During the run, a pod on @node is a member
+ * as soon as it is bound to the node. A pod-kill of Chaos Mesh selects pods in any state, also with
  * hostNetwork; those without a node count as pods of the node that has made the initial selection.
  *
  * The initial selection returns -ENOENT if a selector matches no pod, with the nearest name in the

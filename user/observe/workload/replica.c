@@ -40,7 +40,7 @@
 /* The audit skips writes if it could not read them all within this many samples. */
 #define AUDIT_BACKLOG_SAMPLES 10
 
-/* The reads that confirm an arrival at a target, and at one that has turned out to be several servers. */
+/* The reads that confirm an arrival at a target, and at one that is known to be several servers. */
 #define CONFIRMATIONS 2
 #define CONFIRMATIONS_BALANCED 16
 

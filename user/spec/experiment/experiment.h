@@ -385,7 +385,7 @@ static inline bool experiment__is_coordinated(const struct experiment *e)
 	return e->has_ssh && !e->machine;
 }
 
-/* True if @e has a lab and selects nothing outside of it, so that its runs cannot affect each other. */
+/* True if @e selects nothing outside of its lab, so that its runs cannot affect each other. */
 bool experiment__is_self_contained(const struct experiment *e);
 
 /* True if this process resolves @s. Addresses are resolved everywhere, even by the coordinator. */
