@@ -15,9 +15,10 @@ holds "only that on the time without a leader" \
 	'[.expectations[] | select(.verdict != "pass").expr] == ["availability.leaderless <= 500ms"]' .expectations
 r='.split_brain.resources[0]'
 holds "n1 was the leader before the partition" "$r.claims | any(.node == \"n1\" and .from_s < 10)" "$r.claims"
-holds "a new term after 0.9-5 s, on the other side" \
+# The election timeout is 10 ticks of 100 ms. The first may come at once, and the last heartbeat a tick before the cut.
+holds "a new term after 0.8-5 s, on the other side" \
 	"$r.claims | map(select(.node != \"n1\" and .from_s > 10 and .from_s < 22)) |
-	 length >= 1 and (.[0].from_s - 10 | . >= 0.9 and . <= 5)" "$r.claims"
+	 length >= 1 and (.[0].from_s - 10 | . >= 0.8 and . <= 5)" "$r.claims"
 holds "the old claim ends 0.9-3.5 s after the partition starts" \
 	"$r.claims | map(select(.node == \"n1\" and .from_s < 10)) | .[-1].to_s - 10 | . >= 0.9 and . <= 3.5" "$r.claims"
 holds "never two leaders in one term" "$r.same_epoch == false" "$r.same_epoch"
