@@ -386,6 +386,7 @@ static void probe_promql(struct reader *r, const struct yaml_node *n, void *exch
 		parse_check_url(r, yaml__get(n, "url")->pos, q.url, "http://prometheus:9090");
 		parse_check_tls(r, n, q.url);
 		free(parse_expand_template(r, yaml__get(n, "query"), true));
+		free(parse_expand_template(r, yaml__get(n, "url"), true));
 		x->text = promql_url(q.url, q.query);
 		x->missing_targets = missing ? promql_url(q.url, missing) : NULL;
 	}
