@@ -386,6 +386,14 @@ static void test_untargeted_service_is_named(void **state)
 	coverage = coverage__build("x", &s, 1, false);
 	text = json_dumps(json_object_get(coverage, "classes"), 0);
 	assert_non_null(strstr(text, "\"No fault targeted: q.\""));
+	/* A partition acts on both of its ends. */
+	tried[0].trial.v[0].peer = VICTIM_NODE;
+	tried[0].trial.v[0].peer_class = 2;
+	json_decref(coverage);
+	free(text);
+	coverage = coverage__build("x", &s, 1, false);
+	text = json_dumps(json_object_get(coverage, "classes"), 0);
+	assert_null(strstr(text, "No fault targeted"));
 }
 
 static void test_corpus_replaces_no_trial(void **state)

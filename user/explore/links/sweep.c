@@ -413,10 +413,8 @@ int explore__links(const struct experiment *e, const struct explore_options *o,
 		   link_trial_fn *trial_done, json_t **ret_summary, struct error *err)
 {
 	_cleanup_(sweep__reset) struct sweep s = {.e = e, .o = o, .killed = json_object()};
-	/* Outside of a lab there is only one copy of the services, so trials cannot overlap. */
-	const size_t jobs = experiment__is_self_contained(e) ? o->jobs : 1;
 	json_auto_t *expect = link_expectations(e), *allow = NULL;
-	int r = explore__pool(o, jobs, &s.pool, err);
+	int r = explore__pool(o, o->jobs, &s.pool, err);
 
 	if (r)
 		return r;

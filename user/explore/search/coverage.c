@@ -107,7 +107,8 @@ static bool was_targeted(const struct strategy *s, unsigned int class)
 		for (size_t i = 0; i < x->trial.n; i++)
 			if (x->result.verdict != RESULT_RUNNING &&
 			    x->result.verdict != RESULT_INVALID &&
-			    trial_fault__service(&x->trial.v[i]) == (int)class)
+			    (trial_fault__service(&x->trial.v[i]) == (int)class ||
+			     trial_fault__peer_service(&x->trial.v[i]) == (int)class))
 				return true;
 	return false;
 }

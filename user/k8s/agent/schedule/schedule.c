@@ -28,8 +28,8 @@
 /* With this many unfinished objects in a namespace, its schedules no longer overlap themselves. */
 enum { UNFINISHED_MAX = 32 };
 /*
- * The schedules of a namespace create at most this many objects in this time. Each costs many
- * requests, and the API server throttles the agents as a whole.
+ * An agent defers the schedules of a namespace once it knows of this many objects that they have
+ * created in this time. Each costs many requests, and the API server throttles the agents as a whole.
  */
 enum { RECENT_MAX = 20 };
 #define RECENT_NS (10 * NS_PER_S)
