@@ -365,6 +365,12 @@ static bool affects_only_selected_pods(const struct experiment *e)
 	return true;
 }
 
+/* True if the faults would affect the StatusChecks that @x sends. */
+static bool is_unfit_sender(const struct resolver *r, const struct pod_candidate *x)
+{
+	return r->selected[x->at] && (r->disrupted[x->at] || !affects_only_selected_pods(r->o->e));
+}
+
 /* Keep the pods that the seed picks. */
 static int pick_now(struct resolver *r, const struct endpoint *ep, const struct selector *s,
 		    const char *key, struct pod_candidates *c)
@@ -380,8 +386,7 @@ static int pick_now(struct resolver *r, const struct endpoint *ep, const struct 
 		c->v[i].disrupted = sends_checks(r->o, ep->name) && r->disrupted[c->v[i].at];
 	}
 	qsort(c->v, n, sizeof(*c->v), by_rank);
-	if (c->v[0].selected && sends_checks(r->o, ep->name) &&
-	    (c->v[0].disrupted || !affects_only_selected_pods(r->o->e)))
+	if (sends_checks(r->o, ep->name) && is_unfit_sender(r, c->v))
 		return err__set(
 			r->err, -EINVAL,
 			"spec.templates: a StatusCheck needs a pod to send it, but the faults would affect the check in all pods of their namespaces; expected one more running pod there, without hostNetwork");
@@ -441,7 +446,8 @@ static void find_replacements(struct resolver *r, const char *key, struct pod_ca
 		struct pod_candidate x = c->v[i];
 		json_auto_t *name = pod_name(&x.info);
 
-		if (x.info.deleting || !(r->deletes || pod__is_alive(x.pod)))
+		if (x.info.deleting || !(r->deletes || pod__is_alive(x.pod)) ||
+		    (list == sender && is_unfit_sender(r, &x)))
 			continue;
 		x.rank = pod_pick__rank(r->o->e->seed, key, json_string_value(name) ?: "");
 		if (is_listed(list, &x.info))
@@ -578,6 +584,9 @@ static int pick(struct resolver *r, const struct endpoint *ep, size_t index,
 	if (r->o->kind == &run_kinds[RUN_WORKFLOW])
 		find_replacements(r, key, c);
 	keep_picked(r, key, c);
+	/* A label may have moved to the sender, which then counts as gone. */
+	if (sends_checks(r->o, ep->name) && c->n && is_unfit_sender(r, c->v))
+		c->n = 0;
 	return 0;
 }
 

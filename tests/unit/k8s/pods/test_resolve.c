@@ -412,6 +412,36 @@ static void test_labels_that_move_in_a_workflow(void **state)
 		json_equal(json_object_iter_value(json_object_iter(later.replacements)), expected));
 }
 
+static void test_label_that_moves_to_the_sender(void **state)
+{
+	json_auto_t *j = json(
+		"{'apiVersion': 'chaos-mesh.org/v1alpha1', 'kind': 'Workflow', 'metadata': {'name': 'x', "
+		"'namespace': 'shop', 'uid': '1'}, 'spec': {'entry': 'e', 'templates': [{'name': 'e', "
+		"'templateType': 'Parallel', 'children': ['f', 'ok']}, {'name': 'ok', 'templateType': "
+		"'StatusCheck', 'deadline': '9s', 'statusCheck': {'mode': 'Continuous', 'type': 'HTTP', "
+		"'http': {'url': 'http://web', 'criteria': {'statusCode': '200'}}}}, {'name': 'f', "
+		"'templateType': 'PodChaos', 'deadline': '9s', 'podChaos': {'action': 'pod-failure', "
+		"'mode': 'all', 'selector': {'labelSelectors': {'role': 'primary'}}}}]}}");
+	json_auto_t *expected = json("['shop/a']");
+	PODS p = pods__new();
+	OBJECT o = {0};
+	RESOLUTION r = {0}, moved = {0}, later = {0};
+	struct error err = {0};
+
+	assert_int_equal(object__load(j, &o, &err), 0);
+	put_created(p, "shop/a", "'role': 'primary'", "11:00");
+	put_created(p, "shop/b", "'role': 'replica'", "11:00");
+	assert_int_equal(resolve__pods(p, &o, "n1", NULL, &r, &err), 0);
+	put_created(p, "shop/a", "'role': 'replica'", "11:00");
+	put_created(p, "shop/b", "'role': 'primary'", "11:00");
+	assert_int_equal(resolve__pods(p, &o, "n1", r.picked, &moved, &err), 0);
+	assert_null(json_object_get(moved.replacements, RESOLVE_SENDER));
+	json_object_update(r.picked, moved.replacements);
+	assert_int_equal(resolve__pods(p, &o, "n1", r.picked, &later, &err), 0);
+	assert_true(json_equal(json_object_get(later.replacements, RESOLVE_SENDER), expected));
+	assert_string_equal(resolve__check_node(&o, later.members), "");
+}
+
 /* `mode: one` twice on the same labels: one pod against another, under each seed. */
 static void test_one_against_another(void **state)
 {
@@ -477,6 +507,7 @@ int main(void)
 		cmocka_unit_test(test_unscheduled),
 		cmocka_unit_test(test_labels_that_move),
 		cmocka_unit_test(test_labels_that_move_in_a_workflow),
+		cmocka_unit_test(test_label_that_moves_to_the_sender),
 		cmocka_unit_test(test_one_against_another),
 		cmocka_unit_test(test_container),
 		cmocka_unit_test(test_work_is_bounded),

@@ -1179,7 +1179,7 @@ static void abort_without_checks(struct agent_run *r)
 	if (!*node)
 		status_writer__stop(
 			r->status, "Aborted",
-			"the pod that sends the StatusChecks is gone, and no other can replace it");
+			"the pod that sends the StatusChecks is gone or has been selected by a fault, and no other can replace it");
 	else if (!strcmp(phase, "Failed"))
 		status_writer__stop(
 			r->status, "Aborted",
