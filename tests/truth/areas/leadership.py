@@ -61,6 +61,18 @@ def failover(rng, s):
         add_episode(s, 'lead', ['n2'], round(at + uniform(rng, 0.5, 1.9), 3), epoch=epochs[1])
 
 
+@family(weight=0.5, real=False)
+def returning_leader(rng, s):
+    """A paused leader is replaced. It returns, and may not notice that for some time."""
+    add_nodes(s, 3)
+    s['duration'], s['roles'] = 14, 0.1
+    add_workload(s, 'kv', s['servers'], rate=24, timeout=0.5)
+    at, length = uniform(rng, 1, 2), uniform(rng, 4, 5)
+    add_fault(s, 'pause', at, length, target='n1')
+    add_episode(s, 'lead', ['n1'], 0, round(at + length + uniform(rng, 0.5, 5), 3), epoch=1, **deposed(rng, at))
+    add_episode(s, 'lead', ['n2'], round(at + uniform(rng, 0.5, 3.5), 3), epoch=2)
+
+
 @family(real=False)
 def elections(rng, s):
     """Several faults, each on the leader, on a follower or on a link, and elections that no fault has caused."""
@@ -144,6 +156,11 @@ def claims(t):
     return sorted((c for c in found if c.end - c.start > 0.01 and c.start < t.finished), key=lambda c: c.start)
 
 
+def resumes(t, c):
+    """Whether the claim `c` begins at the end of a pause. The probe that sees it may have waited until then."""
+    return any((e.node, e.t) == (c.node, c.start) for e in t.entries('resumed'))
+
+
 def sampling_error(t):
     """How far a sample can be from a change."""
     return t.s['roles'] + t.slack + 0.001
@@ -207,6 +224,14 @@ def healed(t, margin):
             yield end, following
 
 
+def begun_after_heal(t, start, margin):
+    """Yields the time from the `start` of an overlap to the next fault, if it is after a fault."""
+    windows = fault_windows(t)
+    for (_, end), (following, _) in zip(windows, windows[1:] + [(FOREVER, 0)]):
+        if end - 2 * margin <= start < following:
+            yield start + margin, following
+
+
 def reachable(t, node, start, end):
     """Returns the nodes that a request from `node` could reach, also through other servers, from `start` to `end`."""
     cut = {e for f in t.faults.values() if f.spec['kind'] == 'partition' and any(a <= start and end <= b for a, b in f.windows)
@@ -249,7 +274,7 @@ def level(t, certain):
         if len({a.server for a in writes}) > 1:
             found = max(found, 4 if lost_data(t)[not certain] else 3)
         if any(len({a.server for a in writes if heal + GRACE - margin < a.sent and a.ended < following}) > 1
-               for heal, following in healed(t, margin)):
+               for heal, following in [*healed(t, margin), *begun_after_heal(t, start, margin)]):
             found = 5
     return found
 
@@ -304,7 +329,8 @@ def _(t):
 @resource_metric('may_overlap_s')
 def _(t):
     truncated = len(stops(t)) + (sum(c.end > t.end for c in claims(t)) > 1)  # claims that end with their last sample
-    return unless_ongoing(t, between(overlap_time(t, -t.slack) - truncated * sampling_error(t), overlap_time(t, sampling_error(t))))
+    return unless_ongoing(t, between(overlap_time(t, -t.slack) - truncated * sampling_error(t),
+                                     overlap_time(t, sampling_error(t)) + ROLE_TIMEOUT * sum(resumes(t, c) for c in claims(t))))
 
 
 @resource_metric('outlived_heal_s')
@@ -373,7 +399,7 @@ def last_seen(t, c, low, high):
 claim_metric('node', lambda t, c: c.node)
 claim_metric('epoch', lambda t, c: c.epoch)
 claim_metric('from_s', lambda t, c: ANY if t.real and not c.start else between(c.start - t.slack, c.start + sampling_error(t)))
-claim_metric('may_from_s', lambda t, c: ANY if not c.start else between(c.start - sampling_error(t), c.start + t.slack))
+claim_metric('may_from_s', lambda t, c: ANY if not c.start else between(c.start - sampling_error(t) - ROLE_TIMEOUT * resumes(t, c), c.start + t.slack))
 claim_metric('to_s', lambda t, c: last_seen(t, c, sampling_error(t), t.slack))
 claim_metric('may_to_s', lambda t, c: last_seen(t, c, t.slack, sampling_error(t)))
 claim_metric('ended', lambda t, c: ANY if stopped(t, c) or abs(c.end - t.finished) < sampling_error(t) else c.end < t.finished)
@@ -395,6 +421,7 @@ def failovers(t):
     found = []
     for (at, heal), (*_, old), (until, _) in zip(windows, leaders, windows[1:] + [(FOREVER - 1, 0)]):
         new = next((c for c in claims(t) if at < c.start < until), None)
+        old = next((c for c in claims(t) if c.node == old.node and at < c.start < until and resumes(t, c)), old)
         if new or old.end < min(until, t.finished):
             found.append(Failover(at, heal, old, new))
     return found
@@ -788,6 +815,9 @@ defect('leadership: a claim that outlives the heal is L5, whatever it serves', S
        '\ts->unattributed = g.served.unattributed;\n',
        '\ts->unattributed = g.served.unattributed;\n\tif (s->outlived_ns > HEAL_GRACE_NS)\n\t\ts->level = 5;\n',
        family='failover', caught_by='split_brain.level')
+defect('leadership: a leader that returns from a pause is never L5', SPLIT,
+       '\tadd_late_overlaps(&g->t->foreground, &w, error, &healed);\n',
+       '\tadd_late_overlaps(&(struct windows){0}, &w, error, &healed);\n', family='returning_leader', caught_by='split_brain.level')
 defect('leadership: lost writes are L4 without writes on both sides', SPLIT, 'if (!served.both)',
        'if (!served.both && !data_loss)', family='failover', caught_by='split_brain.level')
 defect("leadership: the client's node is taken for the server", CONNECTIVITY, 'x->target >= 0 ? x->target : node', 'node',

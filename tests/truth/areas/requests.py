@@ -174,12 +174,24 @@ def refusals(t):
     def has_term(o, margin):
         return any(o[0].server in e['nodes'] and e['from'] - margin < o[-1].ended and o[0].sent < e['to'] + margin for e in terms)
 
+    def outage(o):
+        """Returns the writes that the last node to acknowledge one before `o` got from then on, until any acknowledged the next."""
+        own = [a for a in writes if a.workload == o[0].workload]
+        last = max((a for a in own if a.ended <= o[-1].ended), key=lambda a: a.ended, default=None)
+        end = min((a.ended for a in own if a.ended > o[-1].ended), default=math.inf)
+        return [a for a in t.attempts if last and a.op == 'add' and (a.workload, a.node) == (last.workload, last.node) and
+                a.sent is not None and last.ended <= a.sent < end]
+
+    def is_leaderless(o):
+        return not t.real and len(o) == 1 and sum(a.outcome != 'ok' and a.cause != 'stalled' and a.sent < o[0].ended - 0.3 for a in outage(o)) > 2
+
     certain = [o for o in refused if o[0].op == 'add' and len(o) == 1 and o[0].node == o[0].server and not has_term(o, math.inf) and
+               all(a.outcome == 'ok' and a.ended - a.sent < 1.9 or a.sent > o[0].ended for a in outage(o)) and
                any(a.workload == o[0].workload and o[0].ended - 1.9 < a.ended < o[0].ended and
                    not any(r.node == a.node and a.ended <= r.ended <= o[0].ended for x in refused for r in x) for a in writes)]
     # A leader that rejects a write does not count as a replica. With real packets, its role may not have been sampled at that time.
     margin = -0.6 - 2 * t.s['roles'] if t.s['roles'] and not t.real and not any(w.get('routes') for w in t.workloads()) else -math.inf
-    return certain * (not t.real), [o for o in refused if not has_term(o, margin)]
+    return certain * (not t.real), [o for o in refused if not has_term(o, margin) and not is_leaderless(o)]
 
 
 def declined(t):
@@ -593,6 +605,8 @@ defect('recovery: two thirds of the goodput are enough', WORKLOAD + 'recovery.c'
 defect('requests: a leader that refuses all writes is a replica', WORKLOAD + 'outcomes.c',
        '(o->cause == CAUSE_READ_ONLY || may_be_replica(c, o))', '(true || may_be_replica(c, o))',
        family='failover', caught_by='requests.declined')
+defect('requests: a paused leader excuses the refusals of its followers', WORKLOAD + 'outcomes.c',
+       'gap && gap->sent_ns <= o->return_ns', 'gap && !gap->sent_ns', family='returning_leader', caught_by='requests.declined')
 defect('requests: errors during a fault count against the service', WORKLOAD + 'requests.c',
        '|| is_explained(t, x, recovery, &o) ||', '|| (is_explained(t, x, recovery, &o) && o.cause != CAUSE_ERROR_RESPONSE) ||',
        family='web', caught_by='requests.failed_excess')

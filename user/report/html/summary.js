@@ -223,7 +223,7 @@
 					'From the start of the fault to the next claim.'));
 		if (R.has(outlived))
 			out.push(tile('Overlap after heal', overlap(outlived),
-				outlived > 1 ? 'Two claims after the heal.' : outlived > 0 ? 'Two claims until just after the heal.' : R.has(outlived) ? 'No overlap outlived a heal.' : null, tone(level === 5, outlived === 0)));
+				outlived > 1 ? 'Two claims after the heal.' : outlived > 0 ? 'Two claims until just after the heal.' : level === 5 ? 'The overlap began after a heal.' : R.has(outlived) ? 'No overlap outlived a heal.' : null, tone(level === 5, outlived === 0)));
 		(a.sides || []).forEach((s, i) => {
 			if (i < 4)
 				out.push(metricTile('Longest gap' + (a.sides.length > 1 ? ', ' + s.side.replace(/,/g, ', ') : ''), `availability.sides[${s.side}].longest_gap_s`, R.dur,

@@ -88,6 +88,24 @@ bool roles__during(const struct history *h, size_t r, int node, const struct his
 	return false;
 }
 
+bool roles__claims_around(const struct history *h, size_t r, int node, const struct history_op *o)
+{
+	const int64_t error = 2 * history__clock_error(h, o->host);
+	const size_t last = LOWER_BOUND(
+		h->n_roles, i, is_sent_before(&h->roles[i], (int)r, node, o->return_ns + error));
+
+	for (size_t i = last + 1; last < h->n_roles && i-- > 0;) {
+		const struct history_role *s = &h->roles[i];
+
+		if (s->resource != (int)r || s->node != node ||
+		    (!s->claim && (i == last || s->role != ROLE_ERROR)))
+			return false;
+		if (i < last && s->claim && s->recv_ns <= o->invoke_ns - error)
+			return true;
+	}
+	return false;
+}
+
 /* ---- unresponsive nodes ---- */
 
 /*

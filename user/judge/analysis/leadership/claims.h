@@ -83,6 +83,8 @@ bool claims__leaderless(const struct claims *c, int64_t start, int64_t end, stru
  */
 bool roles__during(const struct history *h, size_t r, int node, const struct history_op *o,
 		   struct history_role *ret);
+/* Returns whether @node claimed @r before and after @o, and reported no other role in between. */
+bool roles__claims_around(const struct history *h, size_t r, int node, const struct history_op *o);
 
 /* Returns whether workload @w uses the servers of resource @r, as far as is known. */
 bool resource__serves(const struct history *h, size_t w, size_t r);

@@ -9,7 +9,8 @@
  *   L3  during that overlap, two claimants (or their sides) each acknowledged a write
  *   L4  L3, and writes were lost that were acknowledged during the overlap or a fault that it
  *       meets, or the replicas still differed in the final reads
- *   L5  L3, and both still acknowledged writes more than a second after the heal
+ *   L5  L3, and both still acknowledged writes more than a second after the heal, and after the
+ *       start of the overlap
  *
  * An operation was served during an overlap if it lies entirely, from invocation to completion,
  * within a certain overlap. A claimant served it if the client sent it to that node or to a follower
@@ -54,6 +55,7 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #define HEAL_GRACE_NS NS_PER_S
 
@@ -210,6 +212,25 @@ static struct windows find_healed(const struct timing *t, const struct windows *
 	add_healed(&t->cut, &none, must, error_ns, &healed);
 	add_healed(&t->foreground, t->partitioned ? &t->cut : &none, must, error_ns, &healed);
 	return healed;
+}
+
+/*
+ * An overlap may only begin after the heal, as when a paused leader returns. Adds each such one of
+ * @must to @ret, up to the next fault.
+ */
+static void add_late_overlaps(const struct windows *faults, const struct windows *must,
+			      int64_t error_ns, struct windows *ret)
+{
+	for (size_t i = 0; i < must->n; i++) {
+		const int64_t start_ns = must->v[i].start_ns;
+		const size_t next = windows__after(faults, start_ns);
+
+		if (next)
+			*ARRAY_ADD(ret->v, ret->n) = (struct window){
+				start_ns + error_ns,
+				next < faults->n ? MIN(must->v[i].end_ns, faults->v[next].start_ns)
+						 : must->v[i].end_ns};
+	}
 }
 
 /* Removes the time from each of @healed that the old leader needs to learn of the new one. */
@@ -797,6 +818,7 @@ static void add_certain(struct split_builder *g, const struct clock_view *view,
 		if (outlived && outlived > s->outlived_ns)
 			s->outlived_ns = outlived;
 	}
+	add_late_overlaps(&g->t->foreground, &w, error, &healed);
 	skip_grace(&healed);
 	find_served(g, view, &w, &healed, &p);
 }

@@ -40,6 +40,8 @@
 /* A workload accepts writes if its last success is this recent, or this many mean intervals. */
 #define RECENT_NS (2 * NS_PER_S)
 #define RECENT_WRITES 20
+/* A shorter time between two acknowledgements is no outage of the primary. */
+#define ACK_GAP_MIN_NS (200 * NS_PER_MS)
 #define BASELINE_MIN_NS (200 * NS_PER_MS)
 #define COLD_START_NS (200 * NS_PER_MS) /* more than a first connection takes */
 #define STUCK_LEASES 3
@@ -76,6 +78,20 @@ struct writer {
 	int64_t other_node_ns; /* the last one at any other node, or HISTORY_NONE */
 };
 
+/* A time in which no write of a workload was acknowledged. */
+struct ack_gap {
+	struct window w;
+	int node;	 /* of the acknowledgement before it */
+	int failures;	 /* of the writes that were sent to that node in this time */
+	bool hung;	 /* one of them took longer than RECENT_NS */
+	int64_t sent_ns; /* of the first that failed or hung */
+};
+
+struct ack_gaps {
+	struct ack_gap *v, open;
+	size_t n;
+};
+
 /* Which nodes have acknowledged the writes of a workload before the first fault. */
 struct baseline_writers {
 	const struct site *primary; /* the first, or the last that had refused writes before */
@@ -89,6 +105,7 @@ struct classifier {
 	struct site *sites;
 	struct writer *writers;		   /* by workload */
 	struct baseline_writers *baseline; /* by workload */
+	struct ack_gaps *gaps;		   /* by workload */
 	int64_t baseline_end_ns;	   /* HISTORY_NONE if there is no baseline */
 	bool *has_refusals;		   /* by workload: one of its sites has_refused */
 	bool *typed; /* by workload: its driver has a typed error for read-only replicas */
@@ -100,6 +117,9 @@ static void cleanup_classifier(struct classifier *c)
 {
 	for (size_t i = 0; i < c->h->n_workloads * c->h->nodes.n; i++)
 		free(c->sites[i].replica.v);
+	for (size_t w = 0; w < c->h->n_workloads; w++)
+		free(c->gaps[w].v);
+	free(c->gaps);
 	free(c->sites);
 	free(c->writers);
 	free(c->baseline);
@@ -136,12 +156,10 @@ static bool may_be_replica(const struct classifier *c, const struct history_op *
 	    (o->kind == OP_READ ? !s->has_refused : o->outcome != OP_FAIL))
 		return false;
 	for (size_t r = 0; r < c->h->n_resources && server >= 0; r++) {
-		struct history_role role;
-
 		if (!resource__serves(c->h, (size_t)o->workload, r) ||
 		    system__only_monitors(c->h->resources[r].system))
 			continue;
-		if (roles__during(c->h, r, server, o, &role) && role.claim)
+		if (roles__claims_around(c->h, r, server, o))
 			return false;
 		for (size_t i = 0; i < c->h->resources[r].nodes.n; i++)
 			known_follower |=
@@ -201,6 +219,41 @@ static void note_baseline_write(struct baseline_writers *b, struct site *s,
 		b->several |= !s->acked || o->invoke_ns > b->since_ns;
 }
 
+/* Ends the open gap of @g at @ns, and begins the next with an acknowledgement at @node. */
+static void next_ack_gap(struct ack_gaps *g, int64_t ns, int node)
+{
+	g->open.w.end_ns = ns;
+	if (g->open.sent_ns && ns - ACK_GAP_MIN_NS >= g->open.w.start_ns)
+		*ARRAY_ADD(g->v, g->n) = g->open;
+	g->open = (struct ack_gap){.w = {ns, ns}, .node = node, .sent_ns = INT64_MAX};
+}
+
+static struct ack_gap *ack_gap_at(const struct ack_gaps *g, int64_t ns)
+{
+	const size_t k = LOWER_BOUND(g->n, i, g->v[i].w.end_ns <= ns);
+
+	return k < g->n && g->v[k].w.start_ns <= ns ? &g->v[k] : NULL;
+}
+
+/* A write that hangs ends after the refusals that it explains, so this is a pass of its own. */
+static void find_failing_primaries(struct classifier *c)
+{
+	for (size_t w = 0; w < c->h->n_workloads; w++)
+		next_ack_gap(&c->gaps[w], INT64_MAX, -1);
+	for (size_t i = 0; i < c->h->n_ops; i++) {
+		const struct history_op o = history__op(c->h, i);
+		struct ack_gap *g = ack_gap_at(&c->gaps[o.workload], o.invoke_ns);
+
+		if (!g || g->node != o.node || o.kind != OP_ADD || o.cause == CAUSE_STALLED ||
+		    (request__is_served(&o) && o.return_ns - o.invoke_ns <= RECENT_NS))
+			continue;
+		g->failures += !request__is_served(&o);
+		g->hung |= o.return_ns - o.invoke_ns > RECENT_NS;
+		if (o.invoke_ns < g->sent_ns)
+			g->sent_ns = o.invoke_ns;
+	}
+}
+
 static void find_replicas(struct classifier *c)
 {
 	const size_t n_sites = c->h->n_workloads * c->h->nodes.n;
@@ -223,6 +276,8 @@ static void find_replicas(struct classifier *c)
 				s->replica_reads += s->reads_pending;
 			s->reads_pending = 0;
 		}
+		if (o.kind == OP_ADD && request__is_served(&o))
+			next_ack_gap(&c->gaps[o.workload], o.return_ns, o.node);
 		if (o.kind != OP_ADD || o.outcome != OP_OK)
 			continue;
 		if (o.return_ns < c->baseline_end_ns)
@@ -261,6 +316,7 @@ static bool has_primary(const struct classifier *c, const struct history_op *o)
 {
 	const struct writer *w = &c->writers[o->workload];
 	const int64_t last = w->node == o->node ? w->other_node_ns : w->last_ns;
+	const struct ack_gap *gap = ack_gap_at(&c->gaps[o->workload], o->return_ns);
 
 	/* All clients of this workload use replicas, and another workload uses the primary. */
 	if (!w->acks)
@@ -270,6 +326,9 @@ static bool has_primary(const struct classifier *c, const struct history_op *o)
 	/* The writes of the primary may be in the missing record. */
 	if (o->return_ns > timing__all_recorded(c->h, c->t))
 		return true;
+	/* One error is no outage, but a primary that is dead or hangs excuses nothing. */
+	if (gap && gap->sent_ns <= o->return_ns && (gap->failures > 1 || gap->hung))
+		return false;
 	return o->return_ns - last <= RECENT_NS ||
 	       (o->return_ns - last) / RECENT_WRITES <= c->t->end_ns / w->acks;
 }
@@ -590,7 +649,9 @@ void outcomes__compute(const struct history *h, const struct timing *t, struct o
 	c.typed = xcalloc(h->n_workloads + 1, sizeof(*c.typed));
 	for (size_t w = 0; w < h->n_workloads; w++)
 		c.typed[w] = h->version > 1 && system__find(h->workloads[w].system);
+	c.gaps = xcalloc(h->n_workloads + 1, sizeof(*c.gaps));
 	find_replicas(&c);
+	find_failing_primaries(&c);
 	for (size_t i = 0; i < h->n_ops; i++) {
 		const struct history_op o = history__op(h, i);
 
