@@ -449,6 +449,7 @@ bool load__has_state(const struct load *l)
 struct final_state {
 	size_t responded, rejecting, unresponsive, remote;
 	bool differ, changed;
+	bool delivered; /* a replica has changed, and not by dropping values */
 	bool held_back; /* missing values may yet appear; see store_ops.requeues and values.hidden */
 	uint64_t digest; /* of the first replica that has responded */
 	/* Whether the reads of the remote instances are included above. */
@@ -462,11 +463,12 @@ struct settling {
 	struct last_read {
 		bool valid;
 		uint64_t digest;
+		size_t listed;
 	} * last; /* by instance */
 	int popped_fd;
 	int64_t first_ns;	  /* when the first attempt ended; the limits count from then */
 	int64_t changed_ns;	  /* when the last attempt ended that saw a change; 0: none did */
-	int64_t longest_pause_ns; /* between two changes */
+	int64_t longest_pause_ns; /* before a change that delivered values */
 	int64_t shown_ns;	  /* when the progress was shown last */
 	struct final_state state;
 };
@@ -480,7 +482,7 @@ static struct final_state compare_reads(struct settling *s)
 	for (size_t i = 0; i < s->load->n_instances; i++) {
 		const struct final_reader *rd = &s->readers[i];
 		const int64_t missing = rd->report->missing;
-		struct last_read now = {true, rd->report->digest};
+		struct last_read now = {true, rd->report->digest, rd->report->listed};
 
 		x.remote += rd->owner->instance.remote;
 		if (rd->owner->instance.netns_fd < 0)
@@ -491,7 +493,10 @@ static struct final_state compare_reads(struct settling *s)
 			continue;
 		x.responded++;
 		x.held_back |= rd->report->hidden;
-		x.changed |= s->last[i].valid && s->last[i].digest != now.digest;
+		if (s->last[i].valid && s->last[i].digest != now.digest) {
+			x.changed = true;
+			x.delivered |= now.listed >= s->last[i].listed;
+		}
 		s->last[i] = now;
 		first = first ?: &s->last[i];
 		x.digest = first->digest;
@@ -670,7 +675,7 @@ static bool settling__update(struct settling *s, int64_t ns, int64_t settle_ns)
 	add_peers(s->load, s->popped_fd > 0, &s->state);
 	s->first_ns = s->first_ns ?: now;
 	if (s->state.changed) {
-		if (now - last_change(s) > s->longest_pause_ns)
+		if (s->state.delivered && now - last_change(s) > s->longest_pause_ns)
 			s->longest_pause_ns = now - last_change(s);
 		s->changed_ns = now;
 	}
