@@ -100,6 +100,7 @@ spec:
 # pods from elsewhere. The agents rely on this policy for that check, so it fails closed. They trust it only for Experiment
 # and NetworkChaos, and objects that they create for a schedule get no such permission. The policy is evaluated once for each
 # namespace of the cluster, which is `params`. An object that is being deleted never starts, and may lose its finalizers.
+# Only the stored object shows that: the server accepts a `deletionTimestamp` of null in a request, and then drops it.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata: {name: netchaos-namespaces}
@@ -163,7 +164,7 @@ spec:
         ? params.metadata.annotations['netchaos.dev/allow-from'].replace(' ', ',').split(',') : []
   validations:
     - expression: >-
-        has(object.metadata.deletionTimestamp)
+        oldObject != null && has(oldObject.metadata.deletionTimestamp)
         || variables.ns == request.namespace || !variables.chosen || '*' in variables.allowed
         || request.namespace in variables.allowed
         || '@rights' in variables.allowed && object.kind in ['Experiment', 'NetworkChaos']

@@ -86,6 +86,8 @@ if k api-resources -o name | grep -q '^validatingadmissionpolicies'; then
 		} >"$work/rights.yaml"
 		like "without permissions there: $s" 'may not select' "$(user create --dry-run=server -f "$work/rights.yaml" 2>&1)"
 	done
+	like "nor with a deletionTimestamp that the server does not store" 'may not select' \
+		"$(sed 's/name: rights/deletionTimestamp: null, &/' "$work/rights.yaml" | user apply --server-side --dry-run=server -f - 2>&1)"
 	k -n "$ns" create role chaos --verb=create --resource=experiments.netchaos.dev >/dev/null
 	k -n "$ns" create rolebinding chaos --role=chaos --serviceaccount="$theirs:user" >/dev/null
 	check "with permissions there, the API server accepts the object" wait_until 10 eval 'user apply -f "$work/rights.yaml" >/dev/null 2>&1'
