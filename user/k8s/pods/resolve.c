@@ -18,6 +18,8 @@
 #define UNSCHEDULED "@unscheduled/"
 /* In status.picked, this list has one timestamp; see newest_at_selection(). */
 #define NEWEST "@newest"
+/* In a list of status.picked, this stands for a pod that has yet to be replaced. */
+#define VACANT "@vacant"
 
 void resolution__reset(struct resolution *r)
 {
@@ -450,9 +452,11 @@ static void find_replacements(struct resolver *r, const char *key, struct pod_ca
 		    (list == sender && is_unfit_sender(r, &x)))
 			continue;
 		x.rank = pod_pick__rank(r->o->e->seed, key, json_string_value(name) ?: "");
+		/* A fault takes the sender only if it must, and the checks then move on. */
+		x.selected = is_listed(sender, &x.info);
 		if (is_listed(list, &x.info))
 			json_array_append(next, name);
-		else if (list == sender ? !is_taken(r, &x) : !is_listed(sender, &x.info))
+		else if (list != sender || !is_taken(r, &x))
 			c->v[n++] = x;
 	}
 	kept = json_array_size(next);
@@ -490,6 +494,24 @@ static void keep_picked(struct resolver *r, const char *key, struct pod_candidat
 	qsort(c->v, c->n, sizeof(*c->v), by_name);
 	json_object_set_new(r->ret.picked, key,
 			    json_is_array(list) ? json_incref(list) : json_array());
+}
+
+/* Without a replacement, a step still must not start on a picked pod of @c that has lost its labels. */
+static void vacate_unmatched(struct resolver *r, const char *key, const struct selector_query *t,
+			     const struct pod_candidates *c)
+{
+	json_auto_t *next = json_array();
+
+	if (!json_is_null(json_object_get(r->ret.replacements, key)))
+		return;
+	for (size_t i = 0; i < c->n; i++)
+		if (pod__matches(r->p, c->v[i].pod, t))
+			json_array_append_new(next, pod_name(&c->v[i].info));
+	if (json_array_size(next) == c->n)
+		return;
+	while (json_array_size(next) < json_array_size(json_object_get(r->picked, key)))
+		json_array_append_new(next, json_string(VACANT));
+	json_object_set(r->ret.replacements, key, next);
 }
 
 /* The status lists the pods of `mode: all` only if this selector, and all before it, have so few. */
@@ -587,6 +609,7 @@ static int pick(struct resolver *r, const struct endpoint *ep, size_t index,
 	/* A label may have moved to the sender, which then counts as gone. */
 	if (sends_checks(r->o, ep->name) && c->n && is_unfit_sender(r, c->v))
 		c->n = 0;
+	vacate_unmatched(r, key, s->query, c);
 	return 0;
 }
 

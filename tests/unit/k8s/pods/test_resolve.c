@@ -412,7 +412,7 @@ static void test_labels_that_move_in_a_workflow(void **state)
 		json_equal(json_object_iter_value(json_object_iter(later.replacements)), expected));
 }
 
-static void test_label_that_moves_to_the_sender(void **state)
+static void move_label_to_sender(const char *mode)
 {
 	json_auto_t *j = json(
 		"{'apiVersion': 'chaos-mesh.org/v1alpha1', 'kind': 'Workflow', 'metadata': {'name': 'x', "
@@ -425,14 +425,23 @@ static void test_label_that_moves_to_the_sender(void **state)
 	json_auto_t *expected = json("['shop/a']");
 	PODS p = pods__new();
 	OBJECT o = {0};
-	RESOLUTION r = {0}, moved = {0}, later = {0};
+	RESOLUTION r = {0}, leaderless = {0}, moved = {0}, later = {0};
 	struct error err = {0};
 
+	json_object_set_new(
+		json_object_get(
+			json_array_get(json_object_get(json_object_get(j, "spec"), "templates"), 2),
+			"podChaos"),
+		"mode", json_string(mode));
 	assert_int_equal(object__load(j, &o, &err), 0);
 	put_created(p, "shop/a", "'role': 'primary'", "11:00");
 	put_created(p, "shop/b", "'role': 'replica'", "11:00");
 	assert_int_equal(resolve__pods(p, &o, "n1", NULL, &r, &err), 0);
 	put_created(p, "shop/a", "'role': 'replica'", "11:00");
+	assert_int_equal(resolve__pods(p, &o, "n1", r.picked, &leaderless, &err), 0);
+	assert_true(json_is_array(json_object_get(leaderless.replacements, "selected/0")));
+	json_object_update(r.picked, leaderless.replacements);
+	assert_members(p, &o, r.picked, "selected/0:; checks/0: checks/b");
 	put_created(p, "shop/b", "'role': 'primary'", "11:00");
 	assert_int_equal(resolve__pods(p, &o, "n1", r.picked, &moved, &err), 0);
 	assert_null(json_object_get(moved.replacements, RESOLVE_SENDER));
@@ -440,6 +449,12 @@ static void test_label_that_moves_to_the_sender(void **state)
 	assert_int_equal(resolve__pods(p, &o, "n1", r.picked, &later, &err), 0);
 	assert_true(json_equal(json_object_get(later.replacements, RESOLVE_SENDER), expected));
 	assert_string_equal(resolve__check_node(&o, later.members), "");
+}
+
+static void test_label_that_moves_to_the_sender(void **state)
+{
+	move_label_to_sender("all");
+	move_label_to_sender("one");
 }
 
 /* `mode: one` twice on the same labels: one pod against another, under each seed. */
