@@ -22,7 +22,6 @@ struct fair_entry {
 	char *ns; /* a copy, because serving an object may free it */
 	int64_t turn_ns, since_ns;
 	size_t index;
-	bool urgent;
 };
 
 ORDER_BY(by_turn, struct fair_entry, turn_ns, since_ns, index);
@@ -85,7 +84,7 @@ void fair_queue__add(struct fair_queue *q, void *object, const char *ns, int64_t
 	if (fair_queue__ready_at(q, ns, 0, urgent) > q->start_ns)
 		return;
 	*ARRAY_ADD(q->v, q->n) = (struct fair_entry){
-		object, xstrdup(ns), json__integer(q->turns, ns, 0), since_ns, index, urgent};
+		object, xstrdup(ns), json__integer(q->turns, ns, 0), since_ns, index};
 }
 
 void *fair_queue__next(struct fair_queue *q, int64_t now_ns)
@@ -106,7 +105,7 @@ void *fair_queue__next(struct fair_queue *q, int64_t now_ns)
 	}
 	/* After a long step, the others come first for as long again. */
 	json_object_set_new(q->turns, last->ns, json_integer(now_ns + elapsed_ns));
-	if (!last->urgent && used_ns > STEP_NS)
+	if (used_ns > STEP_NS)
 		json_object_set_new(q->pauses, last->ns,
 				    json_integer(now_ns + PAUSE_FACTOR * took_ns));
 	if (elapsed_ns > STEP_NS)

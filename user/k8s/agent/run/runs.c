@@ -52,6 +52,7 @@ enum {
 /* The result of resolving the selectors of a run against the pod cache. */
 struct run_placement {
 	unsigned long pods_version; /* of the cache */
+	int64_t stale_since_ns;	    /* a newer version has waited since then, or 0 */
 	size_t n_local;		    /* pods on this node */
 	json_t *nodes; /* {NODE: true} for the nodes with selected pods; NULL if not known yet */
 	int64_t changed_ns;	       /* when @nodes last changed */
@@ -769,6 +770,19 @@ static bool members_fit(struct agent_run *r, const json_t *members)
 	return false;
 }
 
+/* A tenant can change its pods all the time, so following them waits while its namespace pauses. */
+static bool postpone_refresh(struct agent_run *r)
+{
+	const int64_t now = run_object__now(&r->object);
+	const int64_t at = fair_queue__ready_at(&r->runs->queue, r->object.ns, now, false);
+
+	if (at == now || !r->placement.pods_version)
+		return false;
+	r->placement.stale_since_ns = r->placement.stale_since_ns ?: now;
+	run_object__requeue_at(&r->object, at);
+	return true;
+}
+
 /*
  * Follow changes of the pod cache during the run. After an error, the members stay as they are, but
  * their logs are no longer recorded, since a withdrawn permission for logs would not reach the run.
@@ -781,9 +795,12 @@ static void refresh_members(struct agent_run *r)
 	struct error err = {0};
 	int rc;
 
-	if (!pods_for(r) || (r->placement.pods_version == r->runs->pods_version &&
-			     json_equal(picked ?: none, r->placement.picked ?: none)))
+	if (!pods_for(r))
 		return;
+	if (json_equal(picked ?: none, r->placement.picked ?: none) &&
+	    (r->placement.pods_version == r->runs->pods_version || postpone_refresh(r)))
+		return;
+	r->placement.stale_since_ns = 0;
 	/* If the status has no `picked`, nothing was picked at the start, and nothing is now. */
 	rc = resolve__pods(r->runs->pods, &r->object.spec, r->object.config->node,
 			   picked ? picked : none, &res, &err);
@@ -1723,7 +1740,8 @@ int64_t runs__step(struct runs *runs)
 					 supervisor__has_exited(r->supervisor)))
 			r->due_since_ns = now;
 		if (r->due_since_ns)
-			fair_queue__add(&runs->queue, r, r->object.ns, r->due_since_ns,
+			fair_queue__add(&runs->queue, r, r->object.ns,
+					r->placement.stale_since_ns ?: r->due_since_ns,
 					is_urgent(r));
 	}
 	while ((r = fair_queue__next(&runs->queue, c->ops->api->now(c->arg)))) {
