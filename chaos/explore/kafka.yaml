@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0-only
 #
-#   KAFKA_HOME=/opt/kafka chaos explore chaos/explore/kafka.yaml --jobs 1
+#   KAFKA_HOME=/opt/kafka chaos explore chaos/explore/kafka.yaml
 apiVersion: netchaos.dev/v1alpha1
 kind: Experiment
 metadata:

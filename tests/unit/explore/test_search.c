@@ -571,6 +571,10 @@ static void test_result(void **state)
 	assert_int_equal(s.changes, 1);
 	assert_int_equal(s.level, 4);
 	assert_false(s.no_baseline);
+	j = json_pack("{s:s,s:s,s:[{}]}", "status", "complete", "verdict", "unknown", "faults");
+	trial_result__from_summary(j, 1, true, &s);
+	json_decref(j);
+	assert_true(s.verdict == RESULT_INVALID && s.no_baseline);
 	/* The claim that a pause has left open does not count beside the next one of its node. */
 	json_array_append_new(
 		json_object_get(

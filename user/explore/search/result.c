@@ -41,6 +41,8 @@ static bool is_aborted(const json_t *summary)
 	return !strcmp(json__text(summary, "status", ""), "aborted");
 }
 
+#define NO_FAULT_STARTED "no fault started"
+
 /* Write the reason why the trial is invalid and must be repeated, or "" if it is valid. */
 static void find_invalidity(const json_t *summary, bool only_faults, char *ret, size_t size)
 {
@@ -69,7 +71,7 @@ static void find_invalidity(const json_t *summary, bool only_faults, char *ret, 
 	/* Unless only the faults differ, a step that failed may be why none has started. */
 	else if (json_array_size(faults) && !started &&
 		 (only_faults || summary__verdict(summary) != VERDICT_FAIL))
-		snprintf(ret, size, "no fault started");
+		snprintf(ret, size, NO_FAULT_STARTED);
 	else if (late)
 		snprintf(ret, size, "a fault started after its window had ended");
 }
@@ -393,6 +395,8 @@ void trial_result__from_summary(const json_t *summary, int status, bool only_fau
 	s.no_baseline = json_array_size(json_object_get(summary, "faults")) &&
 			json__number(json_object_get(summary, "recovery"), "goodput_baseline_per_s",
 				     1) == 0;
+	/* Servers that have just started may be too slow to report their roles. */
+	s.no_baseline |= !strcmp(s.reason, NO_FAULT_STARTED);
 	json_array_foreach(json_object_get(summary, "defaults"), i, r)
 		s.allowed_violation |= !strcmp(json__text(r, "verdict", ""), "allowed") &&
 				       is_lasting(json__text(r, "expr", ""));

@@ -42,7 +42,7 @@ struct trial_result {
 	int64_t elect_ns;     /* from the start of a fault to a new leader; 0: there was none */
 	int64_t gap_ns;	      /* longest outage of a client */
 	int64_t tail_ns;      /* how long roles kept changing after the last fault */
-	bool no_baseline;     /* no request succeeded before the first fault */
+	bool no_baseline;     /* no request succeeded before the first fault, or it had no target */
 	bool unrecovered;     /* the run ended before the system had recovered */
 	bool unconverged;     /* at the end there were two leaders, or none */
 	bool may_be_late;     /* the last writes are among the lost ones */
