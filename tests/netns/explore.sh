@@ -72,7 +72,7 @@ like "the result is the user's file with one fault" 'faults: +- \{name: kill, at
 	"$(paste -sd ' ' "$tmp/out/minimal.yaml")"
 is "the failure was reproduced" true "$(jq -s 'map(select(.trial.faults[0].for_ns == 100000000).seen.verdict) |
 	length >= 5 and (map(select(. == "breaks")) | length >= 3)' "$tmp/out/trials.jsonl")"
-is "on fresh servers" "[false]" "$(jq -cs 'map(select(.trial)) | sort_by(.id) | group_by(.trial.faults) | map(.[1:][].reused) | unique' "$tmp/out/trials.jsonl")"
+is "on fresh servers" "[false]" "$(jq -cs 'map(select(.origin == "follow-up").reused) | unique' "$tmp/out/trials.jsonl")"
 cited=$(sed -n 's/.*breaks in .*(\(.*\))$/\1/p' "$tmp/output")
 is "it has the seed of the trial that is cited" "$(grep -o 'seed: [0-9]*' "$cited/experiment.yaml" || echo none)" \
 	"$(grep -o 'seed: [0-9]*' "$tmp/out/minimal.yaml")"

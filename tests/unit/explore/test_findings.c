@@ -35,6 +35,7 @@ typedef void system_fn(const struct trial *t, struct trial_result *r);
 static struct trial_entry entries[400];
 static struct strategy s;
 static struct search_findings found;
+static bool is_short; /* the current run ends early */
 
 static void violate(struct trial_result *r, const char *expr)
 {
@@ -69,6 +70,8 @@ static void search(system_fn *system, struct search_policy policy, size_t jobs, 
 			entries[ended].result.changes =
 				entries[ended].trial.v[0].target == VICTIM_LEADER;
 			entries[ended].wall_ns = 60 * S;
+			entries[ended].ended_early = is_short =
+				entries[ended].origin == ORIGIN_SHRINK;
 			system(&entries[ended].trial, &entries[ended].result);
 			ended++;
 		} else {
@@ -121,6 +124,40 @@ static void test_minimal_is_near_threshold(void **state)
 		search(loses_from_threshold, (struct search_policy){.first_only = true}, 1, 100);
 		assert_int_equal(found.n, 1);
 		assert_in_range(found.v[0].trial.v[0].for_ns, threshold_ns, 2 * threshold_ns - 1);
+	}
+}
+
+static void loses_late(const struct trial *t, struct trial_result *r)
+{
+	if (!is_short)
+		loses_from_threshold(t, r);
+}
+
+static void loses_in_short_runs_too(const struct trial *t, struct trial_result *r)
+{
+	if (is_short)
+		violate(r, LOST);
+	else
+		loses_from_threshold(t, r);
+}
+
+static void test_shortcuts_do_not_change_the_result(void **state)
+{
+	system_fn *const systems[] = {loses_from_threshold, loses_late, loses_in_short_runs_too};
+
+	(void)state;
+	threshold_ns = 2 * S;
+	for (size_t i = 0; i < 2 * ARRAY_SIZE(systems); i++) {
+		const struct search_finding *f;
+
+		search(systems[i / 2], (struct search_policy){.first_only = true}, 1 + i % 2 * 3,
+		       200);
+		f = found.v;
+		assert_int_equal(f->stage, STAGE_DONE);
+		assert_in_range(f->trial.v[0].for_ns, threshold_ns, 2 * threshold_ns - 1);
+		assert_in_range(f->passes.v[0].for_ns, threshold_ns / 2, threshold_ns - 1);
+		assert_true(findings__count(&s, &f->passes, &f->violation).full_runs);
+		assert_int_equal(f->needs_full_runs, systems[i / 2] == loses_late);
 	}
 }
 
@@ -494,6 +531,7 @@ int main(void)
 		cmocka_unit_test(test_minimal_is_near_threshold),
 		cmocka_unit_test(test_two_services),
 		cmocka_unit_test(test_sequences_on_two_services),
+		cmocka_unit_test(test_shortcuts_do_not_change_the_result),
 		cmocka_unit_test(test_shrinking_keeps_the_follower),
 		cmocka_unit_test(test_length_of_the_failure),
 		cmocka_unit_test(test_what_was_not_tried),

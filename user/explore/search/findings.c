@@ -23,8 +23,47 @@ void findings__reset(struct search_findings *f)
 	*f = (struct search_findings){0};
 }
 
-struct trial_tally findings__count(const struct strategy *s, const struct trial *trial,
-				   const struct violation *v)
+/*
+ * Shrinking takes two shortcuts: it reuses labs, and ends runs early. Either may hide a violation or
+ * cause one. So a trial fails only if a full run does, and the longest duration that passes gets a
+ * full run too. If that fails, the shrinking is repeated with full runs.
+ */
+static bool is_full(const struct trial_entry *x)
+{
+	return !x->reused && !x->ended_early;
+}
+
+static bool is_run_of(const struct trial_entry *x, const struct trial *trial, uint64_t hash)
+{
+	return x->trial.v[0].for_ns == trial->v[0].for_ns && trial__hash(&x->trial) == hash;
+}
+
+static bool shows(const struct trial_entry *x, const struct violation *v)
+{
+	return x->result.verdict == RESULT_FAIL && trial_result__shows(&x->result, v);
+}
+
+/* True if a step of shrinking has shown @v in a full run, but not with a shortcut. */
+static bool is_hidden_by_shortcuts(const struct strategy *s, const struct violation *v)
+{
+	for (const struct trial_entry *x = s->v; x < s->v + s->n; x++) {
+		uint64_t hash;
+
+		if (!is_full(x) || !shows(x, v))
+			continue;
+		hash = trial__hash(&x->trial);
+		for (const struct trial_entry *y = s->v; y < s->v + s->n; y++)
+			if (y->origin == ORIGIN_SHRINK && !is_full(y) && !shows(y, v) &&
+			    (y->result.verdict == RESULT_PASS ||
+			     y->result.verdict == RESULT_FAIL) &&
+			    is_run_of(y, &x->trial, hash))
+				return true;
+	}
+	return false;
+}
+
+static struct trial_tally count(const struct strategy *s, const struct trial *trial,
+				const struct violation *v, bool needs_full_runs)
 {
 	struct trial_tally t = {.last_failed = SIZE_MAX, .last_passed = SIZE_MAX};
 	const uint64_t hash = trial__hash(trial);
@@ -32,8 +71,9 @@ struct trial_tally findings__count(const struct strategy *s, const struct trial 
 	for (size_t i = 0; i < s->n; i++) {
 		const struct trial_result *r = &s->v[i].result;
 
-		if (s->v[i].trial.v[0].for_ns != trial->v[0].for_ns ||
-		    trial__hash(&s->v[i].trial) != hash)
+		if (!is_run_of(&s->v[i], trial, hash) ||
+		    (needs_full_runs && r->verdict != RESULT_RUNNING && !is_full(&s->v[i]) &&
+		     !shows(&s->v[i], v)))
 			continue;
 		/* A run proves nothing if it may have ended too soon, or have hit other servers. */
 		if ((r->verdict == RESULT_PASS ||
@@ -43,11 +83,14 @@ struct trial_tally findings__count(const struct strategy *s, const struct trial 
 			continue;
 		t.running += r->verdict == RESULT_RUNNING;
 		t.ended += r->verdict != RESULT_RUNNING;
+		t.full_runs += is_full(&s->v[i]) &&
+			       (r->verdict == RESULT_PASS || r->verdict == RESULT_FAIL);
+		t.full_failures += is_full(&s->v[i]) && shows(&s->v[i], v);
 		if (r->verdict == RESULT_PASS) {
 			t.runs++;
 			t.passes++;
 			t.last_passed = i;
-		} else if (r->verdict == RESULT_FAIL && trial_result__shows(r, v)) {
+		} else if (shows(&s->v[i], v)) {
 			t.runs++;
 			t.failures++;
 			t.last_failed = i;
@@ -58,10 +101,16 @@ struct trial_tally findings__count(const struct strategy *s, const struct trial 
 	return t;
 }
 
+struct trial_tally findings__count(const struct strategy *s, const struct trial *trial,
+				   const struct violation *v)
+{
+	return count(s, trial, v, is_hidden_by_shortcuts(s, v));
+}
+
 const struct trial_result *findings__last_failure(const struct strategy *s,
 						  const struct search_finding *f)
 {
-	return &s->v[findings__count(s, &f->trial, &f->violation).last_failed].result;
+	return &s->v[count(s, &f->trial, &f->violation, false).last_failed].result;
 }
 
 /* ---- one finding ---- */
@@ -70,23 +119,37 @@ static void request_run(struct search_finding *f, const struct trial *trial, boo
 {
 	f->next = *trial;
 	f->wants_run = now;
+	f->origin = ORIGIN_FOLLOW_UP;
 }
 
 /* Decide whether most runs of @trial show the violation of @f, or else request another run. */
 static enum decision decide(const struct strategy *s, struct search_finding *f,
 			    const struct trial *trial, size_t passes_needed)
 {
-	const struct trial_tally t = findings__count(s, trial, &f->violation);
+	const struct trial_tally t = count(s, trial, &f->violation, f->needs_full_runs);
 	const size_t others = t.runs - t.failures;
 
-	if (t.failures >= FAILURES_NEEDED && t.failures > others)
+	if (t.failures >= FAILURES_NEEDED && t.failures > others && t.full_failures)
 		return FAILS;
 	if (t.ended >= REPEATS || (others >= passes_needed && others > t.failures) ||
 	    t.ended - t.runs >= passes_needed + t.failures)
 		return DOES_NOT_FAIL;
 	/* A new trial needs two runs in any case, so they may run at the same time. */
 	request_run(f, trial, t.running < (t.ended ? 1 : FAILURES_NEEDED));
+	if (f->stage == STAGE_SHRINK && !f->needs_full_runs && !t.failures)
+		f->origin = ORIGIN_SHRINK;
 	return UNDECIDED;
+}
+
+/* Returns false if @trial, which does not fail with shortcuts, still awaits a full run. */
+static bool verify(const struct strategy *s, struct search_finding *f, const struct trial *trial)
+{
+	const struct trial_tally t = count(s, trial, &f->violation, f->needs_full_runs);
+
+	if (t.full_runs || !t.runs || t.ended >= REPEATS)
+		return true;
+	request_run(f, trial, !t.running);
+	return false;
 }
 
 /* Returns false if a candidate is undecided. */
@@ -131,6 +194,8 @@ static bool shorten(const struct strategy *s, struct search_finding *f, size_t i
 {
 	_cleanup_free_ int64_t *failed_ns = NULL; /* descending */
 	int64_t passes_ns = 0, next;
+	struct trial longest = {0}; /* that does not fail */
+	struct trial_tally t;
 	size_t n = 0;
 	enum decision d = FAILS;
 
@@ -144,9 +209,13 @@ static bool shorten(const struct strategy *s, struct search_finding *f, size_t i
 		if (d != DOES_NOT_FAIL)
 			continue;
 		passes_ns = next;
-		if (findings__count(s, &shorter, &f->violation).passes)
+		longest = shorter;
+		t = count(s, &shorter, &f->violation, f->needs_full_runs);
+		if (t.passes && t.full_runs)
 			f->passes = shorter;
 	}
+	if (d != UNDECIDED && passes_ns && !verify(s, f, &longest))
+		d = UNDECIDED;
 	while (n > 1 && failed_ns[n - 1] < passes_ns + passes_ns / 4)
 		n--;
 	f->trial = with_duration(&f->trial, i, failed_ns[n - 1]);
@@ -257,7 +326,7 @@ static bool advance(const struct strategy *s, const struct search_findings *all,
 	for (size_t i = 0; i < f->trial.n && !is_minimal; i++)
 		if (!shorten(s, f, i))
 			return true;
-	t = findings__count(s, &f->trial, &f->violation);
+	t = count(s, &f->trial, &f->violation, f->needs_full_runs);
 	f->stage = t.ended < REPEATS ? STAGE_REPEAT : STAGE_DONE;
 	request_run(f, &f->trial, t.ended + t.running < REPEATS);
 	return true;
@@ -269,7 +338,8 @@ static void add(const struct strategy *s, const struct trial_tally *host,
 	struct search_finding f = {.violation = *v,
 				   .trial = x->trial,
 				   .first_id = (size_t)(x - s->v),
-				   .from_corpus = x->origin == ORIGIN_CORPUS};
+				   .from_corpus = x->origin == ORIGIN_CORPUS,
+				   .needs_full_runs = is_hidden_by_shortcuts(s, v)};
 
 	if (v->availability && host->ended < HOST_CHECK_RUNS)
 		request_run(&f, &(struct trial){.tail_ns = trial__duration(&x->trial, 0)},
@@ -277,7 +347,7 @@ static void add(const struct strategy *s, const struct trial_tally *host,
 	else if (!advance(s, all, x->origin == ORIGIN_CORPUS, &f))
 		return;
 	/* The run that showed the violation may have been given more time than it was asked for. */
-	f.trial.tail_ns = s->v[findings__count(s, &f.trial, v).last_failed].trial.tail_ns;
+	f.trial.tail_ns = s->v[count(s, &f.trial, v, false).last_failed].trial.tail_ns;
 	*ARRAY_ADD(all->v, all->n) = f;
 }
 
@@ -394,7 +464,7 @@ static bool is_search_due(const struct strategy *s)
 	size_t follow_ups = 0;
 
 	for (size_t i = 0; i < s->n; i++)
-		follow_ups += s->v[i].origin == ORIGIN_FOLLOW_UP;
+		follow_ups += s->v[i].origin == ORIGIN_FOLLOW_UP || s->v[i].origin == ORIGIN_SHRINK;
 	return 2 * follow_ups >= s->n;
 }
 
@@ -410,7 +480,7 @@ bool findings__next(const struct strategy *s, const struct search_policy *policy
 	    (policy->random ? strategy__draw : strategy__next)(s, &next))
 		*ret = (struct trial_entry){.trial = next, .origin = ORIGIN_SEARCH};
 	else if (urgent)
-		*ret = (struct trial_entry){.trial = urgent->next, .origin = ORIGIN_FOLLOW_UP};
+		*ret = (struct trial_entry){.trial = urgent->next, .origin = urgent->origin};
 	else
 		return false;
 	return true;

@@ -25,6 +25,7 @@ struct trial_tally {
 	size_t running, ended;
 	size_t runs;			 /* the conclusive ones among those that have ended */
 	size_t failures, passes;	 /* any other conclusive run had only other violations */
+	size_t full_failures, full_runs; /* those on fresh servers that did not end early */
 	size_t last_failed, last_passed; /* trial ids; SIZE_MAX: none */
 };
 
@@ -38,6 +39,8 @@ struct search_finding {
 	bool from_corpus;
 	bool wants_run; /* @next should start now */
 	struct trial next;
+	enum trial_origin origin; /* of @next */
+	bool needs_full_runs;	  /* a shortcut has hidden the violation */
 };
 
 struct search_findings {

@@ -131,6 +131,13 @@ static struct trial_tally count(const struct trials *t, const struct search_find
 	return findings__count(&s, trial, &f->violation);
 }
 
+static bool is_reproduced(const struct trials *t, const struct search_finding *f)
+{
+	const struct trial_tally all = count(t, f, &f->trial);
+
+	return all.failures >= REPRODUCED && all.full_failures;
+}
+
 static const struct trial_result *last_failure(const struct trials *t,
 					       const struct search_finding *f)
 {
@@ -240,7 +247,7 @@ static int report_finding(const struct trials *t, const struct search_finding *f
 	_cleanup_free_ char *name = minimal_name(json_array_size(found) + 1);
 	int r;
 
-	if (count(t, f, &f->trial).failures < REPRODUCED) {
+	if (!is_reproduced(t, f)) {
 		json_array_append_new(json_object_get(report, "unconfirmed"),
 				      finding_json(t, f, NULL));
 		return 0;
@@ -571,7 +578,7 @@ static int compare_with_controls(struct trials *t, struct search_findings *found
 		_cleanup_free_ char *expr = NULL;
 		int r;
 
-		if (count(t, f, &f->trial).failures < REPRODUCED)
+		if (!is_reproduced(t, f))
 			continue;
 		if (!announced)
 			t->ui->comparing();

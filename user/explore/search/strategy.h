@@ -19,6 +19,7 @@ enum trial_origin {
 	ORIGIN_SEARCH,	  /* strategy__next() or strategy__draw() */
 	ORIGIN_FOLLOW_UP, /* it repeats or shrinks a trial that failed, or checks the host */
 	ORIGIN_CORPUS,
+	ORIGIN_SHRINK, /* a follow-up that may reuse a lab and end early; see findings.c */
 };
 
 /* An attempt that went wrong, and that a later attempt at the same trial has not explained. */

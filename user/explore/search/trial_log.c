@@ -11,8 +11,10 @@
 #include <stdio.h>
 #include <string.h>
 
-static const char *const origin_names[] = {
-	[ORIGIN_SEARCH] = "search", [ORIGIN_FOLLOW_UP] = "follow-up", [ORIGIN_CORPUS] = "corpus"};
+static const char *const origin_names[] = {[ORIGIN_SEARCH] = "search",
+					   [ORIGIN_FOLLOW_UP] = "follow-up",
+					   [ORIGIN_CORPUS] = "corpus",
+					   [ORIGIN_SHRINK] = "shrink"};
 
 static json_t *superseded_to_json(const struct superseded_run *x)
 {

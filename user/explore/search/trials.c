@@ -184,16 +184,13 @@ static bool may_share_lab(const struct trials *t, const struct trial *trial)
 }
 
 /*
- * Only the first run of a trial may get the lab of another one. Every decision about a finding takes
- * at least two runs, so none rests on the state that earlier trials have left. A trial of the corpus
- * may get only one run.
+ * No finding may rest on the state that earlier trials have left, so the runs that confirm one get a
+ * fresh lab. A trial of the corpus may get only one run.
  */
-static bool needs_fresh_lab(const struct trials *t, const struct trial_entry *entry)
+static bool needs_fresh_lab(const struct trial_entry *entry)
 {
-	for (const struct trial_entry *x = t->log.v; x < entry; x++)
-		if (trial__hash(&x->trial) == trial__hash(&entry->trial))
-			return true;
-	return entry->attempts > 1 || entry->origin == ORIGIN_CORPUS;
+	return entry->attempts > 1 ||
+	       (entry->origin != ORIGIN_SEARCH && entry->origin != ORIGIN_SHRINK);
 }
 
 /* Returns the record of the last run of trial @id, or NULL. */
@@ -310,14 +307,13 @@ static bool has_passed_in_full(const struct trials *t, const struct trial_fault 
 
 /*
  * A system may look steady and fail later. So a trial may end early only if each of its faults has
- * passed in a trial of full length, and never if it is repeated, or confirms or shrinks a finding.
+ * passed in a trial of full length, or if it is a step of shrinking, which findings.c verifies.
  */
 static bool may_end_early(const struct trials *t, const struct trial_entry *entry)
 {
-	if (t->o->fresh || entry->origin != ORIGIN_SEARCH || !entry->trial.n ||
-	    entry->attempts > 1 || needs_own_duration(t->e))
+	if (t->o->fresh || needs_fresh_lab(entry) || !entry->trial.n || needs_own_duration(t->e))
 		return false;
-	for (size_t i = 0; i < entry->trial.n; i++)
+	for (size_t i = 0; i < entry->trial.n && entry->origin == ORIGIN_SEARCH; i++)
 		if (!has_passed_in_full(t, &entry->trial.v[i]))
 			return false;
 	return true;
@@ -344,7 +340,7 @@ static int run(struct trials *t, size_t id, struct error *err)
 	run_dir__remove(dir); /* left behind by an interrupted trial */
 	if (!may_share_lab(t, &entry->trial))
 		return pool__start(t->pool, dir, yaml, faults, id, err);
-	return pool__start_shared(t->pool, dir, yaml, faults, id, needs_fresh_lab(t, entry), err);
+	return pool__start_shared(t->pool, dir, yaml, faults, id, needs_fresh_lab(entry), err);
 }
 
 int trials__start(struct trials *t, const struct trial *trial, enum trial_origin origin,
@@ -357,7 +353,7 @@ int trials__start(struct trials *t, const struct trial *trial, enum trial_origin
 	/*
 	 * A finding keeps the length with which it was found, since its violation may depend on it.
 	 */
-	if (trial->n && origin != ORIGIN_FOLLOW_UP)
+	if (trial->n && origin != ORIGIN_FOLLOW_UP && origin != ORIGIN_SHRINK)
 		t->log.v[id].trial.tail_ns = MAX(t->log.v[id].trial.tail_ns, t->min_tail_ns);
 	return run(t, id, err);
 }
@@ -479,7 +475,7 @@ int trials__wait(struct trials *t, struct error *err)
 		was_short = t->log.v[res.id].may_end_early &&
 			    json__number(res.summary, "duration_s", 0) + 1 <
 				    (double)t->log.v[res.id].duration_ns / NS_PER_S;
-		t->log.v[res.id].ended_early = was_short && result.verdict == RESULT_PASS;
+		t->log.v[res.id].ended_early = was_short;
 		if (!t->log.v[res.id].trial.n && result.verdict == RESULT_UNKNOWN &&
 		    trial_result__lacks_only_fault_metrics(res.summary)) {
 			result.verdict = RESULT_PASS;
