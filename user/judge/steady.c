@@ -113,10 +113,11 @@ static bool is_still_slow(const struct analysis *a, size_t series, int64_t since
 
 		if (request__series(&o) != series || o.outcome != OP_OK)
 			continue;
-		if (o.service_ns < fastest_ns)
-			fastest_ns = o.service_ns;
+		if (history_op__service_time(&o) < fastest_ns)
+			fastest_ns = history_op__service_time(&o);
 		if (o.return_ns >= since_ns)
-			excess += clients__is_slow(o.service_ns, fastest_ns) ? 1 : -1;
+			excess +=
+				clients__is_slow(history_op__service_time(&o), fastest_ns) ? 1 : -1;
 	}
 	return excess > 0;
 }

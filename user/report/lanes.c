@@ -839,8 +839,8 @@ static void bin_latencies__flush(struct bin_latencies *l, json_t *const *arrays)
 static void bin_latencies__add(struct bin_latencies *l, const struct history_op *o)
 {
 	hist__add(&l->response, o->return_ns - o->scheduled_ns);
-	if (o->service_ns != HISTORY_NONE)
-		hist__add(&l->service, o->service_ns);
+	if (history_op__service_time(o) != HISTORY_NONE)
+		hist__add(&l->service, history_op__service_time(o));
 }
 
 static json_t *latency_json(const struct history *h, const struct chart_axis *a)

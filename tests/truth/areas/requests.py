@@ -279,7 +279,7 @@ def intended(t, name):
 
 @metrics('latency.service_ms.%s', QUANTILES)
 def service(t, name):
-    return percentile(t, name, [(o[-1].ended - o[-1].sent, o) for o in operations(t) if o[-1].sent is not None])
+    return percentile(t, name, [(o[-1].ended - o[0].sent, o) for o in operations(t) if o[0].sent is not None])
 
 
 @metrics('latency.lateness_ms.%s', QUANTILES)

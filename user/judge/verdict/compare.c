@@ -213,7 +213,7 @@ static bool is_sample(const struct statistic *w, const struct history_op *o,
 	case STAT_RESPONSE:
 		return true;
 	case STAT_SERVICE:
-		return o->service_ns != HISTORY_NONE;
+		return history_op__service_time(o) != HISTORY_NONE;
 	case STAT_COUNT:
 		return o->outcome == w->outcome && o->kind == w->kind;
 	case STAT_FAILED:
@@ -282,7 +282,7 @@ static bool fill_blocks(const struct history *h, const struct statistic *w, stru
 			add_latency(b, at,
 				    bucket_of(w->stat == STAT_RESPONSE
 						      ? o->return_ns - o->scheduled_ns
-						      : o->service_ns));
+						      : history_op__service_time(o)));
 	}
 	return !is_latency(w) || (1 - w->quantile) * (double)b->counted >= TAIL_MIN;
 }

@@ -1693,7 +1693,7 @@ const struct metric metric_table[] = {
 	LATENCY("intended", response_time, SAMPLES_RESPONSE_TIMES, SCOPE_SCHEDULED,
 		"response time, from when an operation was scheduled"),
 	LATENCY("service", service_time, SAMPLES_SERVICE_TIMES, SCOPE_SCHEDULED,
-		"service time, from when an operation was sent"),
+		"service time, from when an operation was first sent, with its retries"),
 	LATENCY("lateness", lateness, SAMPLES_NONE, SCOPE_RUN,
 		"delay of chaos itself in sending an operation that was due and had an idle client"),
 

@@ -273,8 +273,8 @@ struct history_op {
 	int64_t scheduled_ns;
 	int64_t invoke_ns; /* HISTORY_NONE: never sent */
 	int64_t return_ns; /* >= invoke_ns */
-	/* service time of the attempt that gave the result; HISTORY_NONE: never sent */
-	int64_t service_ns;
+	/* duration of the attempt that gave the result; HISTORY_NONE: never sent */
+	int64_t attempt_ns;
 	/* HISTORY_NONE: a read before anything was acknowledged, or no value */
 	int64_t value;
 	/*
@@ -304,6 +304,12 @@ struct history_op {
 	bool resent;   /* the client library has retried it internally */
 	bool merged;   /* an operation merged from several attempts, which are stored too */
 };
+
+/* Returns the time from the first attempt of @o to the end of its last, or HISTORY_NONE. */
+static inline int64_t history_op__service_time(const struct history_op *o)
+{
+	return o->invoke_ns == HISTORY_NONE ? HISTORY_NONE : o->return_ns - o->invoke_ns;
+}
 
 /*
  * Returns whether @o is an OP_ADD whose success changes the data. A renewal may only reset a timer
@@ -783,8 +789,8 @@ static inline struct history_op history__unpack(const struct history_ops *o,
 	op.return_ns |= p->return_ns;
 	op.invoke_ns = history__minus(op.return_ns, duration);
 	op.scheduled_ns = history__minus(op.invoke_ns, op.scheduled_ns | p->wait_ns);
-	if (op.service_ns != HISTORY_NONE)
-		op.service_ns = (int64_t)((uint64_t)op.service_ns + (uint64_t)duration);
+	if (op.attempt_ns != HISTORY_NONE)
+		op.attempt_ns = (int64_t)((uint64_t)op.attempt_ns + (uint64_t)duration);
 	op.value |= p->value;
 	op.request_id |= p->request_id;
 	op.aux |= p->aux;

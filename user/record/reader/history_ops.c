@@ -182,8 +182,8 @@ static struct packed_op pack(struct history_ops *o, const struct history_op *op)
 	memcpy(&template, op, sizeof(template)); /* with its padding, which is compared too */
 	template.scheduled_ns = history__minus(op->invoke_ns, op->scheduled_ns);
 	template.invoke_ns = history__minus(op->return_ns, op->invoke_ns);
-	if (op->service_ns != HISTORY_NONE)
-		template.service_ns = history__minus(op->service_ns, template.invoke_ns);
+	if (op->attempt_ns != HISTORY_NONE)
+		template.attempt_ns = history__minus(op->attempt_ns, template.invoke_ns);
 	p.return_ns = extract_low32(&template.return_ns);
 	p.duration_ns = extract_low32(&template.invoke_ns);
 	p.wait_ns = extract_low32(&template.scheduled_ns);

@@ -824,7 +824,7 @@ static void parse_attempt(struct event_parser *ep, struct history *h, const json
 	x->resent = event__int_or_zero(ep, o, "resent") > 0;
 	x->key = parse_key(ep, h, o);
 	x->attempts = x->invoke_ns != HISTORY_NONE;
-	x->service_ns = x->attempts ? x->return_ns - x->invoke_ns : HISTORY_NONE;
+	x->attempt_ns = x->attempts ? x->return_ns - x->invoke_ns : HISTORY_NONE;
 }
 
 static void parse_op(struct event_parser *ep, struct history *h, const json_t *o)

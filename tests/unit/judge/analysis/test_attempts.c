@@ -71,9 +71,9 @@ static void writes_are_counted_once(void **state)
 	assert_number(s, "writes.failed", 1);
 	assert_number(s, "writes.unknown", 0);
 	assert_number(s, "writes.lost", 0);
-	/* the response time, and the service time of the successful attempt */
+	/* the response time, and the service time from the first attempt */
 	assert_number(s, "latency.intended_ms.max", 200);
-	assert_number(s, "latency.service_ms.max", 90);
+	assert_number(s, "latency.service_ms.max", 190);
 }
 
 static void keys_are_numbers_or_strings(void **state)

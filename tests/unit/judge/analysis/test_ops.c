@@ -12,7 +12,7 @@ static void same(const struct history_op *a, const struct history_op *b)
 	assert_true(a->scheduled_ns == b->scheduled_ns);
 	assert_true(a->invoke_ns == b->invoke_ns);
 	assert_true(a->return_ns == b->return_ns);
-	assert_true(a->service_ns == b->service_ns);
+	assert_true(a->attempt_ns == b->attempt_ns);
 	assert_true(a->value == b->value);
 	assert_true(a->aux == b->aux);
 	assert_true(a->lease_ns == b->lease_ns);
@@ -52,7 +52,7 @@ static void operations_round_trip(void **state)
 					.scheduled_ns = times[k] == HISTORY_NONE ? 0 : times[k],
 					.invoke_ns = times[i],
 					.return_ns = times[(i + k) % 7 + 1],
-					.service_ns = times[k],
+					.attempt_ns = times[k],
 					.value = values[v],
 					.aux = values[(v + k) % 5],
 					.lease_ns = times[k],

@@ -454,7 +454,7 @@ static void measure_retries(const struct history *h, const struct herd_windows *
 		attempts += o->attempts;
 		if (o->attempts > 1)
 			until_last_ns +=
-				(double)(o->return_ns - o->invoke_ns) - (double)o->service_ns;
+				(double)(o->return_ns - o->invoke_ns) - (double)o->attempt_ns;
 	}
 	m->attempts_per_op = ops > 0 ? attempts / ops : -1;
 	if (attempts > ops)

@@ -418,7 +418,7 @@ static void add_sample(struct slow_series *c, const struct history_op *o)
 	if (!c->hist->n)
 		c->from_ns = o->return_ns;
 	c->last_ns = o->return_ns;
-	hist__add(c->hist, o->service_ns);
+	hist__add(c->hist, history_op__service_time(o));
 }
 
 static void init_series(const struct history *h, const struct timing *t, struct slow_series *c,
@@ -529,21 +529,23 @@ static void add_to_streak(struct slow_series *c, const struct windows *faults,
 			  const struct history_op *o, struct clients *s)
 {
 	struct slow_streak *x = &c->streak;
-	const int64_t sent = o->return_ns - o->service_ns;
+	const int64_t sent = o->invoke_ns;
 	const size_t k = windows__after(faults, x->n && x->last_ns < sent ? x->last_ns : sent);
 	struct window w;
 
-	if (o->service_ns / SLOW_FACTOR < c->baseline_ns ||
-	    o->service_ns - STREAK_MARGIN_NS < c->baseline_ns ||
+	if (history_op__service_time(o) / SLOW_FACTOR < c->baseline_ns ||
+	    history_op__service_time(o) - STREAK_MARGIN_NS < c->baseline_ns ||
 	    (k < faults->n && faults->v[k].start_ns < o->return_ns)) {
 		*x = (struct slow_streak){0};
 		return;
 	}
 	if (!x->n || sent - x->last_ns > IDLE_FACTOR * c->width_ns)
-		*x = (struct slow_streak){.from_ns = o->return_ns, .fastest_ns = o->service_ns};
+		*x = (struct slow_streak){.from_ns = o->return_ns,
+					  .fastest_ns = history_op__service_time(o)};
 	x->n++;
 	x->last_ns = o->return_ns;
-	x->fastest_ns = o->service_ns < x->fastest_ns ? o->service_ns : x->fastest_ns;
+	x->fastest_ns = history_op__service_time(o) < x->fastest_ns ? history_op__service_time(o)
+								    : x->fastest_ns;
 	w = (struct window){x->from_ns, x->last_ns};
 	if (k && w.start_ns < faults->v[k - 1].end_ns + AFTER_NS)
 		w.start_ns = faults->v[k - 1].end_ns + AFTER_NS;
@@ -564,7 +566,7 @@ static void find_streaks(const struct history *h, const struct timing *t, struct
 
 		if (x->baseline_ns == INT64_MAX && o.return_ns < first_fault &&
 		    is_sample(h, t, c, &o))
-			hist__add(x->hist, o.service_ns);
+			hist__add(x->hist, history_op__service_time(&o));
 	}
 	for (struct slow_series *x = c; !x->last; x++)
 		if (x->hist && x->hist->n >= STREAK_SAMPLES)

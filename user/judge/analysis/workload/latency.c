@@ -81,11 +81,11 @@ static void count_stalls(const struct history *h, struct latency *l)
 		count_stall(&l->response,
 			    window__length(window__intersect(
 				    stalls.v[k], (struct window){o.scheduled_ns, o.return_ns})));
-		if (o.service_ns != HISTORY_NONE)
-			count_stall(&l->service,
-				    window__length(window__intersect(
-					    stalls.v[k], (struct window){o.return_ns - o.service_ns,
-									 o.return_ns})));
+		if (o.invoke_ns != HISTORY_NONE)
+			count_stall(
+				&l->service,
+				window__length(window__intersect(
+					stalls.v[k], (struct window){o.invoke_ns, o.return_ns})));
 	}
 }
 
@@ -106,8 +106,9 @@ void latency__compute(const struct history *h, const struct outcomes *x, struct 
 		censored = o.cause == CAUSE_TIMEOUT || o.cause == CAUSE_NOT_SENT ||
 			   o.cause == CAUSE_STALLED;
 		latencies__add(&ret->response, o.return_ns - o.scheduled_ns, censored, h->n_ops);
-		if (o.service_ns != HISTORY_NONE)
-			latencies__add(&ret->service, o.service_ns, censored, h->n_ops);
+		if (o.invoke_ns != HISTORY_NONE)
+			latencies__add(&ret->service, history_op__service_time(&o), censored,
+				       h->n_ops);
 	}
 	if (h->lateness)
 		ret->lateness.complete =
