@@ -33,6 +33,8 @@ struct scenario {
 	int rare_latency_ms; /* a second workload sends two requests; that in the fault takes so long */
 	int only;	     /* above 0: the fault affects only the first so many requests */
 	bool tail;	     /* every eighth request takes 3.5 s, with or without a fault */
+	bool keepalive;	     /* the calls are segments, not connections */
+	bool one_ends;	     /* the first request of the fault ends 100 ms before it */
 	bool prompt;	     /* a pending request ends 10 ms after the fault */
 };
 
@@ -40,10 +42,11 @@ static void write_request(FILE *f, const struct scenario *x, int at_ms, int i)
 {
 	const bool affected = at_ms >= BEGIN_MS && (at_ms < END_MS || x->never_recovers) &&
 			      (!x->only || i < BEGIN_MS / 100 + x->only);
-	const int end_ms = x->tail && i % 8 == 1 ? at_ms + 3500
-			   : !affected		 ? at_ms + 20
-			   : x->latency_ms	 ? at_ms + x->latency_ms
-						 : END_MS + (x->prompt ? 10 : 500);
+	const int end_ms = x->tail && i % 8 == 1	      ? at_ms + 3500
+			   : !affected			      ? at_ms + 20
+			   : x->one_ends && at_ms == BEGIN_MS ? END_MS - 100
+			   : x->latency_ms		      ? at_ms + x->latency_ms
+							      : END_MS + (x->prompt ? 10 : 500);
 
 	fprintf(f,
 		"{\"t_ns\":%d000000,\"type\":\"op\",\"workload\":\"visit\",\"client\":%d,\"node\":"
@@ -108,9 +111,10 @@ static struct history *record(const struct scenario *x)
 	fprintf(f,
 		"{\"t_ns\":9000000000,\"type\":\"bins\",\"client\":\"web\",\"server\":\"db\","
 		"\"proto\":\"tcp\","
-		"\"port\":1,\"start_ns\":0,\"bin_ns\":1000000000,\"n\":5,\"syn\":[%d,%d,%d,%d,%d]}"
+		"\"port\":1,\"start_ns\":0,\"bin_ns\":1000000000,\"n\":5,\"%s\":[%d,%d,%d,%d,%d]}"
 		"\n",
-		x->cached ? 2 : 9, x->cached ? 2 : 10, 10 * x->calls, 10 * x->calls, 10 * x->calls);
+		x->keepalive ? "data_packets" : "syn", x->cached ? 2 : 9, x->cached ? 2 : 10,
+		10 * x->calls, 10 * x->calls, 10 * x->calls);
 	fclose(f);
 	f = fmemopen(text, len, "r");
 	if (history__read(f, "record", &h, &err))
@@ -130,7 +134,11 @@ static void impact_is_classified(void **state)
 		{"a timeout just below it", 2500, "fail", 1, false, "errors", 1},
 		{"a cache that stops hiding calls", 10, "fail", 1, false, "errors", 1, true},
 		{"no timeout", 0, "ok", 1, false, "hangs", 1},
+		{"no timeout, but a closed connection", 0, "ok", 1, false, "hangs", 1,
+		 .one_ends = true},
 		{"errors behind repeated calls", 300, "fail", 7, false, "errors", 7},
+		{"the same on one connection", 300, "fail", 7, false, "errors", 7,
+		 .keepalive = true},
 		{"errors for ever", 10, "fail", 1, true, "never came back", 1},
 		{"rare requests, none in the last second", 20, "ok", 0, false, "unaffected", 1,
 		 .every = 25},

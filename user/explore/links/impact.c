@@ -113,16 +113,36 @@ static bool belongs_to(const struct link_episode *x, const struct history_op *o)
 	return x->workload < 0 || o->workload == x->workload;
 }
 
-static void read_requests(struct link_episode *x)
+/*
+ * Returns the longest wait that the service has ended during the fault. A single one may have another
+ * cause, such as a connection that was closed. It is no timeout if other requests have waited longer.
+ */
+static int64_t find_timeout(const struct link_episode *x)
 {
+	int64_t longest_ns = 0, second_ns = 0, outlasting_ns = 0;
+
 	for (size_t i = 0; i < x->h->n_ops; i++) {
 		const struct history_op o = history__op(x->h, i);
+		const int64_t ns = o.return_ns - o.invoke_ns;
 
-		if (belongs_to(x, &o) && o.invoke_ns >= x->w.start_ns &&
-		    o.return_ns < x->w.end_ns && o.cause != CAUSE_TIMEOUT &&
-		    o.return_ns - o.invoke_ns > x->timeout_ns)
-			x->timeout_ns = o.return_ns - o.invoke_ns;
+		if (!belongs_to(x, &o) || o.invoke_ns < x->w.start_ns || o.invoke_ns >= x->w.end_ns)
+			continue;
+		if (o.return_ns >= x->w.end_ns) {
+			outlasting_ns = MAX(outlasting_ns, ns);
+		} else if (o.cause != CAUSE_TIMEOUT) {
+			second_ns = MAX(second_ns, MIN(longest_ns, ns));
+			longest_ns = MAX(longest_ns, ns);
+		}
 	}
+	return second_ns < longest_ns / 2 &&
+			       outlasting_ns > MAX(longest_ns + SLOWER_NS, window__length(x->w))
+		       ? second_ns
+		       : longest_ns;
+}
+
+static void read_requests(struct link_episode *x)
+{
+	x->timeout_ns = find_timeout(x);
 	for (size_t i = 0; i < x->h->n_ops; i++) {
 		const struct history_op o = history__op(x->h, i);
 
@@ -242,6 +262,7 @@ static void narrow_to_worst(struct link_episode *x)
 
 struct link_calls {
 	double packets, connections, in_fault;
+	double segments, segments_in_fault; /* with payload, and not retransmitted */
 };
 
 static bool same_link(const struct history_bins *a, const struct history_bins *b)
@@ -250,43 +271,65 @@ static bool same_link(const struct history_bins *a, const struct history_bins *b
 	       a->proto == b->proto;
 }
 
+static double bin_of(const struct history_bins *b, size_t field, size_t i)
+{
+	return b->counts[field] ? (double)b->counts[field][i] : 0;
+}
+
 static void count(const struct link_episode *x, const struct history_bins *b, struct link_calls *c)
 {
 	for (size_t i = 0; i < b->n; i++) {
 		const int64_t middle = b->start_ns + (int64_t)i * b->bin_ns + b->bin_ns / 2;
-		const double syn = b->counts[BINS_SYN] ? (double)b->counts[BINS_SYN][i] : 0;
+		const double syn = bin_of(b, BINS_SYN, i);
+		const double segments =
+			bin_of(b, BINS_DATA_PACKETS, i) - bin_of(b, BINS_RETRANSMITS, i);
 
 		if (middle < x->fault_start_ns) {
 			c->connections += syn;
-			if (b->counts[BINS_PACKETS])
-				c->packets += (double)b->counts[BINS_PACKETS][i];
+			c->packets += bin_of(b, BINS_PACKETS, i);
+			c->segments += segments;
 		} else if (middle >= x->w.start_ns && middle < x->w.end_ns) {
 			c->in_fault += syn;
+			c->segments_in_fault += segments;
 		}
 	}
 }
 
 /*
- * Return the retry amplification: calls to a service per user request, relative to the baseline.
- * During the fault, each new connection is a call, because a failed call needs one. If the baseline
- * uses keep-alive connections, each packet on them counts as a call, so the true factor can be
- * higher. One call per request is never amplification: a cache may just have stopped hiding them.
+ * Return the calls per user request, @in_fault relative to @baseline. One call per request is never
+ * amplification: a cache may just have stopped hiding them.
  */
-static double amplification(const struct link_episode *x, const struct link_calls *c)
+static double calls_per_request(const struct link_episode *x, double baseline, double in_fault)
 {
 	const double baseline_requests = (double)(x->baseline.n + x->failed_before);
-	const double keepalive = c->packets - 6 * c->connections;
-	const double baseline = c->connections > keepalive ? c->connections : keepalive;
 	const double scale = (double)window__length(x->w) / (double)x->fault_start_ns;
 	double calls;
 
-	if (baseline <= 0 || c->in_fault < CALLS_MIN || !x->requests)
+	if (baseline <= 0 || in_fault < CALLS_MIN || !x->requests)
 		return 0;
-	calls = c->in_fault / fmax(1, baseline / baseline_requests);
+	calls = in_fault / fmax(1, baseline / baseline_requests);
 	/* If the users have slowed down, calls that the service makes by itself weigh more. */
 	if (2 * (double)x->requests < baseline_requests * scale)
-		calls = fmin(calls, c->in_fault - (baseline - baseline_requests) * scale);
+		calls = fmin(calls, in_fault - (baseline - baseline_requests) * scale);
 	return calls / (double)x->requests;
+}
+
+/*
+ * Return the retry amplification. During the fault, each new connection is a call. If the baseline
+ * uses keep-alive connections, each packet on them counts as a call, so the true factor can be
+ * higher. A call that gets an error response needs no new connection, so segments are compared too.
+ * That needs a baseline that shows how many a request takes, and few handshakes among them.
+ */
+static double amplification(const struct link_episode *x, const struct link_calls *c)
+{
+	const double keepalive = c->packets - 6 * c->connections;
+	const double by_connections =
+		calls_per_request(x, fmax(c->connections, keepalive), c->in_fault);
+
+	if (2 * c->in_fault > (double)x->requests ||
+	    c->segments < 0.9 * (double)(x->baseline.n + x->failed_before))
+		return by_connections;
+	return fmax(by_connections, calls_per_request(x, c->segments, c->segments_in_fault));
 }
 
 /* Return the highest amplification of any link, at least 1. @ret_of points into @x->h. */
