@@ -462,13 +462,13 @@ static void find_replacements(struct resolver *r, const char *key, struct pod_ca
 	kept = json_array_size(next);
 	if (kept >= json_array_size(list))
 		return;
-	if (kept + n < json_array_size(list)) {
+	if (!n) {
 		json_object_set_new(r->ret.replacements, key, json_null());
 		return;
 	}
 	qsort(c->v, n, sizeof(*c->v), by_rank);
 	for (size_t i = 0; kept + i < json_array_size(list); i++)
-		json_array_append_new(next, pod_name(&c->v[i].info));
+		json_array_append_new(next, i < n ? pod_name(&c->v[i].info) : json_string(VACANT));
 	json_object_set(r->ret.replacements, key, next);
 }
 
@@ -551,7 +551,8 @@ static int64_t newest_at_selection(struct resolver *r)
 /*
  * Of the pods that existed at the initial selection, keep the listed ones instead of the matching
  * ones @c. An operator that moves a label at a failover then does not move the fault. A step of a
- * Workflow selects when it starts, so until then its list is replaced if the labels change.
+ * Workflow selects when it starts, so until then its list is replaced if pods or labels change. It
+ * takes new pods only in that way, except for a kill, which cannot wait for the status.
  */
 static void keep_listed_and_new(struct resolver *r, const char *key, struct pod_candidates *c,
 				const struct pod_candidates *starting)
@@ -560,6 +561,7 @@ static void keep_listed_and_new(struct resolver *r, const char *key, struct pod_
 	const int64_t newest_ns = newest_at_selection(r);
 	_cleanup_(cleanup_candidates) struct pod_candidates added = {0};
 	json_auto_t *matching = list_all(c, starting);
+	const bool is_step = r->o->kind == &run_kinds[RUN_WORKFLOW] && matching;
 	size_t n_listed = 0;
 	bool gained = false;
 
@@ -571,9 +573,9 @@ static void keep_listed_and_new(struct resolver *r, const char *key, struct pod_
 		else
 			gained = true;
 	keep_picked(r, key, c);
-	if (r->o->kind == &run_kinds[RUN_WORKFLOW] && matching && (gained || c->n > n_listed))
+	if (is_step && (gained || added.n || c->n > n_listed))
 		json_object_set(r->ret.replacements, key, matching);
-	for (size_t i = 0; i < added.n; i++)
+	for (size_t i = 0; (!is_step || r->deletes) && i < added.n; i++)
 		c->v[c->n++] = added.v[i];
 	qsort(c->v, c->n, sizeof(*c->v), by_name);
 }

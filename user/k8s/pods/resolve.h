@@ -18,7 +18,7 @@ struct resolution {
 	json_t *picked; /* {"ENDPOINT/SELECTOR": ["NS/NAME", ...]} of the selectors with a `pick` */
 	/*
 	 * During a run: the lists of @picked that have lost pods, each with other pods in their
-	 * place, or null if there are too few. Also those of `mode: all` whose labels have changed.
+	 * place, or null if there is none. Also those of `mode: all` whose labels have changed.
 	 */
 	json_t *replacements;
 	size_t n_local; /* pods on @node, each counted once */

@@ -412,6 +412,45 @@ static void test_labels_that_move_in_a_workflow(void **state)
 		json_equal(json_object_iter_value(json_object_iter(later.replacements)), expected));
 }
 
+/* Two pods are gone before the step, and only one has a successor. */
+static void test_step_takes_the_pods_that_exist(void **state)
+{
+	static const char *const modes[] = {"{'mode': 'all'}", "{'mode': 'fixed', 'value': '2'}",
+					    NULL};
+
+	for (size_t i = 0; modes[i]; i++) {
+		json_auto_t *j = json(
+			"{'apiVersion': 'chaos-mesh.org/v1alpha1', 'kind': 'Workflow', 'metadata': {'name': 'x', "
+			"'namespace': 'shop', 'uid': '1'}, 'spec': {'entry': 'e', 'templates': [{'name': 'e', "
+			"'templateType': 'PodChaos', 'deadline': '9s', 'podChaos': {'action': 'pod-failure', "
+			"'selector': {'labelSelectors': {'role': 'primary'}}}}]}}");
+		json_auto_t *mode = json("%s", modes[i]);
+		PODS before = pods__new();
+		PODS p = pods__new();
+		OBJECT o = {0};
+		RESOLUTION r = {0}, later = {0};
+		struct error err = {0};
+
+		json_object_update(
+			json_object_get(json_array_get(json_object_get(json_object_get(j, "spec"),
+								       "templates"),
+						       0),
+					"podChaos"),
+			mode);
+		assert_int_equal(object__load(j, &o, &err), 0);
+		put_created(before, "shop/a", "'role': 'primary'", "11:00");
+		put_created(before, "shop/b", "'role': 'primary'", "11:00");
+		assert_int_equal(resolve__pods(before, &o, "n1", NULL, &r, &err), 0);
+		put_created(p, "shop/q", "'role': 'primary'", "11:01");
+		assert_int_equal(resolve__pods(p, &o, "n1", r.picked, &later, &err), 0);
+		json_object_update(r.picked, later.replacements);
+		/* Once the step has begun, no more replacements are applied. */
+		put_created(p, "shop/q", "'role': 'replica'", "11:01");
+		put_created(p, "shop/r", "'role': 'primary'", "11:01");
+		assert_members(p, &o, r.picked, "selected/0: selected/q");
+	}
+}
+
 static void move_label_to_sender(const char *mode)
 {
 	json_auto_t *j = json(
@@ -523,6 +562,7 @@ int main(void)
 		cmocka_unit_test(test_labels_that_move),
 		cmocka_unit_test(test_labels_that_move_in_a_workflow),
 		cmocka_unit_test(test_label_that_moves_to_the_sender),
+		cmocka_unit_test(test_step_takes_the_pods_that_exist),
 		cmocka_unit_test(test_one_against_another),
 		cmocka_unit_test(test_container),
 		cmocka_unit_test(test_work_is_bounded),
