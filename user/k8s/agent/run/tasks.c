@@ -64,20 +64,28 @@ static char *pod_name(const struct task_runner *tr, size_t step)
 	return xasprintf("%.200s-%.8s-%zu", tr->object->name, tr->object->uid, step);
 }
 
-/* The pod of step @step, with a deadline of @for_ns. */
-static json_t *build_pod(const struct task_runner *tr, size_t step, int64_t for_ns)
+/* Returns the `task` of the template of step @step, or NULL. */
+static const json_t *task_of(const struct task_runner *tr, size_t step)
 {
-	const struct experiment_step *s = &tr->object->spec.e->steps[step];
-	const char *template = s->template;
-	_cleanup_free_ char *name = pod_name(tr, step);
-	const json_t *t, *task = NULL;
-	json_t *spec;
+	const struct experiment *e = tr->object->spec.e;
+	const char *template = e && step < e->n_steps ? e->steps[step].template : NULL;
+	const json_t *t;
 	size_t i;
 
 	json_array_foreach(tr->object->spec.templates, i, t)
 		if (template && !strcmp(json__text(t, "name", ""), template))
-			task = json_object_get(t, "task");
-	spec = task ? json_copy((json_t *)task) : json_object();
+			return json_object_get(t, "task");
+	return NULL;
+}
+
+/* The pod of step @step, with a deadline of @for_ns. */
+static json_t *build_pod(const struct task_runner *tr, size_t step, int64_t for_ns)
+{
+	const struct experiment_step *s = &tr->object->spec.e->steps[step];
+	_cleanup_free_ char *name = pod_name(tr, step);
+	const json_t *task = task_of(tr, step);
+	json_t *spec = task ? json_copy((json_t *)task) : json_object();
+
 	json_object_del(spec, "container");
 	json_object_set_new(spec, "containers",
 			    json_pack("[O*]", json_object_get(task, "container")));
@@ -239,17 +247,25 @@ static void on_log(struct api_call *c, const struct kube_response *resp)
 static void on_pod(struct api_call *c, const struct kube_response *resp)
 {
 	struct task_runner *tr = c->owner;
-	const json_t *first = json_array_get(kube__status(resp->body, "containerStatuses"), 0);
-	const json_t *code = json_object_get(
-		json_object_get(json_object_get(first, "state"), "terminated"), "exitCode");
+	/* A webhook may have added other containers. A name that has a status is safe in a URL. */
+	const char *name =
+		json__text(json_object_get(task_of(tr, tr->step), "container"), "name", "");
+	const json_t *status, *code = NULL;
+	size_t i;
 
 	if (!run_object__handle_response(tr->object, c, resp))
 		return;
+	json_array_foreach(kube__status(resp->body, "containerStatuses"), i, status)
+		if (!strcmp(json__text(status, "name", ""), name))
+			code = json_object_get(
+				json_object_get(json_object_get(status, "state"), "terminated"),
+				"exitCode");
 	/* Without a container status, the kubelet has terminated the pod, e.g. at its deadline. */
 	tr->exit_code = json_is_integer(code) ? (int)json_integer_value(code) : -1;
-	api_call__send(c, "GET", NULL, on_log,
-		       "/api/v1/namespaces/%s/pods/%s/log?timestamps=true&limitBytes=%d",
-		       tr->object->ns, kube__meta(resp->body, "name"), KUBE_TEXT_MAX);
+	api_call__send(
+		c, "GET", NULL, on_log,
+		"/api/v1/namespaces/%s/pods/%s/log?timestamps=true&limitBytes=%d&container=%s",
+		tr->object->ns, kube__meta(resp->body, "name"), KUBE_TEXT_MAX, code ? name : "");
 }
 
 static void on_created(struct api_call *c, const struct kube_response *resp)

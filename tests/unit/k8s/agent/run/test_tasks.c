@@ -118,9 +118,12 @@ static void finish_task(struct world *w, const char *output)
 	json_decref(pod);
 	settle(w);
 	respond(w, expect(w, "GET", "/api/v1/namespaces/shop/pods/" POD, NULL), 200,
-		json_pack("{s:{s:s},s:{s:[{s:{s:{s:i}}}]}}", "metadata", "name", POD, "status",
-			  "containerStatuses", "state", "terminated", "exitCode", 4));
+		json_pack("{s:{s:s},s:{s:[{s:s,s:{s:{s:i}}},{s:s,s:{s:{s:i}}}]}}", "metadata",
+			  "name", POD, "status", "containerStatuses", "name", "a-sidecar", "state",
+			  "terminated", "exitCode", 0, "name", "c", "state", "terminated",
+			  "exitCode", 4));
 	a = expect(w, "GET", "/api/v1/namespaces/shop/pods/" POD "/log", NULL);
+	assert_non_null(strstr(a->path, "&container=c"));
 	copy = *a;
 	drop(w, (size_t)(a - w->requests));
 	copy.done(copy.arg, &log);
