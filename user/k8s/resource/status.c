@@ -277,10 +277,14 @@ static bool has_record(const json_t *obj)
 	return false;
 }
 
+bool status__awaits_verdict(const json_t *obj)
+{
+	return has_record(obj) && !json_is_string(kube__status(obj, "verdict"));
+}
+
 static bool is_complete(const json_t *obj, const struct object_status_input *f, const char *phase)
 {
-	return f->refused || (status__is_final(phase) &&
-			      (json_is_string(kube__status(obj, "verdict")) || !has_record(obj)));
+	return f->refused || (status__is_final(phase) && !status__awaits_verdict(obj));
 }
 
 /*

@@ -121,6 +121,8 @@ json_t *status__object(const json_t *obj, const struct object_status_input *f);
 /* True for the terminal phases Finished, Failed and Stopped. */
 bool status__is_final(const char *phase);
 bool status__is_over(const json_t *obj);
+/* True if a node has a record, but there is no verdict and no report yet. */
+bool status__awaits_verdict(const json_t *obj);
 /* True for a PodChaos that kills. */
 bool status__is_kill(const json_t *obj);
 

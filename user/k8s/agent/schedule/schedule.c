@@ -206,7 +206,7 @@ struct owned_objects {
 	size_t active, finished;
 	size_t blocking; /* active objects that Forbid waits for */
 	int64_t last_s, oldest_s;
-	json_t *oldest;	       /* the oldest finished object */
+	json_t *oldest;	       /* the oldest finished object that has its report */
 	bool paused;	       /* the schedule is, and so its objects should be */
 	const json_t *differs; /* an active object whose status says otherwise */
 	size_t in_namespace, unfinished_in_namespace; /* whoever owns them */
@@ -265,7 +265,7 @@ static void count_owned(void *arg, const json_t *obj, const json_t *live)
 		return;
 	}
 	m->finished++;
-	if (!m->oldest || at_s < m->oldest_s) {
+	if (!status__awaits_verdict(obj) && (!m->oldest || at_s < m->oldest_s)) {
 		m->oldest_s = at_s;
 		m->oldest = (json_t *)obj;
 	}

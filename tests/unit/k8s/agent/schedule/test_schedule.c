@@ -343,6 +343,25 @@ static void the_oldest_is_pruned_over_the_history_limit(void **state)
 	assert_string_equal(w->requests, expected);
 }
 
+static void a_run_is_pruned_only_after_its_verdict(void **state)
+{
+	struct world *w = *state;
+	json_auto_t *o =
+		json_pack("{s:{s:s,s:s,s:s,s:[{s:s}]},s:{s:s,s:{s:{s:i}}}}", "metadata", "name",
+			  "nightly-1", "namespace", "shop", "uid", "u-1", "ownerReferences", "uid",
+			  "s-1", "status", "phase", "Finished", "nodes", "n1", "segments", 1);
+
+	runs__put(w->runs, RUN_NETWORKCHAOS, o);
+	put_created(w, DAY + 10, "Running");
+	put(w, schedule(""));
+	assert_string_equal(w->requests, "");
+	json_object_set_new(json_object_get(o, "status"), "verdict", json_string("pass"));
+	runs__put(w->runs, RUN_NETWORKCHAOS, o);
+	advance(w, 1);
+	put(w, schedule(""));
+	assert_string_equal(w->requests, "DELETE nightly-1 \n");
+}
+
 static void an_invalid_template_is_reported_at_once(void **state)
 {
 	struct world *w = *state;
@@ -554,6 +573,6 @@ UNIT_TESTS(TEST(a_task_needs_a_policy_that_is_older_than_the_schedule),
 	   TEST(an_adopted_schedule_waits_for_its_next_time),
 	   TEST(a_schedule_that_chaos_mesh_stored_is_ignored),
 	   TEST(the_oldest_is_pruned_over_the_history_limit),
-	   TEST(a_slow_template_is_refused_for_good),
+	   TEST(a_run_is_pruned_only_after_its_verdict), TEST(a_slow_template_is_refused_for_good),
 	   TEST(a_schedule_whose_annotations_were_dropped_is_refused),
 	   TEST(an_invalid_template_is_reported_at_once), TEST(it_owns_the_objects_that_it_creates))
