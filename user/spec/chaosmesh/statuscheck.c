@@ -188,8 +188,8 @@ void chaosmesh_check__emit(struct chaosmesh_output *out, const struct chaosmesh_
 	if (out->r->ctx->scope != EXPERIMENT_LOCAL)
 		json_object_set_new(probe, "endpoints", json_string(CHAOSMESH_CHECK_ENDPOINT));
 	http = json_pack("{s:o,s:s*,s:o*,s:o*,s:s,s:b}", "url", literal(c->url), "method",
-			 c->method, "body", literal(c->body), "headers", headers(c->headers),
-			 "status", c->status, "follow_redirects", true);
+			 c->method ?: "GET", "body", literal(c->body), "headers",
+			 headers(c->headers), "status", c->status, "follow_redirects", true);
 	json_object_set_new(probe, "http", http);
 	json_object_set_new(probe, "every", chaosmesh__duration_json(c->interval_s * NS_PER_S));
 	json_object_set_new(probe, "timeout", chaosmesh__duration_json(c->timeout_s * NS_PER_S));
