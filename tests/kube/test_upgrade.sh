@@ -126,6 +126,8 @@ done
 partition early
 check "a namespace that has not opted in gets no faults" wait_phase networkchaos/early Refused 90
 like "the status names the annotation" netchaos.dev/inject "$(status networkchaos/early .message)"
+like "and so does chaos check" "NetworkChaos $ns/early: does not run" \
+	"$("$cluster" sh "$KUBE_DIR" "$CHAOS" check --kubeconfig "$KUBE_DIR/kubeconfig" --namespace "$ns" 2>&1)"
 k annotate namespace "$ns" chaos-mesh.org/inject=enabled >/dev/null
 partition short "duration: 3s"
 check "after it has, a new object runs to its end" kn wait networkchaos/short --for=condition=Ready --timeout=180s

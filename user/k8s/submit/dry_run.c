@@ -127,6 +127,28 @@ static void find_agents(struct cluster_snapshot *c)
 		 json__text(account, "namespace", "netchaos"));
 }
 
+/* Applies the agents' option --opt-in, which needs the annotations of the namespaces. */
+static void find_opt_in(struct cluster_snapshot *c)
+{
+	_cleanup_free_ char *path =
+		xasprintf("/apis/apps/v1/namespaces/%s/daemonsets/chaos-agent", c->agent_ns);
+	json_auto_t *set = NULL;
+	struct kube_response response;
+	json_t *containers, *arg;
+	size_t i;
+
+	if (kube__call(c->kube, &(struct kube_request){.method = "GET", .path = path}, -1,
+		       &response, &set) &&
+	    response.status == 403)
+		c->warn("the agents' DaemonSet cannot be read: whether namespaces must opt in is not known");
+	if (json_unpack(set, "{s:{s:{s:{s:o}}}}", "spec", "template", "spec", "containers",
+			&containers))
+		return;
+	json_array_foreach(json_object_get(json_array_get(containers, 0), "args"), i, arg)
+		if (!strcmp(json_string_value(arg) ?: "", "--opt-in"))
+			access__require_opt_in(c->grants);
+}
+
 static int list_cluster(struct kube *k, const char *ns, const struct dry_run_options *opts,
 			struct cluster_snapshot *c, struct error *err)
 {
@@ -162,6 +184,8 @@ static int list_cluster(struct kube *k, const char *ns, const struct dry_run_opt
 	c->warn = opts->warn;
 	c->policies_unknown = !list_policies(c);
 	find_agents(c);
+	if (!*namespaces.error)
+		find_opt_in(c);
 	pods__set_grants(c->pods, c->grants);
 	return 0;
 }
