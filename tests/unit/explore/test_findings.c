@@ -161,6 +161,24 @@ static void test_shortcuts_do_not_change_the_result(void **state)
 	}
 }
 
+/* The bug needs an early fault, and one run that passed had to start it later. */
+static void test_finding_keeps_its_warmup(void **state)
+{
+	struct trial_tally before, after;
+
+	(void)state;
+	threshold_ns = 2 * S;
+	search(loses_from_threshold, (struct search_policy){.first_only = true}, 1, 100);
+	before = findings__count(&s, &found.v[0].trial, &found.v[0].violation);
+	entries[before.last_failed].trial.warmup_ns = 4 * S;
+	entries[before.last_failed].result = (struct trial_result){.verdict = RESULT_PASS};
+	findings__reset(&found);
+	findings__derive(&s, &(struct search_policy){.first_only = true}, &found);
+	after = findings__count(&s, &found.v[0].trial, &found.v[0].violation);
+	assert_int_equal(found.v[0].trial.warmup_ns, 0);
+	assert_true(after.failures == before.failures - 1 && after.runs == after.failures);
+}
+
 static void test_two_services(void **state)
 {
 	(void)state;
@@ -532,6 +550,7 @@ int main(void)
 		cmocka_unit_test(test_two_services),
 		cmocka_unit_test(test_sequences_on_two_services),
 		cmocka_unit_test(test_shortcuts_do_not_change_the_result),
+		cmocka_unit_test(test_finding_keeps_its_warmup),
 		cmocka_unit_test(test_shrinking_keeps_the_follower),
 		cmocka_unit_test(test_length_of_the_failure),
 		cmocka_unit_test(test_what_was_not_tried),

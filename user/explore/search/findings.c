@@ -53,7 +53,9 @@ static bool is_hidden_by_shortcuts(const struct strategy *s, const struct violat
 			continue;
 		hash = trial__hash(&x->trial);
 		for (const struct trial_entry *y = s->v; y < s->v + s->n; y++)
-			if (y->origin == ORIGIN_SHRINK && !is_full(y) && !shows(y, v) &&
+			if (y->origin == ORIGIN_SHRINK &&
+			    y->trial.warmup_ns == x->trial.warmup_ns && !is_full(y) &&
+			    !shows(y, v) &&
 			    (y->result.verdict == RESULT_PASS ||
 			     y->result.verdict == RESULT_FAIL) &&
 			    is_run_of(y, &x->trial, hash))
@@ -83,6 +85,10 @@ static struct trial_tally count(const struct strategy *s, const struct trial *tr
 			continue;
 		t.running += r->verdict == RESULT_RUNNING;
 		t.ended += r->verdict != RESULT_RUNNING;
+		/* A run whose faults had to start later is inconclusive, unless it has failed too. */
+		if (s->v[i].trial.warmup_ns != trial->warmup_ns && !shows(&s->v[i], v))
+			continue;
+		t.full_passes += is_full(&s->v[i]) && r->verdict == RESULT_PASS;
 		t.full_runs += is_full(&s->v[i]) &&
 			       (r->verdict == RESULT_PASS || r->verdict == RESULT_FAIL);
 		t.full_failures += is_full(&s->v[i]) && shows(&s->v[i], v);
@@ -211,7 +217,7 @@ static bool shorten(const struct strategy *s, struct search_finding *f, size_t i
 		passes_ns = next;
 		longest = shorter;
 		t = count(s, &shorter, &f->violation, f->needs_full_runs);
-		if (t.passes && t.full_runs)
+		if (t.full_passes)
 			f->passes = shorter;
 	}
 	if (d != UNDECIDED && passes_ns && !verify(s, f, &longest))
@@ -302,6 +308,13 @@ static struct trial_tally count_host_checks(const struct strategy *s, size_t fir
 
 /* ---- all findings ---- */
 
+/* Fresh servers may have needed a longer warm-up than those that showed the violation first. */
+static void take_warmup(const struct strategy *s, struct search_finding *f)
+{
+	f->trial.warmup_ns =
+		s->v[count(s, &f->trial, &f->violation, false).last_failed].trial.warmup_ns;
+}
+
 /*
  * Advance @f through its stages as far as the results allow. Returns false if shrinking has made it
  * a duplicate of one of @all.
@@ -318,6 +331,7 @@ static bool advance(const struct strategy *s, const struct search_findings *all,
 		return true;
 	}
 	f->stage = STAGE_SHRINK;
+	take_warmup(s, f);
 	simplest = is_minimal || simplify(s, f);
 	if (is_known(s, all, &f->trial, findings__last_failure(s, f), &f->violation))
 		return false;
@@ -348,6 +362,7 @@ static void add(const struct strategy *s, const struct trial_tally *host,
 		return;
 	/* The run that showed the violation may have been given more time than it was asked for. */
 	f.trial.tail_ns = s->v[count(s, &f.trial, v, false).last_failed].trial.tail_ns;
+	take_warmup(s, &f);
 	*ARRAY_ADD(all->v, all->n) = f;
 }
 

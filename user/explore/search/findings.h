@@ -23,9 +23,10 @@ enum finding_stage {
 /* The runs of one trial, with respect to one violation. */
 struct trial_tally {
 	size_t running, ended;
-	size_t runs;			 /* the conclusive ones among those that have ended */
-	size_t failures, passes;	 /* any other conclusive run had only other violations */
-	size_t full_failures, full_runs; /* those on fresh servers that did not end early */
+	size_t runs;		 /* the conclusive ones among those that have ended */
+	size_t failures, passes; /* any other conclusive run had only other violations */
+	size_t full_runs, full_failures,
+		full_passes;		 /* those on fresh servers that did not end early */
 	size_t last_failed, last_passed; /* trial ids; SIZE_MAX: none */
 };
 

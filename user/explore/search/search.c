@@ -289,8 +289,8 @@ static void describe_missed(const struct trials *t, json_t *list)
 	int64_t first_ns = INT64_MAX;
 
 	for (const struct trial_entry *x = t->log.v; x < t->log.v + t->log.n; x++)
-		if (x->trial.n && x->warmup_ns + x->trial.v[0].wait_ns < first_ns)
-			first_ns = x->warmup_ns + x->trial.v[0].wait_ns;
+		if (x->trial.n && x->trial.warmup_ns + x->trial.v[0].wait_ns < first_ns)
+			first_ns = x->trial.warmup_ns + x->trial.v[0].wait_ns;
 	if (first_ns == INT64_MAX)
 		return;
 	for (size_t i = 0; i < e->n_workloads; i++) {

@@ -42,7 +42,7 @@ struct trial_entry {
 	enum { SUSPECT_NO, SUSPECT_PENDING, SUSPECT_REPEATED } suspect;
 	bool may_end_early, ended_early; /* because the system was steady again */
 	int64_t duration_ns;		 /* that the last attempt was given */
-	int64_t warmup_ns, min_tail_ns;	 /* see struct trials */
+	int64_t min_tail_ns;		 /* see struct trials */
 	int64_t start_ns;		 /* of the last attempt, in CLOCK_MONOTONIC */
 	int64_t wall_ns; /* how long that took, with the start of the servers; 0: not known */
 };

@@ -469,8 +469,8 @@ json_t *trial__to_json(const struct trial *t)
 				  (json_int_t)f->wait_ns, "for_ns", (json_int_t)f->for_ns, "port",
 				  (int)PORT_NUMBER(f->port), "proto", (int)PORT_PROTO(f->port)));
 	}
-	return json_pack("{s:o,s:I,s:I}", "faults", list, "tail_ns", (json_int_t)t->tail_ns, "seed",
-			 (json_int_t)t->seed);
+	return json_pack("{s:o,s:I,s:I,s:I}", "faults", list, "warmup_ns", (json_int_t)t->warmup_ns,
+			 "tail_ns", (json_int_t)t->tail_ns, "seed", (json_int_t)t->seed);
 }
 
 /*
@@ -492,9 +492,12 @@ int trial__from_json(const json_t *j, struct trial *ret)
 {
 	const json_t *list = json_object_get(j, "faults"), *x;
 	struct trial t = {.n = json_array_size(list),
+			  .warmup_ns = json__integer(j, "warmup_ns", 0),
 			  .tail_ns = json__integer(j, "tail_ns", 0),
 			  .seed = (uint64_t)json__integer(j, "seed", 0)};
-	int r = t.n <= TRIAL_FAULTS && t.tail_ns >= 0 && t.seed <= INT64_MAX ? 0 : -EINVAL;
+	int r = t.n <= TRIAL_FAULTS && t.warmup_ns >= 0 && t.tail_ns >= 0 && t.seed <= INT64_MAX
+			? 0
+			: -EINVAL;
 	size_t i;
 
 	if (r)

@@ -77,6 +77,7 @@ struct trial {
 	size_t n;
 	int64_t tail_ns; /* from the end of the last fault to the end of the run */
 	uint64_t seed;	 /* of its runs, so that they draw the same followers; 0: not chosen yet */
+	int64_t warmup_ns; /* added to the start of its faults; a bug may depend on that too */
 };
 
 /* Trials of different classes tend to expose different bugs. */

@@ -50,7 +50,6 @@ static void read_trial(struct trial_log *r, const json_t *line)
 	t.previous = (size_t)CLAMP(json__integer(line, "previous", 0), 0, (int64_t)id);
 	t.superseded = superseded_from_json(json_object_get(line, "superseded"));
 	t.ended_early = json_is_true(json_object_get(line, "ended_early"));
-	t.warmup_ns = json__integer(line, "warmup_ns", 0);
 	t.min_tail_ns = json__integer(line, "min_tail_ns", 0);
 	t.wall_ns = json__integer(line, "wall_ns", 0);
 	for (enum trial_origin o = 0; o < ARRAY_SIZE(origin_names); o++)
@@ -106,13 +105,13 @@ int trial_log__complete(struct trial_log *r, size_t id, const struct trial_resul
 	struct trial_entry *t = &r->v[id];
 	char dir[TRIAL_PATH_SIZE];
 	json_auto_t *line = json_pack(
-		"{s:I,s:s,s:i,s:s,s:o,s:o,s:s,s:I,s:b,s:I,s:o*,s:b,s:I,s:I}", "id", (json_int_t)id,
+		"{s:I,s:s,s:i,s:s,s:o,s:o,s:s,s:I,s:b,s:I,s:o*,s:b,s:I}", "id", (json_int_t)id,
 		"dir", trial_log__dir(t, id, dir, sizeof(dir)), "attempts", (int)t->attempts,
 		"words", description, "trial", trial__to_json(&t->trial), "seen",
 		trial_result__to_json(result), "origin", origin_names[t->origin], "wall_ns",
 		(json_int_t)t->wall_ns, "reused", t->reused, "previous", (json_int_t)t->previous,
 		"superseded", superseded_to_json(&t->superseded), "ended_early", t->ended_early,
-		"warmup_ns", (json_int_t)t->warmup_ns, "min_tail_ns", (json_int_t)t->min_tail_ns);
+		"min_tail_ns", (json_int_t)t->min_tail_ns);
 
 	t->result = *result;
 	return trials_file__append(r->fd, line);

@@ -95,8 +95,8 @@ int trials__open(struct trials *t, const struct experiment *e, const struct expl
 	if (r)
 		return r;
 	for (size_t i = 0; i < t->log.n; i++) {
-		if (t->log.v[i].warmup_ns > t->warmup_ns)
-			t->warmup_ns = t->log.v[i].warmup_ns;
+		if (t->log.v[i].trial.warmup_ns > t->warmup_ns)
+			t->warmup_ns = t->log.v[i].trial.warmup_ns;
 		if (t->log.v[i].min_tail_ns > t->min_tail_ns)
 			t->min_tail_ns = t->log.v[i].min_tail_ns;
 	}
@@ -161,7 +161,8 @@ struct trial trials__postpone(const struct trials *t, const struct trial *trial)
 {
 	struct trial postponed = *trial;
 
-	postponed.v[0].wait_ns += postponed.n ? t->warmup_ns : 0;
+	postponed.v[0].wait_ns +=
+		postponed.n ? MAX(trial->warmup_ns, last_workload_start(t->e)) : 0;
 	return postponed;
 }
 
@@ -332,7 +333,6 @@ static int run(struct trials *t, size_t id, struct error *err)
 	entry->attempts++;
 	entry->start_ns = clock__now();
 	entry->duration_ns = trials__duration(t, &postponed);
-	entry->warmup_ns = t->warmup_ns;
 	entry->min_tail_ns = t->min_tail_ns;
 	t->pool->until_steady = entry->may_end_early = may_end_early(t, entry);
 	snprintf(dir, sizeof(dir), "%s/%s", t->o->out,
@@ -350,9 +350,10 @@ int trials__start(struct trials *t, const struct trial *trial, enum trial_origin
 
 	t->log.v[id].origin = origin;
 	t->log.v[id].trial.seed = trial->seed ?: (t->seed + id) & EXPERIMENT_SEED_MAX;
-	/*
-	 * A finding keeps the length with which it was found, since its violation may depend on it.
-	 */
+	/* A finding keeps the times with which it was found, since its violation may depend on them. */
+	t->log.v[id].trial.warmup_ns = origin == ORIGIN_SEARCH
+					       ? t->warmup_ns
+					       : MAX(trial->warmup_ns, last_workload_start(t->e));
 	if (trial->n && origin != ORIGIN_FOLLOW_UP && origin != ORIGIN_SHRINK)
 		t->log.v[id].trial.tail_ns = MAX(t->log.v[id].trial.tail_ns, t->min_tail_ns);
 	return run(t, id, err);
@@ -392,6 +393,16 @@ static bool extend_tail(struct trials *t, struct trial_entry *entry)
 	if (!entry->trial.n || entry->trial.tail_ns >= t->min_tail_ns)
 		return false;
 	entry->trial.tail_ns = t->min_tail_ns;
+	return true;
+}
+
+/* Start the faults of @trial and of new trials later. Returns false if they are late enough. */
+static bool extend_warmup(struct trials *t, struct trial *trial)
+{
+	if (trial->warmup_ns >= last_workload_start(t->e) + WARMUP_MAX_NS)
+		return false;
+	trial->warmup_ns += WARMUP_STEP_NS;
+	t->warmup_ns = MAX(t->warmup_ns, trial->warmup_ns);
 	return true;
 }
 
@@ -503,11 +514,8 @@ int trials__wait(struct trials *t, struct error *err)
 		wrong = what_went_wrong(t, res.id, &result, failed);
 		/* No request succeeded before the fault, so the clients need a longer warm-up. */
 		if ((result.verdict != RESULT_FAIL || result.availability_only) &&
-		    result.no_baseline &&
-		    t->warmup_ns < last_workload_start(t->e) + WARMUP_MAX_NS) {
-			t->warmup_ns += WARMUP_STEP_NS;
-			retry = true;
-		}
+		    result.no_baseline && t->log.v[res.id].attempts < ATTEMPTS)
+			retry |= extend_warmup(t, &t->log.v[res.id].trial);
 		if (result.unrecovered && result.verdict == RESULT_FAIL &&
 		    !result.availability_only)
 			postpone_recovery(t, t->log.v[res.id], &result);

@@ -17,7 +17,7 @@ struct trials {
 	struct pool *pool;
 	uint64_t seed;
 	int64_t start_ns;
-	int64_t warmup_ns;   /* added to the start of all faults if clients start late or slowly */
+	int64_t warmup_ns;   /* of new trials; it grows if clients start late or slowly */
 	int64_t min_tail_ns; /* every new trial lasts at least this long after its last fault */
 	bool fresh;	     /* no further trial runs in the lab of an earlier one */
 	unsigned int reuse_failures; /* the latest runs in such a lab, if inconclusive */
@@ -36,7 +36,7 @@ int64_t trials__duration(const struct trials *t, const struct trial *trial);
 
 /* Return a description such as "leader isolated for 10s". The caller frees it. */
 char *trials__describe(const struct trials *t, const struct trial *trial);
-/* Return @trial as it is run: its faults are postponed by warmup_ns. */
+/* Return @trial as it is run: its faults are postponed by its warmup_ns. */
 struct trial trials__postpone(const struct trials *t, const struct trial *trial);
 /* Generate the YAML of @trial. The caller frees @ret. */
 int trials__generate(const struct trials *t, const struct trial *trial, char **ret,
