@@ -625,7 +625,7 @@ static void add_vrrp(const struct history *h, const struct chart_axis *a, json_t
  *     errors [{outcome, error, count}]: most frequent first.
  *   latency {bin_us, p50_us, p99_us, max_us, service_p50_us, service_p99_us, service_max_us}
  *     Nearest-rank percentiles of the response time (from the scheduled start) and the service time
- *     (of the successful attempt) of the operations that succeeded in each bin, or null.
+ *     (from the first attempt) of the operations that succeeded in each bin, or null.
  *     `overall` has the same members for the whole run, each an array of one element.
  *   traffic {bin_us, nodes [{node, packets, dropped, syn, each with a _total}]}
  *     Packets in both directions, and the SYNs that the node sent.

@@ -150,8 +150,8 @@ static void retries_are_stacked(void **state)
 	assert_number(rows, "0.series.1.values.30", 1);
 }
 
-/* As in summary.json, the service time of a retried operation is that of its successful attempt. */
-static void service_time_excludes_retries(void **state)
+/* As in summary.json, the service time of a retried operation begins with its first attempt. */
+static void service_time_includes_retries(void **state)
 {
 	_cleanup_json_ json_t *l = NULL;
 	struct ev_record e;
@@ -163,7 +163,7 @@ static void service_time_excludes_retries(void **state)
 	ev__end(&e, 30000, "complete", 0);
 	l = lanes_with(&e, NULL);
 	assert_true(json_integer_value(at(l, "latency.max_us.30")) > 500000);
-	assert_in_range(json_integer_value(at(l, "latency.service_max_us.30")), 1, 50000);
+	assert_true(json_integer_value(at(l, "latency.service_max_us.30")) > 450000);
 }
 
 static void queue_at(struct ev_record *e, int64_t ms, int queue, int overflows)
@@ -302,7 +302,7 @@ int main(void)
 		cmocka_unit_test(services_add_up),
 		cmocka_unit_test(services_are_bounded),
 		cmocka_unit_test(retries_are_stacked),
-		cmocka_unit_test(service_time_excludes_retries),
+		cmocka_unit_test(service_time_includes_retries),
 		cmocka_unit_test(queues_are_gauges),
 		cmocka_unit_test(drops_by_reason),
 		cmocka_unit_test(arrival_histogram),

@@ -7,7 +7,7 @@
 		'lost write': 'A write that the server acknowledged to the client, but that is on no replica when the system has settled.',
 		'indeterminate': 'There was no response (a timeout, a broken connection), so the operation may or may not have taken effect. It counts as a failed request, but neither as an acknowledged nor as a failed write. Its outcome is "unknown" in summary.json, and :info in Jepsen.',
 		'response time': 'Time from the scheduled start of an operation until its response. A client that waits for a slow server sends its next operation late; this queueing delay is included, which corrects for coordinated omission.',
-		'service time': 'Time from sending a request until its response: the time spent in the server and the network.',
+		'service time': 'Time from sending a request until its response, with any retries: without them, the time spent in the server and the network.',
 		'p50, p99': 'Percentiles: 50 % (p50) or 99 % (p99) of the operations took this time or less. A timeout counts with its duration, which can make a percentile a lower bound.',
 		'\u2265, \u2264': 'Only a lower or an upper bound of the value is known.',
 		'SYN': 'The first packet of a TCP connection: one per connection attempt. If there is no reply, the SYN is retransmitted, which is still the same attempt.',
