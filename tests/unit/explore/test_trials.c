@@ -27,7 +27,7 @@ static struct {
 	unsigned int lab_runs;
 	/*
 	 * Of the next runs: `p`ass, also if `s`low to recover or `c`ut off during its fault; `f`ail,
-	 * `u`nknown, `d`own, or also `l`ost; `r`efused.
+	 * `u`nknown, `d`own, or also `l`ost; `r`efused; `n`o fault has started.
 	 */
 	const char *verdicts;
 	char labs[8]; /* of the runs of a trial: `n`ew or `r`eused */
@@ -73,6 +73,9 @@ static int finish(struct pool *p, int64_t timeout_ns, int wake_fd, struct pool_r
 									     : "fail")};
 	if (verdict == 'r')
 		ret->status = POOL_REFUSED;
+	if (verdict == 'n')
+		json_object_update_new(ret->summary,
+				       json_pack("{s:s,s:[{}]}", "verdict", "unknown", "faults"));
 	if (verdict == 'c')
 		json_object_set_new(ret->summary, "faults",
 				    json_pack("[{s:f,s:f}]", "armed_at_s", 7.0, "cleared_at_s",
@@ -166,14 +169,16 @@ static int tear_down(void **state)
 	return 0;
 }
 
-static void test_only_first_runs_reuse(void **state)
+static void test_confirmations_get_fresh_labs(void **state)
 {
 	(void)state;
 	assert_string_equal(run(TRIAL_PARTITION, 9, ORIGIN_SEARCH, "f"), "r");
 	assert_string_equal(run(TRIAL_PARTITION, 9, ORIGIN_FOLLOW_UP, "f"), "n");
 	assert_string_equal(run(TRIAL_PAUSE, 9, ORIGIN_SEARCH, "p"), "n");
-	/* A smaller variant of the finding, and its repetition, which leaves its lab. */
-	assert_string_equal(run(TRIAL_PARTITION, 1, ORIGIN_FOLLOW_UP, "p"), "r");
+	/* A smaller variant of the finding, and its full run, which leaves its lab. */
+	assert_string_equal(run(TRIAL_PARTITION, 1, ORIGIN_SHRINK, "p"), "r");
+	assert_string_equal(run(TRIAL_PARTITION, 1, ORIGIN_SHRINK, "p"), "r");
+	assert_true(x.trials.log.v[x.id].may_end_early);
 	assert_string_equal(run(TRIAL_PARTITION, 1, ORIGIN_FOLLOW_UP, "p"), "n");
 	assert_string_equal(run(TRIAL_DELAY, 9, ORIGIN_SEARCH, "p"), "r");
 	assert_string_equal(run(0, 0, ORIGIN_FOLLOW_UP, "p"), "n");
@@ -198,6 +203,18 @@ static void test_inconclusive_runs(void **state)
 	/* The second one in a row ends the reuse. */
 	assert_string_equal(run(TRIAL_PAUSE, 4, ORIGIN_SEARCH, "up"), "rn");
 	assert_string_equal(run(TRIAL_PAUSE, 5, ORIGIN_SEARCH, "p"), "n");
+}
+
+static void test_replay_that_had_to_start_later(void **state)
+{
+	(void)state;
+	run(TRIAL_PAUSE, 1, ORIGIN_CORPUS, "np");
+	assert_int_equal(x.trials.log.v[1].result.verdict, RESULT_UNKNOWN);
+	run(TRIAL_PAUSE, 2, ORIGIN_SEARCH, "np");
+	assert_int_equal(x.trials.log.v[2].result.verdict, RESULT_PASS);
+	assert_int_equal(x.trials.log.v[2].trial.warmup_ns, 8 * NS_PER_S);
+	run(TRIAL_PAUSE, 3, ORIGIN_FOLLOW_UP, "p");
+	assert_int_equal(x.trials.log.v[3].trial.warmup_ns, 0);
 }
 
 static void test_refused_sequence(void **state)
@@ -490,10 +507,13 @@ static void test_requests_that_would_repeat(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test_setup_teardown(test_only_first_runs_reuse, set_up, tear_down),
+		cmocka_unit_test_setup_teardown(test_confirmations_get_fresh_labs, set_up,
+						tear_down),
 		cmocka_unit_test_setup_teardown(test_labs_that_are_not_kept, set_up, tear_down),
 		cmocka_unit_test_setup_teardown(test_inconclusive_runs, set_up, tear_down),
 		cmocka_unit_test_setup_teardown(test_refused_sequence, set_up, tear_down),
+		cmocka_unit_test_setup_teardown(test_replay_that_had_to_start_later, set_up,
+						tear_down),
 		cmocka_unit_test_setup_teardown(test_late_effect_of_the_previous_trial, set_up,
 						tear_down),
 		cmocka_unit_test_setup_teardown(test_early_end_needs_the_same_fault, set_up,

@@ -40,6 +40,7 @@ struct trial_entry {
 	struct superseded_run superseded;
 	/* It has passed, but something failed later in its lab. So it runs again, for longer. */
 	enum { SUSPECT_NO, SUSPECT_PENDING, SUSPECT_REPEATED } suspect;
+	bool started_later;		 /* its warm-up had to be extended */
 	bool may_end_early, ended_early; /* because the system was steady again */
 	int64_t duration_ns;		 /* that the last attempt was given */
 	int64_t min_tail_ns;		 /* see struct trials */

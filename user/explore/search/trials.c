@@ -396,12 +396,15 @@ static bool extend_tail(struct trials *t, struct trial_entry *entry)
 	return true;
 }
 
-/* Start the faults of @trial and of new trials later. Returns false if they are late enough. */
-static bool extend_warmup(struct trials *t, struct trial *trial)
+/* Start the faults of @entry and of new trials later. Returns false if they are late enough. */
+static bool extend_warmup(struct trials *t, struct trial_entry *entry)
 {
+	struct trial *trial = &entry->trial;
+
 	if (trial->warmup_ns >= last_workload_start(t->e) + WARMUP_MAX_NS)
 		return false;
 	trial->warmup_ns += WARMUP_STEP_NS;
+	entry->started_later = true;
 	t->warmup_ns = MAX(t->warmup_ns, trial->warmup_ns);
 	return true;
 }
@@ -515,7 +518,7 @@ int trials__wait(struct trials *t, struct error *err)
 		/* No request succeeded before the fault, so the clients need a longer warm-up. */
 		if ((result.verdict != RESULT_FAIL || result.availability_only) &&
 		    result.no_baseline && t->log.v[res.id].attempts < ATTEMPTS)
-			retry |= extend_warmup(t, &t->log.v[res.id].trial);
+			retry |= extend_warmup(t, &t->log.v[res.id]);
 		if (result.unrecovered && result.verdict == RESULT_FAIL &&
 		    !result.availability_only)
 			postpone_recovery(t, t->log.v[res.id], &result);
@@ -528,6 +531,13 @@ int trials__wait(struct trials *t, struct error *err)
 		r = run(t, res.id, err);
 		if (r)
 			return r;
+	}
+	/* The violation that this run was to repeat may need the earlier start. */
+	if (t->log.v[res.id].started_later && t->log.v[res.id].origin != ORIGIN_SEARCH &&
+	    result.verdict == RESULT_PASS) {
+		result.verdict = RESULT_UNKNOWN;
+		snprintf(result.reason, sizeof(result.reason),
+			 "it passed, but only a run with later faults was possible");
 	}
 	t->log.v[res.id].result = result;
 	review_superseded(t, res.id, recovery_s);
