@@ -228,7 +228,7 @@ def begun_after_heal(t, start, margin):
     """Yields the time from the `start` of an overlap to the next fault, if it is after a fault."""
     windows = fault_windows(t)
     for (_, end), (following, _) in zip(windows, windows[1:] + [(FOREVER, 0)]):
-        if end - 2 * margin <= start < following:
+        if end - margin - 0.001 <= start < following:
             yield start + margin, following
 
 
