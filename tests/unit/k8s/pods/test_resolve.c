@@ -415,28 +415,21 @@ static void test_labels_that_move_in_a_workflow(void **state)
 /* Two pods are gone before the step, and only one has a successor. */
 static void test_step_takes_the_pods_that_exist(void **state)
 {
-	static const char *const modes[] = {"{'mode': 'all'}", "{'mode': 'fixed', 'value': '2'}",
-					    NULL};
+	static const char *const modes[] = {"'all'", "'fixed', 'value': '2'", NULL};
 
 	for (size_t i = 0; modes[i]; i++) {
 		json_auto_t *j = json(
 			"{'apiVersion': 'chaos-mesh.org/v1alpha1', 'kind': 'Workflow', 'metadata': {'name': 'x', "
 			"'namespace': 'shop', 'uid': '1'}, 'spec': {'entry': 'e', 'templates': [{'name': 'e', "
 			"'templateType': 'PodChaos', 'deadline': '9s', 'podChaos': {'action': 'pod-failure', "
-			"'selector': {'labelSelectors': {'role': 'primary'}}}}]}}");
-		json_auto_t *mode = json("%s", modes[i]);
+			"'mode': %s, 'selector': {'labelSelectors': {'role': 'primary'}}}}]}}",
+			modes[i]);
 		PODS before = pods__new();
 		PODS p = pods__new();
 		OBJECT o = {0};
 		RESOLUTION r = {0}, later = {0};
 		struct error err = {0};
 
-		json_object_update(
-			json_object_get(json_array_get(json_object_get(json_object_get(j, "spec"),
-								       "templates"),
-						       0),
-					"podChaos"),
-			mode);
 		assert_int_equal(object__load(j, &o, &err), 0);
 		put_created(before, "shop/a", "'role': 'primary'", "11:00");
 		put_created(before, "shop/b", "'role': 'primary'", "11:00");
@@ -460,18 +453,14 @@ static void move_label_to_sender(const char *mode)
 		"'StatusCheck', 'deadline': '9s', 'statusCheck': {'mode': 'Continuous', 'type': 'HTTP', "
 		"'http': {'url': 'http://web', 'criteria': {'statusCode': '200'}}}}, {'name': 'f', "
 		"'templateType': 'PodChaos', 'deadline': '9s', 'podChaos': {'action': 'pod-failure', "
-		"'mode': 'all', 'selector': {'labelSelectors': {'role': 'primary'}}}}]}}");
+		"'mode': '%s', 'selector': {'labelSelectors': {'role': 'primary'}}}}]}}",
+		mode);
 	json_auto_t *expected = json("['shop/a']");
 	PODS p = pods__new();
 	OBJECT o = {0};
 	RESOLUTION r = {0}, leaderless = {0}, moved = {0}, later = {0};
 	struct error err = {0};
 
-	json_object_set_new(
-		json_object_get(
-			json_array_get(json_object_get(json_object_get(j, "spec"), "templates"), 2),
-			"podChaos"),
-		"mode", json_string(mode));
 	assert_int_equal(object__load(j, &o, &err), 0);
 	put_created(p, "shop/a", "'role': 'primary'", "11:00");
 	put_created(p, "shop/b", "'role': 'replica'", "11:00");

@@ -284,6 +284,19 @@ static void test_dollar_in_a_check(void **state)
 	experiment__free(e);
 }
 
+static void test_check_with_a_body_is_a_get(void **state)
+{
+	struct experiment *e = parse(
+		WORKFLOW
+		"  - {name: a, templateType: Serial, children: [b, cut]}\n"
+		"  - {name: b, templateType: StatusCheck, statusCheck: {http: {url: 'http://web/', "
+		"body: x, criteria: {statusCode: '200'}}}}\n" CHAOS("cut", "deadline: 20s, "));
+
+	(void)state;
+	assert_string_equal(e->probes[0].health.exchange.method ?: "", "GET");
+	experiment__free(e);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -292,6 +305,7 @@ int main(void)
 		cmocka_unit_test(test_repeated_check),
 		cmocka_unit_test(test_task),
 		cmocka_unit_test(test_dollar_in_a_check),
+		cmocka_unit_test(test_check_with_a_body_is_a_get),
 		cmocka_unit_test(test_stored_defaults),
 		cmocka_unit_test(test_hostile_workflow),
 		cmocka_unit_test(test_steps_with_many_names),
