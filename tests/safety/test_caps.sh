@@ -61,8 +61,8 @@ sets()
 
 	for task in /proc/"$1"/task/*; do
 		[ $# -lt 2 ] || [ "$(cat "$task/comm")" = "$2" ] || continue
-		awk '/^Cap(Prm|Eff|Inh|Amb)|^NoNewPrivs/ { printf "%s ", $2 }' "$task/status"
-		echo
+		# A thread that enters a namespace is short-lived, and may have exited since the directory was listed.
+		awk '/^Cap(Prm|Eff|Inh|Amb)|^NoNewPrivs/ { line = line $2 " " } END { if (line) print line }' "$task/status"
 	done 2>/dev/null | sort -u
 }
 
