@@ -33,6 +33,7 @@ class Fault:
     windows: list
     hit: bool | None = False
     first_hit: float | None = None
+    hit_in: set = field(default_factory=set)  # the occurrences with a hit; only in virtual time
     hits: Counter | None = field(default_factory=Counter)  # by the names in summary.json
     edges: dict | None = field(default_factory=dict)  # (from, to): the fields of an edge in the event "cleared"
 

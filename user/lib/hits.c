@@ -1,11 +1,23 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "lib/hits.h"
 
+#include <string.h>
+
 const char *const hit_names[HITS] = {
 #define X(field, ...) #field,
 	CHAOS_HITS(X)
 #undef X
 };
+
+enum hit hits__counter(const char *type)
+{
+#define X(NAME, key, side, needs, counter) \
+	if (!strcmp(type, #key))           \
+		return HIT_##counter;
+	CHAOS_FAULTS(X)
+#undef X
+	return HITS;
+}
 
 void hits__of(const struct chaos_edge_counts *c, int64_t ret[HITS])
 {

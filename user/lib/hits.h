@@ -19,6 +19,9 @@ enum hit {
 /* The counters' names in JSON, such as "dropped". */
 extern const char *const hit_names[HITS];
 
+/* Returns the counter of the effect of a fault @type such as "loss", or HITS if it has none. */
+enum hit hits__counter(const char *type);
+
 /* Copies the counters in @c into an array indexed by enum hit. */
 void hits__of(const struct chaos_edge_counts *c, int64_t ret[HITS]);
 

@@ -163,6 +163,16 @@ def _(t):
     return any(f.edges and not any(f.hits.values()) for f in t.faults.values())
 
 
+@finding('fault.partial_effect')
+def _(t):
+    if t.real:
+        return any(len(f.windows) > 1 for f in t.faults.values()) and ANY
+    for name, f in t.faults.items():
+        if f.edges and 0 < (idle := len(f.windows) - len(f.hit_in)) < len(f.windows):
+            return rf'^Fault {name} was armed .* \({idle} of its {len(f.windows)} occurrences\)'
+    return False
+
+
 @metric('seed')
 def _(t):
     return t.s['seed']

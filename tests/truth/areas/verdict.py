@@ -30,6 +30,8 @@ def weakened(rng, s):
     at, how = uniform(rng, 1.5, 2.5), rng.choice(['whole', 'no_hits', 'impaired', 'unaffected'])
     if how == 'unaffected':
         fault = add_fault(s, 'loss', at, 1, source='c1', target='n1', probability=0.001)
+    elif how == 'whole' and not s['real'] and s['seed'] % 2:  # some occurrences drop nothing
+        fault = add_fault(s, 'loss', at, 0.25, every=0.5, times=6, source='c1', target='n1', probability=0.05)
     else:
         fault = add_fault(s, 'partition', at, 1, sides=isolate(s, 'n1'), no_hits=how == 'no_hits')
     if how == 'impaired' and not s['real']:

@@ -77,6 +77,7 @@ class Injector:
                     edges=[{'from': a, 'to': b, **counts} for (a, b), counts in self.truth.edges.items()])
 
     def hit(self):
+        self.truth.hit_in.add(self.occurrence)
         if not self.truth.hit:
             self.truth.hit, self.truth.first_hit = True, self.world.now
             self.record('first_hit')

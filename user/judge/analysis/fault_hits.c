@@ -187,3 +187,30 @@ struct windows fault__skipped(const struct history *h, const struct history_faul
 	all.n = n;
 	return all;
 }
+
+/*
+ * The counters of a short occurrence may be read when the next one has begun, so they cannot tell.
+ * What can is that there was no hit since the previous occurrence.
+ */
+struct windows fault__without_hits(const struct history *h, size_t fault)
+{
+	const struct history_fault *f = &h->faults[fault];
+	struct windows all = {0};
+	size_t at = 0;
+
+	for (size_t i = 0; i < h->n_fault_events && at < f->actual.n; i++) {
+		const struct history_fault_event *e = &h->fault_events[i];
+		bool hit = false;
+
+		if (e->fault != (int)fault || e->event != FAULT_CLEARED ||
+		    e->t_ns != f->actual.v[at].end_ns)
+			continue;
+		for (size_t k = 0; k < e->n_edges; k++)
+			hit |= e->edges[k].last_hit_ns != HISTORY_NONE &&
+			       (!at || e->edges[k].last_hit_ns >= f->certain.v[at - 1].end_ns);
+		if (!hit)
+			*ARRAY_ADD(all.v, all.n) = f->actual.v[at];
+		at++;
+	}
+	return all;
+}

@@ -20,6 +20,11 @@ char *fault__likely_reason(const struct history *h, const struct history_fault *
  * those of all faults that were written as one with @f. The caller frees .v.
  */
 struct windows fault__skipped(const struct history *h, const struct history_fault *f);
+/*
+ * Returns the occurrences, in order, in which the fault @fault on packets has certainly hit none.
+ * The caller frees .v.
+ */
+struct windows fault__without_hits(const struct history *h, size_t fault);
 bool fault__is_sibling(const struct history_fault *a, const struct history_fault *b);
 
 #endif

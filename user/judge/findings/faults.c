@@ -79,6 +79,16 @@ static void actions(struct finding *f)
 			     as_count((int64_t)x->n_actions).v);
 }
 
+/* Adds " at +1.0 s and +3.0 s", or " 5 times from +1.0 s to +9.0 s". */
+static void add_occurrences(struct finding *f, const struct windows *w)
+{
+	if (w->n > OCCURRENCES_MAX)
+		finding__add(f, " %s times from %s to %s", as_count((int64_t)w->n).v,
+			     as_time(w->v[0].start_ns).v, as_time(w->v[w->n - 1].start_ns).v);
+	for (size_t i = 0; i < w->n && w->n <= OCCURRENCES_MAX; i++)
+		finding__add(f, " %s %s", i ? "and" : "at", as_time(w->v[i].start_ns).v);
+}
+
 /* The first of the faults that were written as one speaks for all. */
 static void skipped(struct finding *f)
 {
@@ -91,11 +101,7 @@ static void skipped(struct finding *f)
 	w = fault__skipped(f->h, x);
 	if (w.n)
 		finding__add(f, "Fault %s was skipped", x->written_as ?: x->name);
-	if (w.n > OCCURRENCES_MAX)
-		finding__add(f, " %s times from %s to %s", as_count((int64_t)w.n).v,
-			     as_time(w.v[0].start_ns).v, as_time(w.v[w.n - 1].start_ns).v);
-	for (size_t i = 0; i < w.n && w.n <= OCCURRENCES_MAX; i++)
-		finding__add(f, " %s %s", i ? "and" : "at", as_time(w.v[i].start_ns).v);
+	add_occurrences(f, &w);
 	if (w.n)
 		finding__add(f, ", because none of its endpoints had the role");
 	free(w.v);
@@ -198,9 +204,43 @@ static void no_effect(struct finding *f)
 			as_plural(matched, "packet", "packets").v);
 }
 
+/* The hits of one type or one occurrence of a fault say nothing about its others. */
+static void partial_effect(struct finding *f)
+{
+	const struct history_fault *x = &f->h->faults[f->index];
+	const struct history_fault_event *totals = history__totals(f->h, f->index);
+	struct windows w;
+
+	if (!totals || !totals->n_edges || history__is_incomplete(f->h) ||
+	    fault__hit_nothing(f->h, f->index))
+		return;
+	for (size_t i = 0; i < x->types.n && x->types.n > 1; i++) {
+		const enum hit counter = hits__counter(x->types.v[i]);
+
+		if (counter != HITS && !totals->hits[counter])
+			finding__add(
+				f,
+				"The `%s` of fault %s affected no packet, so this run does not show its effect",
+				x->types.v[i], x->name);
+		finding__end(f);
+	}
+	w = fault__without_hits(f->h, f->index);
+	/* With two leaders, the fault on one may already have isolated the other. */
+	if (w.n && w.n < x->actual.n && !x->written_as) {
+		finding__add(f, "Fault %s was armed", x->name);
+		add_occurrences(f, &w);
+		finding__add(f, " without affecting a packet (%zu of its %zu occurrences)", w.n,
+			     x->actual.n);
+	}
+	free(w.v);
+}
+
 const struct finding_type faults_findings[] = {
 	{"fault.no_effect", SEVERITY_WARNING, "A fault matched packets, but affected none.",
 	 no_effect, .each = "faults"},
+	{"fault.partial_effect", SEVERITY_WARNING,
+	 "A fault affected packets, but one of its types or occurrences affected none.",
+	 partial_effect, .each = "faults"},
 	{"fault.skipped", SEVERITY_WARNING,
 	 "An occurrence of a fault on a role was skipped, because none of its endpoints had the role.",
 	 skipped, .each = "faults"},

@@ -87,7 +87,7 @@ static const struct {
 	/* test: vacuous_passes_are_unknown */
 	{.rule = "The run did not complete, or events were lost."},
 	/* test: why_a_fault_hit_nothing */
-	{.rule = "A fault was never armed, or affected no packet, which can happen with a low loss rate. The likely reason is reported. A rate that the traffic did not exceed only gets a warning."},
+	{.rule = "A fault was never armed, or affected no packet, which can happen with a low loss rate. The likely reason is reported. A rate whose `burst` covered all traffic only gets a warning, and so does a fault of which only one type or some occurrences affected no packet."},
 	/* test: an_impaired_fault_never_passes */
 	{.rule = "A fault was not in effect for all of its window, or missed packets."},
 	/* test: a_weak_fault_explains_missing_damage */

@@ -331,6 +331,33 @@ static void a_fault_that_affected_no_packet(void **state)
 	}
 }
 
+static void one_type_of_a_fault_affects_no_packet(void **state)
+{
+	(void)state;
+	for (int dropped = 0; dropped < 2; dropped++) {
+		_cleanup_json_ json_t *s = NULL;
+		struct ev_record e;
+
+		ev__run(&e,
+			(struct ev_run){.faults = "{\"name\":\"f\",\"parts\":[\"loss\",\"delay\"],"
+						  "\"windows\":[],\"edges\":[],\"sides\":[]}",
+					.resources = "",
+					.workloads = ""});
+		ev__armed(&e, "f", 10000);
+		ev__line(
+			&e,
+			"{\"t_ns\":20000000000,\"type\":\"fault\",\"fault\":\"f\",\"occurrence\":0,"
+			"\"event\":\"cleared\",\"hits\":{\"dropped\":%d,\"delayed\":9},\"edges\":[{"
+			"\"from\":\"n1\",\"to\":\"n2\",\"matched\":12,\"matched_bytes\":900,\"dropped\":%d}]}",
+			dropped, dropped);
+		s = ev__complete(&e, 31000);
+		assert_string_at(s, "verdict", "pass");
+		assert_int_equal(ev__has_finding(s, "The `loss` of fault f affected no packet"),
+				 !dropped);
+		assert_false(ev__has_finding(s, "The `delay` of"));
+	}
+}
+
 /* n1 and n2 are cut off from each other; n3 reaches both. */
 static void a_partial_cut_has_no_minority(void **state)
 {
@@ -547,6 +574,7 @@ int main(void)
 		cmocka_unit_test(a_fault_without_pods_has_not_taken_place),
 		cmocka_unit_test(a_fault_whose_match_or_server_is_the_reason),
 		cmocka_unit_test(a_fault_that_affected_no_packet),
+		cmocka_unit_test(one_type_of_a_fault_affects_no_packet),
 		cmocka_unit_test(a_partial_cut_has_no_minority),
 		cmocka_unit_test(nodes_without_clients_may_be_servers),
 		cmocka_unit_test(a_cut_port_may_leave_the_quorum),
