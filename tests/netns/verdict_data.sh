@@ -62,6 +62,9 @@ duration=9s store refills set \
 store trickles set \
 	'until [ -s in ]; do sleep 0.1; done; n=0; while sleep 0.7; do n=$((n + 1)); head -n -1 in | head -$n > next; mv next out; done' \
 	"$add, $list" 'settle: 3s'
+store late set \
+	'ln -f in out; until [ -s in ]; do sleep 0.1; done; sleep 14; tail -n +3 in > next; mv next out; sleep 1000' \
+	"$add, $list" 'settle: 20s'
 start replica <<'END'
   duration: 12s
   allow: [availability]
@@ -86,6 +89,7 @@ check "lost: and gives up after 3 s" jq -se 'map(select(.type == "final") | .t_n
 holds batches "a store that showed its writes 7 s late gets that long again" '.writes.acked > 0 and .writes.lost == 0'
 holds refills "old writes that are missing for 4 s are stale" '.reads.max_staleness_s > 4'
 holds slow "settle waits longer" '.verdict == "pass" and .writes.lost == 0'
+holds late "a loss late in the settle time is no pause between batches" '.verdict == "fail" and .writes.lost == 2'
 holds trickles "while writes still arrive, a loss is not proved" '.verdict == "unknown" and .bounds["writes.lost"] == "at most"'
 holds replica "it converges after TCP's next retransmission" '.availability.replicas_equal_s | . >= 0 and . < 12'
 # A stall of the host can move either end by two seconds. tests/truth checks the accuracy.
