@@ -42,8 +42,15 @@ ip netns exec "chp1-$$" python3 -m http.server -b 127.0.0.1 -d "$tmp" 8080 >/dev
 bg+=($!)
 disown
 wait_until 60 eval 'in_pod 1 ss -ltn | grep -q :8080'
+experiment status 300s '{at: 200s, from: web, to: db, loss: 1%}'
+echo '  observe: {probes: [{name: big, endpoints: [web], timeout: 30s, http: "http://127.0.0.1:8080/page"}]}' >>"$tmp/status.yaml"
+start_node_run n1 status "$(now_ns)"
+check "a probe of the status does not keep the body" wait_until 30 grep -q '"status":200' "$tmp/status-n1/events.jsonl"
+kill -TERM "$child_n1"
+wait "$child_n1"
+
 experiment probe 300s '{at: 200s, from: web, to: db, loss: 1%}'
-echo '  observe: {probes: [{name: big, endpoints: [web], timeout: 30s, http: "http://127.0.0.1:8080/page"}]}' >>"$tmp/probe.yaml"
+echo '  observe: {probes: [{name: big, endpoints: [web], timeout: 30s, http: "http://127.0.0.1:8080/page", ok: x}]}' >>"$tmp/probe.yaml"
 start_node_run n1 probe "$(now_ns)"
 check "a probe cannot exceed its heap" wait_until 30 grep -q 'out of memory' -r "$tmp/probe-n1.log" "$tmp/probe-n1"
 check "the run fails" wait_until 30 eval '[ "$(live n1 .status)" = failed ]'

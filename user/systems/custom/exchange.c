@@ -24,6 +24,8 @@
 
 /* Limit on the output of a command or the response of a server, for one operation. */
 #define RESPONSE_MAX (4U << 20)
+/* Of a body that is not judged, this much is kept for messages. In a cluster, memory is limited. */
+#define EXCERPT_MAX (64U << 10)
 
 /* --- templates -------------------------------------------------------------------------------- */
 
@@ -498,8 +500,10 @@ static void exchange_http(struct custom_store *s, const struct custom_exchange *
 			http__init(h, RESPONSE_MAX);
 		s->has_http = true;
 		h->no_resend = true; /* resending the request could apply it twice */
+		h->drains = !x->comparison && !reads_output(matcher);
+		h->max = h->drains ? EXCERPT_MAX : RESPONSE_MAX;
 		r = http__send(h, &rq, s->store.deadline_ns);
-		if (!r && h->truncated && (x->comparison || reads_output(matcher)))
+		if (!r && h->truncated && !h->drains)
 			r = -EMSGSIZE;
 		if (r && *h->unresolved)
 			fail_unresolved(h->unresolved, resp);

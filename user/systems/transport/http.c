@@ -28,7 +28,7 @@ static size_t on_body(const char *data, size_t item_size, size_t n, void *arg)
 	if (want == n)
 		return n * item_size;
 	h->truncated = true;
-	return 0; /* This aborts the transfer. */
+	return h->drains ? n * item_size : 0; /* 0 aborts the transfer. */
 }
 
 /*

@@ -32,6 +32,7 @@ struct http {
 	 * request fails with -ECONNRESET.
 	 */
 	bool no_resend;
+	bool drains; /* set by the caller: discard what exceeds the limit, instead of aborting */
 	bool any_certificate; /* set by the caller: skip TLS verification */
 
 	/* These are set by http__authorize() and http__set_token(). */
