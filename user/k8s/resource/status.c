@@ -505,6 +505,27 @@ static json_t *own_part(const json_t *status)
 	return o;
 }
 
+/*
+ * Scripts for Chaos Mesh wait for the endTime of a Workflow and then read its result. So that is when
+ * the condition Complete became true, which waits for the verdict. Both times are written once.
+ */
+static void add_workflow_times(json_t *want, const json_t *obj, const struct object_status_input *f)
+{
+	const json_t *c;
+	char at[40];
+	size_t i;
+
+	if (!kube__status(obj, "startTime") && f->start_at_ns && f->now_ns >= f->start_at_ns)
+		json_object_set_new(
+			want, "startTime",
+			json_string(timestamp__format_seconds(f->start_at_ns, at, sizeof(at))));
+	json_array_foreach(json_object_get(want, "conditions"), i, c)
+		if (!kube__status(obj, "endTime") &&
+		    !strcmp(json__text(c, "type", ""), "Complete") &&
+		    !strcmp(json__text(c, "status", ""), "True"))
+			json_object_set(want, "endTime", json_object_get(c, "lastTransitionTime"));
+}
+
 static json_t *object_patch(const json_t *obj, const struct object_status_input *f)
 {
 	const json_t *status = json_object_get(obj, "status");
@@ -524,6 +545,8 @@ static json_t *object_patch(const json_t *obj, const struct object_status_input 
 		json_object_set_new(want, "stopRequest", json_string(stop_request(obj, f)));
 	if (f->step && !strcmp(phase, "Running"))
 		json_object_set_new(want, "step", json_string(f->step));
+	if (!strcmp(json__text(obj, "kind", ""), "Workflow") && !f->refused)
+		add_workflow_times(want, obj, f);
 	/* Once its pods are selected, a run keeps the generation whose spec it uses. */
 	observed = f->selected ? json_object_get(status, "observedGeneration")
 			       : json_object_get(json_object_get(obj, "metadata"), "generation");

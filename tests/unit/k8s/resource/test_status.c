@@ -489,6 +489,25 @@ static void accomplished_waits_for_the_verdict(void **state)
 	}
 }
 
+static void a_workflow_has_the_times_of_chaos_mesh(void **state)
+{
+	struct object_status_input f = {.chaosmesh = true, .start_at_ns = T0, .now_ns = T0 - 1};
+	json_auto_t *obj = json("{'kind':'Workflow','status':{}}");
+	char at[40];
+
+	assert_null(json_object_get(update(obj, &f), "startTime"));
+	f.now_ns = T0 + 5 * NS_PER_S;
+	assert_string_equal(json_string_value(json_object_get(update(obj, &f), "startTime")),
+			    timestamp__format_seconds(T0, at, sizeof(at)));
+	assert_null(kube__status(obj, "endTime"));
+	json_object_update_new(json_object_get(obj, "status"),
+			       json("{'phase':'Finished','verdict':'pass'}"));
+	timestamp__format_seconds(f.now_ns, at, sizeof(at));
+	for (int i = 0; i < 2; i++, f.now_ns += NS_PER_S)
+		assert_string_equal(json_string_value(json_object_get(update(obj, &f), "endTime")),
+				    at);
+}
+
 static void a_run_that_no_node_has_started_is_stalled(void **state)
 {
 	static const char *const nodes[] = {"",
@@ -586,5 +605,6 @@ UNIT_TESTS(cmocka_unit_test(timestamps_round_trip),
 	   cmocka_unit_test(a_run_that_no_node_has_started_is_stalled),
 	   cmocka_unit_test(a_pod_that_awaits_its_deletion_is_not_missing),
 	   cmocka_unit_test(accomplished_waits_for_the_verdict),
+	   cmocka_unit_test(a_workflow_has_the_times_of_chaos_mesh),
 	   cmocka_unit_test(only_the_first_agent_writes_the_start),
 	   cmocka_unit_test(nodes_are_staggered), cmocka_unit_test(versions_do_not_go_back))
