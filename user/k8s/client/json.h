@@ -6,6 +6,7 @@
 #include <jansson.h>
 #include <stdbool.h>
 #include <stddef.h>
+#include <string.h>
 
 #define KUBE_TRUNCATED "netchaos.dev/truncated"
 enum { KUBE_SPEC_VALUES_MAX = 16384 };
@@ -24,6 +25,17 @@ json_t *kube_json__load(const char *text, size_t len);
 static inline const char *kube__meta(const json_t *obj, const char *key)
 {
 	return json_string_value(json_object_get(json_object_get(obj, "metadata"), key));
+}
+
+/*
+ * Returns how many bytes of @name, at most @max, may be followed by "-SUFFIX" in the name of another
+ * object. No part of a name may begin with a hyphen, so a final dot is left out.
+ */
+static inline int kube__name_prefix(const char *name, size_t max)
+{
+	const size_t n = strnlen(name, max);
+
+	return (int)n - (n && name[n - 1] == '.');
 }
 
 /* An annotation of an object, or NULL. */

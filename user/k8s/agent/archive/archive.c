@@ -43,10 +43,7 @@ static const struct {
 	{"summary.json", "application/json", "summary.json"},
 };
 
-/*
- * --- the directories, NAMESPACE_RESULT_RUN
- * --------------------------------------------------------
- */
+/* --- the directories, NAMESPACE_RESULT_RUN ---------------------------------------------------- */
 
 /* The name of an incomplete directory starts with a dot. */
 static bool is_report_name(const char *s, size_t n)
@@ -216,7 +213,8 @@ static void save(struct archive *a, const json_t *result)
 	char name[NAME_MAX + 1];
 	int r;
 
-	snprintf(name, sizeof(name), "%s_%s_%s", kube__meta(result, "namespace") ?: "",
+	/* The namespace and the run have up to 63 characters each, and must not be cut off. */
+	snprintf(name, sizeof(name), "%s_%.126s_%s", kube__meta(result, "namespace") ?: "",
 		 kube__meta(result, "name"), run);
 	if (!is_report_name(name, strlen(name)))
 		return;

@@ -61,7 +61,10 @@ void task_runner__free(struct task_runner *tr)
 
 static char *pod_name(const struct task_runner *tr, size_t step)
 {
-	return xasprintf("%.200s-%.8s-%zu", tr->object->name, tr->object->uid, step);
+	const char *name = tr->object->name;
+
+	return xasprintf("%.*s-%.8s-%zu", kube__name_prefix(name, 200), name, tr->object->uid,
+			 step);
 }
 
 /* Returns the `task` of the template of step @step, or NULL. */

@@ -25,6 +25,8 @@
 #include <inttypes.h>
 #include <string.h>
 
+/* The name of an object is at most this much of the name of its schedule, and a time. */
+enum { OBJECT_PREFIX_MAX = 240 };
 /* With this many unfinished objects in a namespace, its schedules no longer overlap themselves. */
 enum { UNFINISHED_MAX = 32 };
 /*
@@ -144,9 +146,8 @@ json_t *schedule__object(const json_t *schedule, int64_t at_s, struct error *err
 		err__set(err, -EINVAL, "spec.%s: missing; type is %s", k->template, type);
 		return NULL;
 	}
-	/* No part of a name may begin with a hyphen. */
 	snprintf(object_name, sizeof(object_name), "%.*s-%" PRId64,
-		 strlen(name) > 240 && name[239] == '.' ? 239 : 240, name, at_s);
+		 kube__name_prefix(name, OBJECT_PREFIX_MAX), name, at_s);
 	return json_pack("{s:s,s:s,s:{s:s,s:s,s:o,s:{s:s},s:[{s:s,s:s,s:s,s:s,s:b}]},s:O}",
 			 "apiVersion", k->group_version, "kind", k->kind, "metadata", "name",
 			 object_name, "namespace", ns, "annotations",
@@ -348,7 +349,8 @@ static void on_created(struct api_call *call, const struct kube_response *resp)
 				x, x->missed_s,
 				"only the latest time is run if several were due, as when the previous object is still active; with concurrencyPolicy Forbid, even a kill takes 3 to 4 s");
 		patch_status(x, json_pack("{s:s,s:o*}", "time", at, "missedTime", missed));
-		snprintf(message, sizeof(message), "%.200s-%" PRId64, x->name, x->creating_s);
+		snprintf(message, sizeof(message), "%.*s-%" PRId64,
+			 kube__name_prefix(x->name, OBJECT_PREFIX_MAX), x->name, x->creating_s);
 		event(x, false, "Created", message);
 		return;
 	}

@@ -75,4 +75,7 @@ check "the same ones are kept after a restart" wait_until 30 eval '[ "$(listed)"
 report=$page/shop_x_r/report.html
 is "a report is served" '<html><script>1</script>x' "$(curl -s --compressed "$report")"
 like "its scripts cannot read other pages" 'Content-Security-Policy: sandbox allow-scripts;' "$(curl -s -D - -o /dev/null "$report")"
+long=$(printf 'y%.0s' {1..253})
+result long "$long" 31
+check "a Result with the longest name is kept too" wait_until 30 curl -sf -o /dev/null "$page/long_${long:0:126}_r/report.html"
 finish
