@@ -456,8 +456,8 @@ static json_t *fault_json(const struct injector *inj, const struct fault_state *
 						  : json_integer((json_int_t)fs->total.matched),
 			 "dropped", (json_int_t)fs->total.dropped, "effects", effects, "hits",
 			 timeline__effects(&fs->total), "mechanism", mechanism, "first_hit_at_s",
-			 run_seconds(inj, fs->total.first_hit_ns), "cleared_at_s",
-			 seconds_or_null(fs->cleared_ns), "edges",
+			 run_seconds(inj, fs->total.first_hit_ns ?: fs->first_hit_ns),
+			 "cleared_at_s", seconds_or_null(fs->cleared_ns), "edges",
 			 with_edges ? edges_json(inj, fs->i) : NULL, "endpoints",
 			 with_edges ? endpoints_json(inj, fs) : NULL);
 }

@@ -9,10 +9,10 @@ spec:
     - name: chaos
       rules:
         - alert: ChaosFaultWithoutEffect
-          expr: max by (kind, namespace, run, fault) (chaos_fault_active) == 1 unless sum by (kind, namespace, run, fault) (chaos_fault_hits_total) > 0
+          expr: max by (kind, namespace, run, fault) (chaos_fault_active) == 1 unless count by (kind, namespace, run, fault) (chaos_fault_first_hit_seconds)
           for: 2m
           labels: {severity: info}
-          annotations: {summary: "{{ $labels.kind }} {{ $labels.namespace }}/{{ $labels.run }}: fault {{ $labels.fault }} is active but has not hit any packet"}
+          annotations: {summary: "{{ $labels.kind }} {{ $labels.namespace }}/{{ $labels.run }}: fault {{ $labels.fault }} is active but has not hit any packet or process"}
         - alert: ChaosAgentWithoutContact
           expr: chaos_api_last_contact_seconds > 60
           for: 1m

@@ -895,6 +895,8 @@ static void record_fault(struct timeline *tl, const struct fault_state *fs, cons
 static void record_hit(struct timeline *tl, struct fault_state *fs, int64_t t_ns)
 {
 	fs->hit = true;
+	if (fault__is_process(fs->f) && !fs->first_hit_ns)
+		fs->first_hit_ns = (uint64_t)(journal__t0(tl->ctx->journal) + t_ns);
 	record_fault(tl, fs, "first_hit", t_ns);
 }
 

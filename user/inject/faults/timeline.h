@@ -37,8 +37,9 @@ struct fault_state {
 	int64_t started_ns, cleared_ns; /* when it last started and ended, or -1 */
 	size_t last_cleared;		/* the window of @cleared_ns */
 	struct chaos_edge_counts total;
-	uint64_t processes; /* the total number that a process fault has affected */
-	bool failed;	    /* see process_faults__has_failed() */
+	uint64_t processes;    /* the total number that a process fault has affected */
+	uint64_t first_hit_ns; /* of a process fault, in CLOCK_MONOTONIC; 0: none yet */
+	bool failed;	       /* see process_faults__has_failed() */
 	bool had_pods; /* in a cluster: at both ends of an edge, at some time while it was active */
 
 	struct chaos_edge_counts before; /* @total at the start of this occurrence */

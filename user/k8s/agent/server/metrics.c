@@ -33,7 +33,7 @@ static const struct metric_family {
 	 "Packets that a fault has hit, by instance (label `place`) on this node."},
 	{"chaos_fault_first_hit_seconds",
 	 {"kind", "namespace", "run", "fault"},
-	 "Time from the start of the run to the first packet hit on this node."},
+	 "Time from the start of the run to the first packet or process hit on this node."},
 	{"chaos_api_requests_total",
 	 {"code"},
 	 "Requests to the API server by HTTP status; 0 if there was no response."},
