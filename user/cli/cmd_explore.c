@@ -2,6 +2,7 @@
 #include "cli/cli.h"
 #include "cli/explore/cmd_explore.h"
 #include "cli/listen/listen.h"
+#include "explore/runner/capacity.h"
 #include "explore/runner/pod.h"
 
 #include "explore/search/trial.h"
@@ -11,7 +12,6 @@
 
 #include <string.h>
 #include <sys/stat.h>
-#include <sys/sysinfo.h>
 
 enum {
 	KEY_FOR = 0x1000, /* options without a short form */
@@ -23,9 +23,6 @@ enum {
 	KEY_VARY,
 };
 
-/* A trial may need half a CPU while its servers start, and this much memory. */
-#define JOBS_PER_CPU 2
-#define MEMORY_PER_JOB (1ull << 30)
 #define JOBS_IN_CLUSTER 10
 #define CHAOS_IMAGE "chaos:" CHAOS_VERSION
 
@@ -54,7 +51,7 @@ static const struct argp_option options[] = {
 	{"fresh", CLI_INTO(struct explore_args, opts.fresh), NULL, 0,
 	 "start new servers for each trial, and run it to its end"},
 	{"jobs", KEY_JOBS, "N", 0,
-	 "parallel trials (default: as CPUs and memory allow; 10 in a cluster)"},
+	 "parallel trials (default: 2 per CPU as memory allows, in a search up to twice that while CPUs are idle; 10 in a cluster)"},
 	{"seed", CLI_INTO(struct explore_args, opts.seed), "N", 0, "random seed of the search"},
 	{"out", 'o', "DIR", 0,
 	 "result directory (default: chaos-runs/explore-NAME); an interrupted search resumes there"},
@@ -255,18 +252,6 @@ static error_t parse(int key, char *arg, struct argp_state *state)
 	}
 }
 
-static size_t default_jobs(void)
-{
-	struct sysinfo info = {0};
-	long cpus = sysconf(_SC_NPROCESSORS_ONLN);
-	size_t jobs = cpus > 0 ? (size_t)cpus * JOBS_PER_CPU : 1, fit;
-
-	if (sysinfo(&info) < 0)
-		return 1;
-	fit = (size_t)(((uint64_t)info.freeram + info.bufferram) * info.mem_unit / MEMORY_PER_JOB);
-	return fit < 1 ? 1 : fit < jobs ? fit : jobs;
-}
-
 static int run_in_pod(const char *file, const struct explore_options *o)
 {
 	json_auto_t *archive = NULL;
@@ -373,8 +358,6 @@ static int command(int argc, char **argv)
 	a.opts.fault_ns = a.opts.fault_ns ?: 3 * NS_PER_S;
 	if (!a.opts.actions)
 		a.opts.actions = (1u << TRIAL_ACTIONS) - 1;
-	if (!a.opts.jobs)
-		a.opts.jobs = a.opts.cluster.image ? JOBS_IN_CLUSTER : default_jobs();
 	mode.gets_faults = !a.vary.n_axes;
 	if ((a.file ? cli__load(a.file, a.example, a.opts.seed, &mode, &e, &err)
 		    : explore_services__experiment(&a.running, a.opts.seed, &e, &err)) < 0)
@@ -388,6 +371,12 @@ static int command(int argc, char **argv)
 	/* All trials use the same servers outside of a lab. */
 	if (!experiment__is_self_contained(e) && !a.opts.cluster.image)
 		a.opts.jobs = 1;
+	if (!a.opts.jobs && a.opts.cluster.image)
+		a.opts.jobs = JOBS_IN_CLUSTER;
+	if (!a.opts.jobs) {
+		a.opts.jobs = capacity__default_jobs();
+		a.opts.extra_jobs = a.opts.jobs;
+	}
 	a.source = e->source;
 	a.vary.load = load_varied;
 	a.vary.arg = &a;

@@ -43,10 +43,11 @@ struct search_ui {
 };
 
 struct explore_options {
-	const char *out; /* result directory, created if necessary */
-	int64_t for_ns;	 /* time budget: after it, trials start only to confirm a violation */
-	size_t trials;	 /* maximum number of trials; 0: no limit */
-	size_t jobs;	 /* concurrent runs */
+	const char *out;   /* result directory, created if necessary */
+	int64_t for_ns;	   /* time budget: after it, trials start only to confirm a violation */
+	size_t trials;	   /* maximum number of trials; 0: no limit */
+	size_t jobs;	   /* concurrent runs */
+	size_t extra_jobs; /* a search adds up to this many while the host has the capacity */
 	uint64_t seed;
 	unsigned int actions; /* allowed fault types: bit mask of enum trial_action */
 	int64_t fault_ns;     /* links: duration of each fault */

@@ -45,6 +45,7 @@ struct pool_watch {
 
 struct pool {
 	size_t jobs, running;
+	size_t withheld; /* this many of the jobs may have an idle lab, but no further run */
 	struct pool_watch watch;
 	bool until_steady; /* for the local runs that start from now on, as in struct run_options */
 	/* The implementation, called by the functions below. */
@@ -79,7 +80,7 @@ static inline size_t pool__running(const struct pool *p)
 
 static inline bool pool__has_slot(const struct pool *p)
 {
-	return p->running < p->jobs;
+	return p->running + p->withheld < p->jobs;
 }
 
 /*

@@ -430,7 +430,7 @@ static int write_result(const struct trials *t, const struct search_findings *fo
 			json_t **ret, struct error *err)
 {
 	const struct strategy s = trials__strategy(t);
-	json_auto_t *report = coverage__build(t->e->name, &s, t->o->jobs, found->overloaded);
+	json_auto_t *report = coverage__build(t->e->name, &s, t->capacity.jobs, found->overloaded);
 	size_t n;
 	int r;
 
@@ -483,6 +483,19 @@ static void fail_control(const struct trials *t, size_t id, struct search_result
 		 trial_log__dir(&t->log.v[id], id, dir, sizeof(dir)));
 }
 
+/* Make up to @n runs without faults, as many as fit at once, and wait for them. */
+static int run_controls(struct trials *t, int64_t duration_ns, size_t n, struct error *err)
+{
+	int r = 0;
+
+	for (size_t i = 0; !r && i < n && pool__has_slot(t->pool); i++)
+		r = trials__start(t, &(struct trial){.tail_ns = duration_ns}, ORIGIN_FOLLOW_UP,
+				  err);
+	while (!r && pool__running(t->pool))
+		r = trials__wait(t, err);
+	return r;
+}
+
 /*
  * Set @ret_id to a run without faults of @duration_ns that violates @expr, or to 0 if CONTROL_RUNS of
  * them do not. The runs that are missing are made, and as many again in place of inconclusive ones.
@@ -498,11 +511,7 @@ static int find_failed_control(struct trials *t, int64_t duration_ns, const char
 		if (id == t->log.n) {
 			if (n >= CONTROL_RUNS || n + inconclusive >= 2 * CONTROL_RUNS)
 				return 0;
-			r = trials__start(t, &(struct trial){.tail_ns = duration_ns},
-					  ORIGIN_FOLLOW_UP, err);
-			if (r)
-				return r;
-			r = trials__wait(t, err);
+			r = run_controls(t, duration_ns, CONTROL_RUNS - n, err);
 			if (r)
 				return r;
 		}

@@ -70,6 +70,7 @@ int trials__open(struct trials *t, const struct experiment *e, const struct expl
 	 * seed, so equal files give equal YAML.
 	 */
 	const struct variant plain = {.faults = "[]", .duration_ns = e->duration_ns};
+	const struct host_usage usage = host_usage__read();
 	_cleanup_free_ char *yaml = NULL;
 	int r;
 
@@ -85,9 +86,11 @@ int trials__open(struct trials *t, const struct experiment *e, const struct expl
 	r = explore__create_directories(o->out, err);
 	if (r)
 		return r;
-	r = explore__pool(o, o->jobs, &t->pool, err);
+	r = explore__pool(o, o->jobs + o->extra_jobs, &t->pool, err);
 	if (r)
 		return r;
+	capacity__init(&t->capacity, o->jobs, t->pool->jobs, &usage);
+	t->pool->withheld = o->extra_jobs;
 	r = variant__generate(e->resolved, &plain, &yaml, err);
 	if (r)
 		return r;
@@ -465,6 +468,15 @@ static void review_superseded(struct trials *t, size_t id, double recovery_s)
 		trials__suspect_previous(t, id);
 }
 
+/* A trial has just ended. */
+static void adjust_jobs(struct trials *t)
+{
+	const struct host_usage usage = host_usage__read();
+
+	capacity__update(&t->capacity, &usage, pool__running(t->pool) + 1 >= t->capacity.jobs);
+	t->pool->withheld = t->capacity.max - t->capacity.jobs;
+}
+
 int trials__wait(struct trials *t, struct error *err)
 {
 	_cleanup_free_ char *description = NULL;
@@ -539,6 +551,7 @@ int trials__wait(struct trials *t, struct error *err)
 		snprintf(result.reason, sizeof(result.reason),
 			 "it passed, but only a run with later faults was possible");
 	}
+	adjust_jobs(t);
 	t->log.v[res.id].result = result;
 	review_superseded(t, res.id, recovery_s);
 	t->log.v[res.id].wall_ns = clock__now() - t->log.v[res.id].start_ns;

@@ -4,6 +4,7 @@
 #define CHAOS_EXPLORE_TRIALS_H
 
 #include "explore/explore.h"
+#include "explore/runner/capacity.h"
 #include "explore/runner/pool.h"
 #include "explore/search/trial_log.h"
 
@@ -15,6 +16,7 @@ struct trials {
 	struct trial_servers servers;
 	struct trial_log log; /* trial 0 is the control run, without faults */
 	struct pool *pool;
+	struct capacity capacity;
 	uint64_t seed;
 	int64_t start_ns;
 	int64_t warmup_ns;   /* of new trials; it grows if clients start late or slowly */
