@@ -39,6 +39,8 @@ check "the delay comes first" wait_until 30 slow a b 200
 check "then the partition" wait_until 30 path_is_blocked a b
 check "then it heals" wait_until 30 path_is_open a b
 check "the Workflow finishes" wait_phase workflow/flow Finished
+check "a script can wait for its endTime" kn wait workflow/flow --for=jsonpath='{.status.endTime}' --timeout=120s
+is "which follows its startTime" true "$(status workflow/flow '.startTime != null and .startTime < .endTime')"
 
 # The first step deletes the only pod that the second could pick at the start.
 pod old n1 app=victim | kn apply -f - >/dev/null
