@@ -45,6 +45,7 @@ spec:
       - {name: zero, promql: {url: "http://${mon.ip}:9090/", query: "(vector(3) < bool 2) == 0"}, endpoints: web, timeout: 30s}
       - {name: absent, http: "http://nosuch.shop.svc/", endpoints: web, timeout: 30s}
       - {name: here, command: "test ${ip} = 127.0.0.1", timeout: 30s}
+      - {name: large, command: "echo healthy; head -c 6000000 /dev/zero", sh: true, ok: healthy, timeout: 30s}
       - {name: later, command: "false", sh: true, at: 6s, for: 2s}
       - {name: hangs, command: sleep 70, timeout: 70s}
       - {name: stops, command: "mkdir ${dir}/once || sleep 70", sh: true, endpoints: app, timeout: 70s}
@@ -64,6 +65,7 @@ spec:
     - probes[zero].verdict == pass
     - probes[absent].verdict == fail
     - probes[here].verdict == pass
+    - probes[large].verdict == pass
     - probes[later].answers <= 2
     - probes[hangs].answers == 0
 END2

@@ -212,7 +212,9 @@ static void evaluate_exchange(struct health_probe *probe, struct sample *s)
 	const struct probe_config *c = probe->role.config;
 	struct custom_store *custom = (struct custom_store *)probe->store;
 	_cleanup_(cleanup_text) struct text response = {0};
-	struct match_result match = {.response = &response};
+	struct match_result match = {.response = &response,
+				     .start_suffices = c->purpose == PURPOSE_HEALTH &&
+						       !c->exchange->comparison};
 	struct response resp = {0};
 
 	custom->variables.value = (int64_t)++custom->variables.operation;

@@ -426,7 +426,8 @@ static void exchange_command(struct custom_store *s, const struct custom_exchang
 	r = program__collect(&p, s->store.deadline_ns, text, RESPONSE_MAX, &len);
 	status = program__kill(&p);
 	/* The output has been cut off, so it cannot be judged. The exit status alone still can. */
-	if (!r && len == RESPONSE_MAX - 1 && (x->comparison || reads_output(matcher)))
+	if (!r && len == RESPONSE_MAX - 1 && !match->start_suffices &&
+	    (x->comparison || reads_output(matcher)))
 		r = -EMSGSIZE;
 	if (r)
 		return response__errno(resp, r, true);
@@ -503,7 +504,7 @@ static void exchange_http(struct custom_store *s, const struct custom_exchange *
 		h->drains = !x->comparison && !reads_output(matcher);
 		h->max = h->drains ? EXCERPT_MAX : RESPONSE_MAX;
 		r = http__send(h, &rq, s->store.deadline_ns);
-		if (!r && h->truncated && !h->drains)
+		if (!r && h->truncated && !h->drains && !match->start_suffices)
 			r = -EMSGSIZE;
 		if (r && *h->unresolved)
 			fail_unresolved(h->unresolved, resp);

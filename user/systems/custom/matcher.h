@@ -29,9 +29,10 @@ struct match_result {
 	int error;	    /* -EMSGSIZE from adding to @all, or -ETIME from a pattern */
 	/* If set, the whole output of a command, or the body of an HTTP response, is added to it. */
 	struct text *response;
-	bool complete;	/* the command has exited by itself, or the response has arrived */
-	int status;	/* then: the exit status, or the HTTP status */
-	char line[128]; /* the line that decided, or the last one that is not empty */
+	bool start_suffices; /* set by the caller: a response above the limit is judged by its start */
+	bool complete;	     /* the command has exited by itself, or the response has arrived */
+	int status;	     /* then: the exit status, or the HTTP status */
+	char line[128];	     /* the line that decided, or the last one that is not empty */
 };
 
 /* Compile @patterns, skipping those that are NULL. Returns 0, or -EINVAL with a message. */
