@@ -90,6 +90,7 @@ static const struct field_spec probe_plan[] = {
 	{"successes", COUNT, REQUIRED,
 	 .help = "It passes after this many consecutive successes; with 0, unless it has failed."},
 	{"until_ns", TIME, REQUIRED, .help = "When it stops."},
+	{"every_ns", DURATION, SINCE(2), .help = "The interval between its requests."},
 	{"purpose", ENUM(purpose_names), SINCE(2),
 	 .help = "Any but `health` makes it an invariant, which only the cause `wrong_response` violates. Invariants are listed last."},
 	{"within_ns", DURATION, SINCE(2), .help = "How long after a heal an invariant may be false."},

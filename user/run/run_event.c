@@ -164,10 +164,10 @@ static json_t *probes_json(const struct experiment *e)
 
 		json_array_append_new(
 			a,
-			json_pack("{s:s,s:o,s:i,s:i,s:I}", "name", w->resource, "nodes",
+			json_pack("{s:s,s:o,s:i,s:i,s:I,s:I}", "name", w->resource, "nodes",
 				  names_json(w->endpoints, w->n_endpoints), "failures",
 				  (int)w->config.failures, "successes", (int)w->config.successes,
-				  "until_ns",
+				  "every_ns", (json_int_t)w->config.every_ns, "until_ns",
 				  (json_int_t)(q->for_ns ? q->at_ns + q->for_ns : e->duration_ns)));
 		if (w->config.purpose != PURPOSE_HEALTH)
 			json_object_update_new(json_array_get(a, i),

@@ -13,7 +13,7 @@ def health(rng, s):
     """A probed server that fails, hangs or responds wrongly for a while."""
     add_nodes(s, 1, 1)
     s['duration'] = 5 if s['real'] else rng.randint(5, 15)
-    add_probe(s, 'c1', 'n1', failures=rng.choice([1, 3]))
+    add_probe(s, 'c1', 'n1', failures=rng.choice([1, 3]), timeout=1.7 if not s['real'] and s['seed'] % 2 else 0.4)
     if rng.random() < 0.7:
         start = uniform(rng, 0, 3)
         add_episode(s, rng.choice(['errors', 'hang', 'wrong']), ['n1'], start, round(start + uniform(rng, 0.2, 4), 3))
@@ -45,9 +45,15 @@ def has_failed(t, p):
     return 'x' * p['failures'] in outcomes_of(t, p)
 
 
+def has_passed(t, p):
+    """It has not if a server that fails at once would have reached the threshold in the time of its failures."""
+    slots = ''.join('x' * max(1, int((ended - sent) / p['every'])) if cause else '+' for sent, ended, cause in t.probes[p['name']])
+    return slots.endswith('+') and 'x' * p['failures'] not in slots
+
+
 @metric('probes[name].verdict')
 def _(t):
-    return {p['name']: 'fail' if has_failed(t, p) else 'pass' if outcomes_of(t, p).endswith('+') else UNKNOWN for p in t.s['probes']}
+    return {p['name']: 'fail' if has_failed(t, p) else 'pass' if has_passed(t, p) else UNKNOWN for p in t.s['probes']}
 
 
 @finding('probe.failed')
@@ -96,6 +102,8 @@ def failing_fast_is_no_worse_than_hanging(t, run):
 
 defect('probes: 503 during a fault is a violation', 'user/judge/analysis/probes.c', 'a->status / 100 == 5', 'a->status == 500',
        family='health', caught_by='failing_fast_is_no_worse_than_hanging')
+defect('probes: a hang hides the requests that were due', 'user/judge/analysis/probes.c', 'due + due_during(p, a)',
+       'due + !!due_during(p, a)', family='health', caught_by='probes[name].verdict')
 defect('probes: a failed probe does not fail the run', 'user/judge/verdict/metrics.c',
        '.by_default = "== pass",\n\t .default_needs = {&need_probe_start,', '.default_needs = {&need_probe_start,',
        family='health', caught_by='only_a_response_proves_a_violation')

@@ -103,6 +103,6 @@ def start(world):
         for node in s['servers']:
             RoleProbe(world, node)
     world.header['probes'] = [{'name': p['name'], 'nodes': [p['node']], 'failures': p['failures'], 'successes': 0,
-                               'until_ns': ns(s['duration'])} for p in s['probes']]
+                               'every_ns': ns(p['every']), 'until_ns': ns(s['duration'])} for p in s['probes']]
     for spec in s['probes']:
         HealthProbe(world, spec)

@@ -2,7 +2,9 @@
 /*
  * probes.c: a probe fails when it reaches its threshold of consecutive failures at one node. A
  * probe with `successes` also fails if it does not get that many in time, and cannot fail once it
- * has. Any other probe passes only if its last result is a success.
+ * has. Any other probe passes only if its last result is a success. A request that hangs delays the
+ * next ones, so a probe does not pass either if the requests that were due meanwhile would have
+ * reached the threshold.
  *
  * A wrong response shows that the probed condition is false. A missing response shows that only if
  * the probe got a response earlier and no fault explains it, which makes it an outage. A failure is
@@ -17,6 +19,7 @@
 
 #include <stdio.h>
 #include <string.h>
+#include <sys/param.h>
 
 /* A probe that was sent during a fault ends after it, and TCP may still be backing off. */
 #define AFTER_FAULT_NS (5 * NS_PER_S)
@@ -45,12 +48,18 @@ static bool is_response(const struct history *h, const struct history_probe_resu
 	       a->cause != CAUSE_NOT_SENT && !is_unavailable(h, a);
 }
 
+/* Returns how many requests were due while @a was in flight, including itself. */
+static int64_t due_during(const struct history_probe *p, const struct history_probe_result *a)
+{
+	return p->every_ns > 0 ? MAX((a->t_ns - a->send_ns) / p->every_ns, 1) : 1;
+}
+
 /* Counts the results of one node, starting at index @i. Returns the index after them. */
 static size_t count_node(const struct history *h, const struct history_probe *p, size_t i,
 			 bool ended, struct probe_totals *t)
 {
 	const struct history_probe_result *first = &h->probe_results[i];
-	int64_t successes = 0, failures = 0, conclusive = 0;
+	int64_t successes = 0, failures = 0, conclusive = 0, due = 0;
 	/* A probe needs at least one success to pass. */
 	const int64_t needed = p->successes ?: 1;
 	bool passed = false, failed = false, responded = false;
@@ -73,6 +82,9 @@ static size_t count_node(const struct history *h, const struct history_probe *p,
 		t->error_node = a->error ? a->node : t->error_node;
 		successes = a->error ? 0 : successes + 1;
 		failures = a->error ? failures + 1 : 0;
+		due = a->error ? due + due_during(p, a) : 0;
+		if (!p->successes && due >= p->failures)
+			t->due = MAX(t->due, due);
 		t->consecutive = failures > t->consecutive ? failures : t->consecutive;
 		passed |= successes >= needed;
 		failed |= !(p->successes && passed) && failures >= p->failures;
@@ -90,7 +102,7 @@ static size_t count_node(const struct history *h, const struct history_probe *p,
 		failed = t->conclusive = true;
 	t->failed |= failed;
 	t->ends_failing |= failures && !p->successes;
-	t->pending |= (!passed && !failed) || t->ends_failing;
+	t->pending |= (!passed && !failed) || t->ends_failing || t->due;
 	return i;
 }
 

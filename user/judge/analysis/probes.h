@@ -13,6 +13,7 @@
 struct probe_totals {
 	int64_t samples, failures;
 	int64_t consecutive; /* the most consecutive failures at one node */
+	int64_t due; /* the most requests that were due during such failures, if at least `failures` */
 	bool failed;
 	bool conclusive;	 /* it has failed, and not merely for lack of a response */
 	bool pending;		 /* some node has neither passed nor failed */

@@ -538,8 +538,15 @@ static bool has_probe_verdict(const struct metric_at *at)
 
 static void describe_pending_probe(const struct metric_at *at, struct text *t)
 {
+	const struct probe_totals totals = probes__totals(at->a->h, at->i);
+
 	text__add(t, "probe `%s` has neither passed nor failed", json__text(at->json, "name", ""));
-	if (probes__totals(at->a->h, at->i).ends_failing)
+	if (totals.due)
+		text__add(
+			t,
+			": it failed for the time of %lld requests, but could not send enough of them to reach `failures`; use a `timeout` no longer than `every`",
+			(long long)totals.due);
+	else if (totals.ends_failing)
 		text__add(
 			t,
 			": it was failing or hanging when it stopped, but had not reached `failures`");

@@ -58,7 +58,7 @@ static const struct {
 	/* test: a_failed_probe_fails_the_run */
 	{.rule = "Every probe passes."},
 	/* test: no_response_proves_no_violation */
-	{.rule = "A probe that fails for lack of a response, during a fault or from the start, makes the run unknown instead."},
+	{.rule = "A probe that fails for lack of a response, during a fault or from the start, makes the run unknown instead. So does one that stays below `failures` only because a request that hung delayed the next ones."},
 	/* test: no_response_proves_no_violation */
 	{.rule = "During a fault, a status 5xx counts as no response. So does a command that exits with a status above 1, as curl does, or with any but 0 if it has `ok` or `expect`."},
 	/* test: an_outage_without_a_fault */

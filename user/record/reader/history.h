@@ -210,6 +210,7 @@ struct history_probe {
 	int64_t failures;	    /* failure threshold: consecutive failures */
 	int64_t successes;	    /* success threshold; 0: it passes unless it has failed */
 	int64_t until_ns;	    /* when it stops */
+	int64_t every_ns;	    /* 0: not recorded */
 	enum probe_purpose purpose;
 	int64_t within_ns; /* of PURPOSE_WITHIN */
 };

@@ -367,6 +367,7 @@ static void parse_probe(struct event_parser *ep, struct history *h, const json_t
 	x->failures = event__int(ep, o, "failures");
 	x->successes = event__int(ep, o, "successes");
 	x->until_ns = event__int(ep, o, "until_ns");
+	x->every_ns = event__has(ep, o, "every_ns") ? event__int(ep, o, "every_ns") : 0;
 	x->within_ns = event__has(ep, o, "within_ns") ? event__int(ep, o, "within_ns") : 0;
 	for (enum probe_purpose p = 0; p < PURPOSE_COUNT && purpose; p++)
 		x->purpose = strcmp(purpose, purpose_names[p]) ? x->purpose : p;
