@@ -49,10 +49,10 @@ static void test_resume(void **state)
 	r = open_as(7, 2, 2, 0);
 	assert_int_equal(trial_log__open(dir, 7, &seed, &other, NULL), -EBUSY);
 	assert_int_equal(trial_log__add(&r, &none), 0);
-	assert_int_equal(trial_log__complete(&r, 0, &success, "without faults"), 0);
+	assert_int_equal(trial_log__write(&r, 0, &success, "without faults"), 0);
 	assert_int_equal(trial_log__add(&r, &cut), 1);
 	assert_int_equal(trial_log__add(&r, &cut), 2);
-	assert_int_equal(trial_log__complete(&r, 2, &failure, "cut"), 0);
+	assert_int_equal(trial_log__write(&r, 2, &failure, "cut"), 0);
 	trial_log__close(&r);
 	r = open_as(7, 3, 2, 3);
 	assert_int_equal(r.v[0].result.verdict, RESULT_PASS);
@@ -63,7 +63,7 @@ static void test_resume(void **state)
 	trial_log__close(&r);
 	r = open_as(7, 4, 4, 0);
 	assert_int_equal(trial_log__add(&r, &none), 0);
-	assert_int_equal(trial_log__complete(&r, 0, &success, ""), 0);
+	assert_int_equal(trial_log__write(&r, 0, &success, ""), 0);
 	trial_log__close(&r);
 	r = open_as(8, 5, 5, 0);
 	trial_log__close(&r);

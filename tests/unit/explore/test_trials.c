@@ -255,6 +255,41 @@ static void test_late_effect_of_the_previous_trial(void **state)
 	assert_int_equal(trials__next_suspect(&x.trials), 0);
 }
 
+static void test_suspicion_survives_an_interruption(void **state)
+{
+	const struct search_ui *ui = x.trials.ui;
+	struct error err = {0};
+
+	(void)state;
+	run(TRIAL_PAUSE, 9, ORIGIN_SEARCH, "p");
+	run(TRIAL_DELAY, 4, ORIGIN_SEARCH, "f");
+	trials__suspect_previous(&x.trials, 2);
+	trials__close(&x.trials);
+	assert_int_equal(trials__open(&x.trials, x.e, &x.options, ui, &err), 0);
+	assert_int_equal(trials__next_suspect(&x.trials), 1);
+	assert_int_equal(x.trials.log.v[1].trial.tail_ns, 4 * NS_PER_S);
+}
+
+static void test_violation_survives_an_interruption(void **state)
+{
+	_cleanup_free_ char *cut = xasprintf("sed -i '$d' %s/trials.jsonl", x.dir);
+	const struct search_ui *ui = x.trials.ui;
+	struct error err = {0};
+
+	(void)state;
+	x.e->duration_ns = 60 * NS_PER_S;
+	run(TRIAL_PAUSE, 1, ORIGIN_SEARCH, "p");
+	run(TRIAL_PARTITION, 9, ORIGIN_SEARCH, "dp");
+	x.e->duration_ns = 5 * NS_PER_S; /* It identifies the search. */
+	trials__close(&x.trials);
+	/* Remove what was written after the second run of trial 2: its result, and a suspicion. */
+	assert_int_equal(system(cut) | system(cut), 0);
+	assert_int_equal(trials__open(&x.trials, x.e, &x.options, ui, &err), 0);
+	assert_int_equal(trials__next_suspect(&x.trials), 2);
+	assert_true(*x.trials.log.v[2].superseded.violation);
+	assert_int_equal(x.trials.log.v[2].previous, 1);
+}
+
 static void test_early_end_needs_the_same_fault(void **state)
 {
 	(void)state;
@@ -515,6 +550,10 @@ int main(void)
 		cmocka_unit_test_setup_teardown(test_replay_that_had_to_start_later, set_up,
 						tear_down),
 		cmocka_unit_test_setup_teardown(test_late_effect_of_the_previous_trial, set_up,
+						tear_down),
+		cmocka_unit_test_setup_teardown(test_suspicion_survives_an_interruption, set_up,
+						tear_down),
+		cmocka_unit_test_setup_teardown(test_violation_survives_an_interruption, set_up,
 						tear_down),
 		cmocka_unit_test_setup_teardown(test_early_end_needs_the_same_fault, set_up,
 						tear_down),

@@ -85,6 +85,7 @@ static void print_suspect(size_t id)
 	clear_status();
 	printf("      Trial %zu is repeated with more time, because the next one on its servers went wrong.\n",
 	       id);
+	fflush(stdout);
 }
 
 static void print_overloaded(void)

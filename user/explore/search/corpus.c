@@ -67,6 +67,7 @@ int corpus__add(const struct trials *t, const struct trial *trial, bool is_minim
 				   class_names(&t->servers), "duration_ns",
 				   (json_int_t)trials__duration(t, &postponed));
 	json_auto_t *old = NULL;
+	struct trial first;
 	char path[4096];
 
 	snprintf(path, sizeof(path), "%s/corpus", t->o->out);
@@ -82,6 +83,9 @@ int corpus__add(const struct trials *t, const struct trial *trial, bool is_minim
 	/* Each replay would otherwise add its own margins to the duration. */
 	if (json_object_get(old, "duration_ns"))
 		json_object_set(j, "duration_ns", json_object_get(old, "duration_ns"));
+	if (!trial__from_json(json_object_get(old, "trial"), &first))
+		json_object_set_new(json_object_get(j, "trial"), "tail_ns",
+				    json_integer(first.tail_ns));
 	return file__replace_json(AT_FDCWD, path, 0666, j);
 }
 

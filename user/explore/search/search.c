@@ -516,7 +516,8 @@ static int find_failed_control(struct trials *t, int64_t duration_ns, const char
 				return r;
 		}
 		x = &t->log.v[id];
-		if (x->trial.n || trials__duration(t, &x->trial) != duration_ns)
+		/* A trial that was interrupted has left an empty entry. */
+		if (x->trial.n || !x->attempts || trials__duration(t, &x->trial) != duration_ns)
 			continue;
 		*ret_id = id;
 		if (trial_result__violation(&x->result, expr))

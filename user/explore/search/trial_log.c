@@ -20,14 +20,15 @@ static json_t *superseded_to_json(const struct superseded_run *x)
 {
 	if (!*x->violation)
 		return NULL;
-	return json_pack("{s:o,s:i,s:b,s:b}", "violation", json_utf8(x->violation), "attempt",
+	return json_pack("{s:o,s:i,s:b,s:b,s:I}", "violation", json_utf8(x->violation), "attempt",
 			 (int)x->attempt, "reused", x->reused, "availability_only",
-			 x->availability_only);
+			 x->availability_only, "unrecovered_ns", (json_int_t)x->unrecovered_ns);
 }
 
 static struct superseded_run superseded_from_json(const json_t *j)
 {
 	struct superseded_run x = {.attempt = (unsigned int)json__integer(j, "attempt", 1),
+				   .unrecovered_ns = json__integer(j, "unrecovered_ns", 0),
 				   .reused = json_is_true(json_object_get(j, "reused")),
 				   .availability_only =
 					   json_is_true(json_object_get(j, "availability_only"))};
@@ -36,7 +37,10 @@ static struct superseded_run superseded_from_json(const json_t *j)
 	return x;
 }
 
-/* Parse one line of an earlier search. An unfinished trial has no line, and is repeated. */
+/*
+ * Parse one line of an earlier search. An unfinished trial has no line, and is repeated.
+ * A later line of a trial replaces the earlier one.
+ */
 static void read_trial(struct trial_log *r, const json_t *line)
 {
 	const size_t id = (size_t)json__integer(line, "id", 0);
@@ -52,6 +56,8 @@ static void read_trial(struct trial_log *r, const json_t *line)
 	t.ended_early = json_is_true(json_object_get(line, "ended_early"));
 	t.min_tail_ns = json__integer(line, "min_tail_ns", 0);
 	t.wall_ns = json__integer(line, "wall_ns", 0);
+	t.duration_ns = json__integer(line, "duration_ns", 0);
+	t.suspect = CLAMP(json__integer(line, "suspect", 0), SUSPECT_NO, SUSPECT_REPEATED);
 	for (enum trial_origin o = 0; o < ARRAY_SIZE(origin_names); o++)
 		if (!strcmp(json__text(line, "origin", ""), origin_names[o]))
 			t.origin = o;
@@ -99,21 +105,21 @@ const char *trial_log__dir(const struct trial_entry *t, size_t id, char *buf, si
 	return buf;
 }
 
-int trial_log__complete(struct trial_log *r, size_t id, const struct trial_result *result,
-			const char *description)
+int trial_log__write(const struct trial_log *r, size_t id, const struct trial_result *result,
+		     const char *description)
 {
-	struct trial_entry *t = &r->v[id];
+	const struct trial_entry *t = &r->v[id];
 	char dir[TRIAL_PATH_SIZE];
 	json_auto_t *line = json_pack(
-		"{s:I,s:s,s:i,s:s,s:o,s:o,s:s,s:I,s:b,s:I,s:o*,s:b,s:I}", "id", (json_int_t)id,
-		"dir", trial_log__dir(t, id, dir, sizeof(dir)), "attempts", (int)t->attempts,
-		"words", description, "trial", trial__to_json(&t->trial), "seen",
+		"{s:I,s:s,s:i,s:s,s:o,s:o,s:s,s:I,s:b,s:I,s:o*,s:b,s:I,s:I,s:i}", "id",
+		(json_int_t)id, "dir", trial_log__dir(t, id, dir, sizeof(dir)), "attempts",
+		(int)t->attempts, "words", description, "trial", trial__to_json(&t->trial), "seen",
 		trial_result__to_json(result), "origin", origin_names[t->origin], "wall_ns",
 		(json_int_t)t->wall_ns, "reused", t->reused, "previous", (json_int_t)t->previous,
 		"superseded", superseded_to_json(&t->superseded), "ended_early", t->ended_early,
-		"min_tail_ns", (json_int_t)t->min_tail_ns);
+		"min_tail_ns", (json_int_t)t->min_tail_ns, "duration_ns",
+		(json_int_t)t->duration_ns, "suspect", (int)t->suspect);
 
-	t->result = *result;
 	return trials_file__append(r->fd, line);
 }
 

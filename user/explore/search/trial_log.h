@@ -28,9 +28,9 @@ void trial_log__close(struct trial_log *r);
 
 /* Add a new trial, which starts now. Returns its id. */
 size_t trial_log__add(struct trial_log *r, const struct trial *t);
-/* Write the result of trial @id, with the @description of its faults. */
-int trial_log__complete(struct trial_log *r, size_t id, const struct trial_result *result,
-			const char *description);
+/* Write trial @id with @result and the @description of its faults. */
+int trial_log__write(const struct trial_log *r, size_t id, const struct trial_result *result,
+		     const char *description);
 /* Format the run directory of this attempt at trial @id, relative to the result directory. */
 const char *trial_log__dir(const struct trial_entry *t, size_t id, char *buf, size_t size);
 enum { TRIAL_PATH_SIZE = 48 };

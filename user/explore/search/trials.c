@@ -262,15 +262,28 @@ static const char *damage_to_old_values(const struct trials *t, size_t id)
 	return NULL;
 }
 
+/*
+ * Log trial @id with @result, which is what a search that resumes will know of it. If that fails, so
+ * does the next trial that ends.
+ */
+static void checkpoint(const struct trials *t, size_t id, const struct trial_result *result)
+{
+	_cleanup_free_ char *description = trials__describe(t, &t->log.v[id].trial);
+
+	trial_log__write(&t->log, id, result, description);
+}
+
 void trials__suspect_previous(struct trials *t, size_t id)
 {
-	struct trial_entry *x = &t->log.v[t->log.v[id].previous];
+	const size_t previous = t->log.v[id].previous;
+	struct trial_entry *x = &t->log.v[previous];
 
 	if (!x->trial.n || x->origin != ORIGIN_SEARCH || x->result.verdict != RESULT_PASS ||
 	    x->suspect)
 		return;
 	x->suspect = SUSPECT_PENDING;
 	x->trial.tail_ns += t->log.v[id].duration_ns;
+	checkpoint(t, previous, &x->result);
 }
 
 /* Reuse or destroy the lab of a run that has ended. Returns true if the trial needs a fresh one. */
@@ -362,18 +375,27 @@ int trials__start(struct trials *t, const struct trial *trial, enum trial_origin
 	return run(t, id, err);
 }
 
+/* A trial that has used all its attempts is invalid for good. */
+static bool awaits_retry(const struct trial_entry *x)
+{
+	return x->result.verdict == RESULT_INVALID && *x->superseded.violation &&
+	       x->attempts < ATTEMPTS;
+}
+
 size_t trials__next_suspect(const struct trials *t)
 {
 	for (size_t id = 0; id < t->log.n; id++)
-		if (t->log.v[id].suspect == SUSPECT_PENDING)
+		if (t->log.v[id].suspect == SUSPECT_PENDING || awaits_retry(&t->log.v[id]))
 			return id;
 	return 0;
 }
 
 int trials__repeat_suspect(struct trials *t, size_t id, struct error *err)
 {
-	t->ui->suspect(id);
-	t->log.v[id].suspect = SUSPECT_REPEATED;
+	if (t->log.v[id].suspect == SUSPECT_PENDING) {
+		t->ui->suspect(id);
+		t->log.v[id].suspect = SUSPECT_REPEATED;
+	}
 	t->log.v[id].result = (struct trial_result){.verdict = RESULT_RUNNING};
 	return run(t, id, err);
 }
@@ -540,6 +562,9 @@ int trials__wait(struct trials *t, struct error *err)
 			break;
 		if (!*t->log.v[res.id].superseded.violation)
 			t->log.v[res.id].superseded = wrong;
+		/* The repetition may be interrupted, and the violation must not be forgotten then. */
+		if (*t->log.v[res.id].superseded.violation)
+			checkpoint(t, res.id, &(struct trial_result){.verdict = RESULT_INVALID});
 		r = run(t, res.id, err);
 		if (r)
 			return r;
@@ -556,7 +581,7 @@ int trials__wait(struct trials *t, struct error *err)
 	review_superseded(t, res.id, recovery_s);
 	t->log.v[res.id].wall_ns = clock__now() - t->log.v[res.id].start_ns;
 	description = trials__describe(t, &t->log.v[res.id].trial);
-	r = trial_log__complete(&t->log, res.id, &result, description);
+	r = trial_log__write(&t->log, res.id, &result, description);
 	t->ui->trial_done(res.id, &result, description);
 	return r < 0 ? err__set(err, r, "cannot write %s/trials.jsonl: %s", t->o->out, strerror(-r))
 		     : 0;

@@ -60,7 +60,7 @@ int trials__wait(struct trials *t, struct error *err);
  * one for a repetition which is longer by the duration of @id.
  */
 void trials__suspect_previous(struct trials *t, size_t id);
-/* Return a trial that awaits this repetition, or 0. */
+/* Return a trial that awaits this repetition, or whose own was interrupted after a violation; or 0. */
 size_t trials__next_suspect(const struct trials *t);
 /* Start it in a fresh lab; its result replaces the earlier one. The pool must have a free slot. */
 int trials__repeat_suspect(struct trials *t, size_t id, struct error *err);
