@@ -474,9 +474,10 @@ def interrupted(t):
 @fact
 def missing_at_end(t):
     """A fault explains the failures in the 5 to 10 s after its heal."""
-    start, m = t.end - 5, margin(t)
+    end = t.end if any('pauses' in w for w in t.workloads()) else min(t.end, t.s['duration'])
+    start, m = end - 5, margin(t)
     baseline_end, heal = (fault_windows(t)[0][0], fault_windows(t)[-1][1]) if fault_windows(t) else (start, -math.inf)
-    if not updates(t) or heal + 5 - m >= t.end - 1:
+    if not updates(t) or heal + 5 - m >= end - 1:
         return UNKNOWN
     if all(served(o) for o in updates(t) if o[0].due >= max(start, heal + 5) - m):
         return NONE_OR_ZERO
@@ -485,7 +486,7 @@ def missing_at_end(t):
     found = []
     for ops in by_workload(t):
         before = [served(o) for o in ops if o[0].due < baseline_end]
-        last = [served(o) for o in ops if start <= o[0].due < t.end - 1]
+        last = [served(o) for o in ops if start <= o[0].due < end - 1]
         expected = len(last) * sum(before) / max(1, len(before))
         if 9 <= expected < 11 or expected < 9 and not all(last):
             return ANY
@@ -537,6 +538,18 @@ def an_early_fault_hides_no_slowdown(t, _):
     add_episode(s, 'slow', ['n1'], 8, seconds=0.7)
     if (found := chaos.run_virtual(s)[1].summary['availability']['slow_s']) is None or found < 14:
         yield f'the service was slow for 17 s; found {found}'
+
+
+@prop
+def timeouts_do_not_move_the_end_of_the_run(t, _):
+    """The run waits for the requests that hang, but its last 5 s are those in which requests were sent."""
+    if t.s['family'] != 'degraded' or t.s['seed'] % 16 != 3:
+        return
+    s = one_server(t, 12)
+    add_workload(s, 'http', ['c1'], 'n1', rate=20, timeout=4)
+    add_episode(s, 'hang', ['n1'], 10.5)
+    if (found := chaos.run_virtual(s)[1].summary['availability']['missing_at_end']) is None or found > 0.3:
+        yield f'the service failed only for the last 1.5 s; found {found}'
 
 
 @prop

@@ -282,13 +282,23 @@ static bool is_down(const struct success_counts *d)
 	       2 * d->served[0] >= d->n[0];
 }
 
+/* The timeline goes on while the last requests wait for their timeouts, but no more are sent. */
+static int64_t end_of_load(const struct history *h, const struct timing *t)
+{
+	for (size_t w = 0; w < h->n_workloads; w++)
+		if (h->workloads[w].command.exists)
+			return t->end_ns;
+	return h->duration_ns > 0 && h->duration_ns < t->end_ns ? h->duration_ns : t->end_ns;
+}
+
 static void measure_end(const struct history *h, const struct timing *t,
 			const struct outcomes *outcomes, const struct recovery *recovery,
 			struct clients *s)
 {
 	const struct windows *faults = &t->faults;
 	_cleanup_free_ struct success_counts *v = xcalloc(h->n_workloads + 1, sizeof(*v));
-	int64_t from = t->end_ns - AT_END_NS;
+	const int64_t end_ns = end_of_load(h, t);
+	int64_t from = end_ns - AT_END_NS;
 	int64_t baseline = faults->n ? faults->v[0].start_ns : from;
 	bool inconclusive = false;
 
@@ -305,7 +315,7 @@ static void measure_end(const struct history *h, const struct timing *t,
 		else if (late && o.kind != OP_READ)
 			v[o.workload].others++;
 		if (o.kind == OP_READ || result == REQUEST_REPLICA_REFUSED ||
-		    result == REQUEST_STALLED || o.scheduled_ns >= t->end_ns - IN_FLIGHT_NS ||
+		    result == REQUEST_STALLED || o.scheduled_ns >= end_ns - IN_FLIGHT_NS ||
 		    (!late && o.scheduled_ns >= baseline))
 			continue;
 		v[o.workload].n[late] += fmax(1, round(outcomes__weight(outcomes, &o)));
@@ -316,7 +326,7 @@ static void measure_end(const struct history *h, const struct timing *t,
 		double expected = d->n[0] ? d->n[1] * d->served[0] / d->n[0] : 0;
 		double ratio = d->tried ? fmax(0, 1 - d->served[1] / expected) : 0;
 
-		if (expected < AT_END_MIN_OPS && !(is_down(d) && t->end_ns - from >= DOWN_MIN_NS)) {
+		if (expected < AT_END_MIN_OPS && !(is_down(d) && end_ns - from >= DOWN_MIN_NS)) {
 			inconclusive |= expected > 0 && ratio > 0;
 			continue;
 		}
