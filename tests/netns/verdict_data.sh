@@ -65,6 +65,10 @@ store trickles set \
 store late set \
 	'ln -f in out; until [ -s in ]; do sleep 0.1; done; sleep 14; tail -n +3 in > next; mv next out; sleep 1000' \
 	"$add, $list" 'settle: 20s'
+store crash set 'ln -f in out; until [ -s in ]; do sleep 0.1; done; sleep 8; exit 3' "$add, $list" 'settle: 12s'
+duration=5s store behind set \
+	'until [ -s in ]; do sleep 0.1; done; n=0; while sleep 0.6; do n=$((n + 1)); head -$n in > next; mv next out; done' \
+	"$add, $list"
 start replica <<'END'
   duration: 12s
   allow: [availability]
@@ -90,6 +94,8 @@ holds batches "a store that showed its writes 7 s late gets that long again" '.w
 holds refills "old writes that are missing for 4 s are stale" '.reads.max_staleness_s > 4'
 holds slow "settle waits longer" '.verdict == "pass" and .writes.lost == 0'
 holds late "a loss late in the settle time is no pause between batches" '.verdict == "fail" and .writes.lost == 2'
+holds crash "a server that crashes while the run settles fails it" '.verdict == "fail" and .servers.crashed == 1'
+holds behind "staleness that still grows is a lower bound" '.writes.lost == 0 and .bounds["reads.max_staleness_s"] == "at least"'
 holds trickles "while writes still arrive, a loss is not proved" '.verdict == "unknown" and .bounds["writes.lost"] == "at most"'
 holds replica "it converges after TCP's next retransmission" '.availability.replicas_equal_s | . >= 0 and . < 12'
 # A stall of the host can move either end by two seconds. tests/truth checks the accuracy.

@@ -191,6 +191,12 @@ void injector__finish(struct injector *inj, int64_t now, int64_t end_ns)
 	impairments__finish(inj->ctx.impairments, inj->ctx.dp, last_faulted(inj, now), now);
 }
 
+void injector__record_exits(struct injector *inj)
+{
+	server_exits__poll(inj->ctx.exits);
+	server_exits__finish(inj->ctx.exits);
+}
+
 void injector__detach(struct injector *inj)
 {
 	if (!inj)

@@ -95,6 +95,8 @@ void injector__disarm(struct injector *inj);
  * last until then.
  */
 void injector__finish(struct injector *inj, int64_t now, int64_t end_ns);
+/* Records the selected servers that have exited since injector__finish(). */
+void injector__record_exits(struct injector *inj);
 /* Removes the data plane. The plan remains valid. Accepts NULL. */
 void injector__detach(struct injector *inj);
 /* Accepts NULL. */

@@ -752,7 +752,7 @@ const struct event_spec event_specs[EVENT_TYPES] = {
 	[EVENT_PHASE] = {"phase", phase, .help = "A phase of the run begins."},
 	[EVENT_NODE] = {"node", node, .help = "The state of a lab node has changed."},
 	[EVENT_SERVER_EXIT] = {"server_exit", server_exit,
-	 .help = "A command of a lab node, or the main process of an endpoint, exited during the experiment."},
+	 .help = "A command of a lab node, or the main process of an endpoint, exited during the experiment. An exit during the final reads has the time of their end."},
 	[EVENT_FAULT] = {"fault", fault, .help = "The state of a fault has changed."},
 	[EVENT_LEFT_OUT] = {"left_out", left_out, .help = "A fault does not start, because its step was skipped."},
 	[EVENT_ROLE_VACANT] = {"role_vacant", role_vacant, SINCE(2),

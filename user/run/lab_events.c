@@ -115,6 +115,8 @@ void lab_events__record_exits(struct lab *lab, struct journal *j, struct observe
 		record_server_exit(j, &x);
 		journal__log(j, journal__now(j), "%s: `%s` ended: %s", x.node, x.command,
 			     exit_text);
+		if (!observer)
+			continue;
 		if (!x.fault)
 			observer__node_exited(observer, x.node);
 		if (x.is_late)

@@ -20,7 +20,7 @@ int lab_events__start(struct lab *lab, const struct experiment *e, struct journa
 
 /* Replaces lab_events__start() for a lab that an earlier run has left running. */
 void lab_events__resume(const struct lab *lab, const struct experiment *e, struct journal *j);
-/* Records the commands that have exited. */
+/* Records the commands that have exited. @observer is NULL after the final reads. */
 void lab_events__record_exits(struct lab *lab, struct journal *j, struct observer *observer);
 /* Records an impairment for each server that a fault has left dead. @lab may be NULL. */
 void lab_events__check_restarts(struct lab *lab, struct journal *j);

@@ -622,6 +622,11 @@ static void finish(struct run *run, struct run_result *ret)
 	if (journal__outcome(j) == RUN_COMPLETE && observer__read_final(run->observer) &&
 	    !check_workers(run) && *control__cancel_flag(run->control))
 		journal__end(j, RUN_INTERRUPTED, "stopped during the final reads of the servers");
+	/* A server may crash while the system settles, and the final reads would not tell. */
+	if (journal__outcome(j) == RUN_COMPLETE) {
+		lab_events__record_exits(run->lab, j, NULL);
+		injector__record_exits(run->injector);
+	}
 }
 
 /* Stages 2 to 4. */

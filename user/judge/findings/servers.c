@@ -20,10 +20,12 @@ static const char *last_line(const char *lines)
 
 static void describe_exit(struct finding *f, const struct history_node_event *e)
 {
-	finding__add(f, "%.*s%s exited unexpectedly on %s at %s: %s", COMMAND_MAX,
+	/* An exit during the final reads is noticed only after them. */
+	finding__add(f, "%.*s%s exited unexpectedly on %s %s %s: %s", COMMAND_MAX,
 		     e->command ? e->command : "A server",
 		     e->command && strlen(e->command) > COMMAND_MAX ? "..." : "",
-		     history__node(f->h, e->node), as_time(e->t_ns).v, e->status);
+		     history__node(f->h, e->node), e->t_ns > f->a->timing.end_ns ? "by" : "at",
+		     as_time(e->t_ns).v, e->status);
 	if (e->output_tail && *e->output_tail)
 		finding__add(f, "; its last output was: %.300s", last_line(e->output_tail));
 	finding__end(f);

@@ -63,7 +63,7 @@ ORDER_BY(by_node_and_time, struct observation, node, t_ns);
 /* The true value lies between @lower and @upper. */
 struct estimate {
 	bool measured;
-	bool growing; /* of staleness: the replica at @lower was stuck when the samples ended */
+	bool growing; /* of staleness: it was still rising at the replica at @lower when the samples ended */
 	int64_t lower, best, upper;
 	int64_t relay_ns;    /* the longest of the samples; a shorter lag may have gone unnoticed */
 	int64_t by_final_ns; /* the highest convergence time that only a final read has shown */
@@ -390,6 +390,29 @@ static bool ends_stuck(const struct observation *v, size_t n, int64_t staleness_
 	return false;
 }
 
+static int64_t staleness_at(const struct observation *o)
+{
+	return o->stale_from_ns == HISTORY_NEVER ? 0 : o->lacked_ns - o->stale_from_ns;
+}
+
+/* Returns whether the last sample is the stalest, and clearly more so than any a second before. */
+static bool ends_falling_behind(const struct observation *v, size_t n, int64_t staleness_ns)
+{
+	const struct observation *last = NULL;
+	int64_t earlier_ns = HISTORY_NONE;
+
+	for (const struct observation *o = v + n; o-- > v;) {
+		if (o->source != SEEN_BY_SAMPLE)
+			continue;
+		last = last ?: o;
+		if (last->t_ns - o->t_ns >= NS_PER_S)
+			raise_to(&earlier_ns, staleness_at(o));
+	}
+	return earlier_ns != HISTORY_NONE && staleness_ns > RESOLUTION_NS &&
+	       staleness_at(last) - earlier_ns > RESOLUTION_NS / 4 &&
+	       llabs(staleness_at(last) - staleness_ns) < RESOLUTION_NS;
+}
+
 /* Returns whether a client has missed a write in @w that an earlier sample had shown to be there. */
 static bool contradicts_samples(const struct observation *v, size_t n, const struct windows *w)
 {
@@ -433,7 +456,9 @@ static void analyze_set(const struct history *h, const struct writes *w, int wor
 					  &e->staleness);
 		if (e->staleness.lower > before) {
 			e->stalest = (int)node;
-			e->staleness.growing = n && ends_stuck(all.v + i, n, e->staleness.lower);
+			e->staleness.growing =
+				n && (ends_stuck(all.v + i, n, e->staleness.lower) ||
+				      ends_falling_behind(all.v + i, n, e->staleness.lower));
 		}
 		if (n && h->workloads[workload].target >= 0 &&
 		    contradicts_samples(all.v + i, n, e->windows))
