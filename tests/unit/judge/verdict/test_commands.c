@@ -739,6 +739,25 @@ static void one_slow_response_excuses_nothing(void **state)
 	assert_verdict(complete(&e), "fail", "2.9 s after the heal");
 }
 
+static void a_stall_at_the_end_is_no_relapse(void **state)
+{
+	(void)state;
+	for (int stalled = 0; stalled < 2; stalled++) {
+		struct ev_record e;
+
+		start_expecting(&e, OPEN_LOOP, "\"recovery.time <= 5s\"", "", 20000);
+		operations(&e, 0, 28000, 100, NULL);
+		if (stalled)
+			ev__line(
+				&e,
+				"{\"t_ns\":30000000000,\"type\":\"stall\",\"workload\":\"web\",\"from_ns\":28000000000}");
+		for (int ms = 28000; ms < 30000; ms += 100)
+			operation(&e, ms, 30005 - ms, NULL);
+		ev__phase(&e, 30010, "final");
+		assert_verdict(ev__complete(&e, 31000), stalled ? "pass" : "fail", "");
+	}
+}
+
 static void a_stall_of_the_clients_is_no_outage(void **state)
 {
 	static const char *const expect[] = {"\"latency.intended.p99 <= 200ms\"",
@@ -835,6 +854,7 @@ int main(void)
 		cmocka_unit_test(the_goodput_of_a_slow_service_lags),
 		cmocka_unit_test(failures_after_the_end_keep_their_times),
 		cmocka_unit_test(one_slow_response_excuses_nothing),
+		cmocka_unit_test(a_stall_at_the_end_is_no_relapse),
 		cmocka_unit_test(a_stall_of_the_clients_is_no_outage),
 		cmocka_unit_test(the_outage_of_a_command_outlasts_the_run),
 		cmocka_unit_test(a_probe_is_in_the_phase_in_which_it_was_sent),

@@ -27,6 +27,7 @@
  */
 #include "judge/analysis/workload/recovery.h"
 #include "lib/algo/hist.h"
+#include "lib/array.h"
 #include "lib/cleanup.h"
 #include "lib/compare.h"
 #include "lib/memory.h"
@@ -35,6 +36,7 @@
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #define RECOVERED 0.9
 /* The goodput of a closed loop varies with every change in response time. */
@@ -293,11 +295,34 @@ static bool *find_losses(const struct history *h, const struct timing *t, const 
 	return lost;
 }
 
+/*
+ * The time in which its client could not run is no delay of the service. So the request @o, which
+ * has succeeded, counts as due that much later, but before @end_ns. @stalls are those of its workload.
+ */
+static void discount_stalls(const struct windows *stalls, int64_t end_ns, struct history_op *o)
+{
+	const struct window pending = {o->scheduled_ns, o->return_ns};
+	int64_t stalled_ns = 0, shift_ns;
+
+	for (size_t k = windows__after(stalls, pending.start_ns);
+	     k < stalls->n && stalls->v[k].start_ns < pending.end_ns; k++)
+		stalled_ns += window__length(window__intersect(stalls->v[k], pending));
+	shift_ns = MAX(MIN(stalled_ns, end_ns - 1 - o->scheduled_ns), 0);
+	o->scheduled_ns += shift_ns;
+	o->return_ns -= stalled_ns - shift_ns;
+	o->invoke_ns = CLAMP(o->invoke_ns, o->scheduled_ns, o->return_ns);
+}
+
 static void fill_bins(const struct history *h, const struct timing *t, const struct writes *w,
 		      const struct outcomes *x, const struct demands *d, struct goodput_bins *b)
 {
 	_cleanup_free_ bool *lost = find_losses(h, t, w, x);
+	_cleanup_free_ struct windows *stalls = xcalloc(h->n_workloads + 1, sizeof(*stalls));
 
+	for (const struct history_stall *s = h->stalls; s && s < h->stalls + h->n_stalls; s++)
+		*ARRAY_ADD(stalls[s->workload].v, stalls[s->workload].n) = s->during;
+	for (size_t i = 0; i < h->n_workloads; i++)
+		windows__merge(&stalls[i]);
 	b->outcomes = x;
 	b->writes = w;
 	b->n = 2 * h->n_workloads;
@@ -312,8 +337,11 @@ static void fill_bins(const struct history *h, const struct timing *t, const str
 			b->v[i].tail = tail__measure(h, x, i);
 	}
 	for (size_t i = 0; i < h->n_ops; i++) {
-		const struct history_op o = history__op(h, i);
+		struct history_op o = history__op(h, i);
 
+		if (x->result[i] == REQUEST_SUCCEEDED && stalls[o.workload].n)
+			discount_stalls(&stalls[o.workload], b->v[request__series(&o)].load_end_ns,
+					&o);
 		if (x->result[i] != REQUEST_REPLICA_REFUSED && x->result[i] != REQUEST_STALLED)
 			add_request(b, t, x, &o, x->result[i], lost[i],
 				    h->workloads[o.workload].command.tests,
@@ -321,6 +349,8 @@ static void fill_bins(const struct history *h, const struct timing *t, const str
 		if (w->op_lost[i] && !lost[i])
 			bin_at(b, &b->v[request__series(&o)], o.scheduled_ns)->doubtful = true;
 	}
+	for (size_t i = 0; i < h->n_workloads; i++)
+		free(stalls[i].v);
 }
 
 /* ---- one series after one heal ---- */
