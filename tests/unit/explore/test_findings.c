@@ -127,6 +127,24 @@ static void test_minimal_is_near_threshold(void **state)
 	}
 }
 
+static void test_progress_is_kept_when_time_runs_out(void **state)
+{
+	(void)state;
+	for (threshold_ns = S / 2; threshold_ns <= 3 * S; threshold_ns += S / 10)
+		for (size_t budget = 4; budget < 30; budget++) {
+			const struct search_finding *f;
+
+			search(loses_from_threshold, (struct search_policy){.first_only = true}, 1,
+			       budget);
+			f = found.v;
+			for (const struct trial_entry *x = s.v; found.n && x < s.v + s.n; x++)
+				if (x->result.verdict == RESULT_FAIL && !x->ended_early &&
+				    x->origin == ORIGIN_FOLLOW_UP)
+					assert_true(f->trial.v[0].for_ns <
+						    2 * x->trial.v[0].for_ns);
+		}
+}
+
 static void loses_late(const struct trial *t, struct trial_result *r)
 {
 	if (!is_short)
@@ -547,6 +565,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_each_class_first),
 		cmocka_unit_test(test_minimal_is_near_threshold),
+		cmocka_unit_test(test_progress_is_kept_when_time_runs_out),
 		cmocka_unit_test(test_two_services),
 		cmocka_unit_test(test_sequences_on_two_services),
 		cmocka_unit_test(test_shortcuts_do_not_change_the_result),

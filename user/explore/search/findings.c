@@ -199,7 +199,7 @@ static struct trial with_duration(const struct trial *t, size_t i, int64_t ns)
 static bool shorten(const struct strategy *s, struct search_finding *f, size_t i)
 {
 	_cleanup_free_ int64_t *failed_ns = NULL; /* descending */
-	int64_t passes_ns = 0, next;
+	int64_t passes_ns = 0, next, shortest_ns;
 	struct trial longest = {0}; /* that does not fail */
 	struct trial_tally t;
 	size_t n = 0;
@@ -222,6 +222,7 @@ static bool shorten(const struct strategy *s, struct search_finding *f, size_t i
 	}
 	if (d != UNDECIDED && passes_ns && !verify(s, f, &longest))
 		d = UNDECIDED;
+	shortest_ns = failed_ns[n - 1];
 	while (n > 1 && failed_ns[n - 1] < passes_ns + passes_ns / 4)
 		n--;
 	f->trial = with_duration(&f->trial, i, failed_ns[n - 1]);
@@ -234,6 +235,9 @@ static bool shorten(const struct strategy *s, struct search_finding *f, size_t i
 		if (d == FAILS)
 			f->trial = shorter;
 	}
+	/* If the time runs out now, the margin must not cost all that the bisection has gained. */
+	if (d == UNDECIDED && f->trial.v[i].for_ns >= 2 * shortest_ns)
+		f->trial = with_duration(&f->trial, i, shortest_ns);
 	return d != UNDECIDED;
 }
 
