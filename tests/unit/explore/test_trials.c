@@ -358,6 +358,11 @@ static void test_no_recovery_beside_a_loss(void **state)
 	run(TRIAL_PAUSE, 9, ORIGIN_SEARCH, "l");
 	assert_true(x.trials.log.v[2].duration_ns > x.trials.log.v[1].duration_ns);
 	assert_int_equal(x.trials.log.v[2].result.n_violations, 2);
+	/* Only a longer trial of the same fault judges the recovery from the first. */
+	assert_true(trials__lacks_recovery(&x.trials, 1));
+	assert_false(trials__lacks_recovery(&x.trials, 2));
+	run(TRIAL_PARTITION, 9, ORIGIN_SEARCH, "l");
+	assert_false(trials__lacks_recovery(&x.trials, 1));
 }
 
 /* A trial leaves each part of the file the time that it may need. */

@@ -96,6 +96,20 @@ static void update(struct trials *t, struct search_policy *policy, struct search
 	}
 }
 
+/* A failure to recover may be a bug of its own, which the violation beside it must not hide. */
+static bool next_unrecovered(const struct trials *t, const struct search_policy *policy,
+			     struct trial *ret)
+{
+	if (policy->out_of_time || policy->out_of_trials || policy->first_only)
+		return false;
+	for (size_t id = 0; id < t->log.n; id++)
+		if (trials__lacks_recovery(t, id) && t->log.v[id].trial.tail_ns < t->min_tail_ns) {
+			*ret = t->log.v[id].trial;
+			return true;
+		}
+	return false;
+}
+
 /* Replay the corpus, then run trials until none is left or the budget is spent. */
 static int search(struct trials *t, struct search_findings *found, struct error *err)
 {
@@ -110,6 +124,8 @@ static int search(struct trials *t, struct search_findings *found, struct error 
 		update(t, &policy, found);
 		if (pool__has_slot(t->pool) && trials__next_suspect(t))
 			r = trials__repeat_suspect(t, trials__next_suspect(t), err);
+		else if (pool__has_slot(t->pool) && next_unrecovered(t, &policy, &next.trial))
+			r = trials__start(t, &next.trial, ORIGIN_SEARCH, err);
 		else if (pool__has_slot(t->pool) && findings__next(&s, &policy, found, &next))
 			r = trials__start(t, &next.trial, next.origin, err);
 		else
@@ -350,19 +366,14 @@ static void describe_failed_control(const struct trials *t, json_t *list)
 					   trial_log__dir(&t->log.v[id], id, dir, sizeof(dir))));
 }
 
-/* A trial that violates more than availability is not repeated to judge its recovery. */
+/* The budget may not have sufficed to repeat these with more time. */
 static void describe_unrecovered(const struct trials *t, json_t *list)
 {
 	_cleanup_(cleanup_text) struct text ids = {0};
 
-	for (size_t id = 0; id < t->log.n; id++) {
-		const struct trial_result *r = &t->log.v[id].result;
-
-		if (t->log.v[id].origin == ORIGIN_SEARCH && r->verdict == RESULT_FAIL &&
-		    r->unrecovered && r->n_violations &&
-		    !r->violations[r->n_violations - 1].availability)
+	for (size_t id = 0; id < t->log.n; id++)
+		if (trials__lacks_recovery(t, id))
 			text__add(&ids, "%s%zu", ids.n ? ", " : "", id);
-	}
 	if (ids.n)
 		json_array_append_new(
 			list,

@@ -446,6 +446,21 @@ static void postpone_recovery(struct trials *t, struct trial_entry entry, struct
 		r->n_violations--;
 }
 
+bool trials__lacks_recovery(const struct trials *t, size_t id)
+{
+	const struct trial_entry *x = &t->log.v[id];
+	const struct trial_result *r = &x->result;
+
+	if (x->origin != ORIGIN_SEARCH || r->verdict != RESULT_FAIL || !r->unrecovered ||
+	    !r->n_violations || r->violations[r->n_violations - 1].availability)
+		return false;
+	for (const struct trial_entry *y = x + 1; y < t->log.v + t->log.n; y++)
+		if (y->trial.tail_ns > x->trial.tail_ns &&
+		    trial__hash(&y->trial) == trial__hash(&x->trial))
+			return false;
+	return true;
+}
+
 /*
  * Return what the run of trial @id with the result @r has shown, in case it is repeated. @failed: it
  * has failed as a run, if only by requests before the first fault.

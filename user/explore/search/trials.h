@@ -65,6 +65,12 @@ size_t trials__next_suspect(const struct trials *t);
 /* Start it in a fresh lab; its result replaces the earlier one. The pool must have a free slot. */
 int trials__repeat_suspect(struct trials *t, size_t id, struct error *err);
 
+/*
+ * True if trial @id of the search has violated more than availability, ended too soon to judge its
+ * recovery, and no later trial has the same faults with more time.
+ */
+bool trials__lacks_recovery(const struct trials *t, size_t id);
+
 /* Return the input of strategy.h and findings.h. It is valid until the next trial starts. */
 struct strategy trials__strategy(const struct trials *t);
 
