@@ -15,7 +15,7 @@
 #define JOBS_PER_CPU 2
 #define MEMORY_PER_JOB (1ull << 30)
 
-/* One start of three JVMs can keep two CPUs busy for half of this. */
+/* The start of a lab keeps the CPUs busy for a while, and must not decide by itself. */
 #define INTERVAL_NS (20 * NS_PER_S)
 /* A job is added if the CPUs were idle for more than the first share, and removed below the second. */
 #define IDLE_TO_ADD 0.3

@@ -38,8 +38,8 @@ static struct superseded_run superseded_from_json(const json_t *j)
 }
 
 /*
- * Parse one line of an earlier search. An unfinished trial has no line, and is repeated.
- * A later line of a trial replaces the earlier one.
+ * Parse one line of an earlier search. A later line of a trial replaces the earlier one. An
+ * unfinished trial has a line only if one of its runs has shown a violation.
  */
 static void read_trial(struct trial_log *r, const json_t *line)
 {
