@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 300
 # cpus: 1
+# retry: the servers restore their routes by timers of their own, and a stall of the host can prolong those beyond the final reads
 #
 # The leader of a NATS stream is isolated. The stream has the server's default of one replica, so no other server can take
 # over. Nothing here depends on an election; tests/long/library.sh runs the cure, which does.

@@ -69,6 +69,20 @@ store crash set 'ln -f in out; until [ -s in ]; do sleep 0.1; done; sleep 8; exi
 duration=5s store behind set \
 	'until [ -s in ]; do sleep 0.1; done; n=0; while sleep 0.6; do n=$((n + 1)); head -$n in > next; mv next out; done' \
 	"$add, $list"
+# It cannot be read from 24 s to 42 s, like a server whose peer waits for a retransmission. With so long a fault, the run
+# tries until 51 s; without one, until 36 s.
+start silent <<END
+  duration: 26s
+  allow: [availability, requests, recovery]
+  lab:
+    nodes:
+      a: {sh: true, run: 'touch in; ln in out; until [ -s in ]; do sleep 0.1; done; sleep 24; touch down; sleep 18; rm down; sleep 1000'}
+      b: {}
+  faults: [{at: 1s, for: 25s, partition: {isolate: b}}]
+  systems: [{name: files, workload: {set: {$add, list: {sh: true, value: "^([0-9]+)$", ok: ^end,
+    command: "test ! -e \${dir}/down && cat \${dir}/out && echo end"}}}}]
+  observe: {workloads: [{name: w, system: files, check: set, endpoints: [a], rate: 1/s, reads: 0, timeout: 10s}]}
+END
 start replica <<'END'
   duration: 12s
   allow: [availability]
@@ -95,6 +109,7 @@ holds refills "old writes that are missing for 4 s are stale" '.reads.max_stalen
 holds slow "settle waits longer" '.verdict == "pass" and .writes.lost == 0'
 holds late "a loss late in the settle time is no pause between batches" '.verdict == "fail" and .writes.lost == 2'
 holds crash "a server that crashes while the run settles fails it" '.verdict == "fail" and .servers.crashed == 1'
+holds silent "after a long fault, a server gets as long to respond" '.writes.acked > 0 and .writes.lost == 0'
 holds behind "staleness that still grows is a lower bound" '.writes.lost == 0 and .bounds["reads.max_staleness_s"] == "at least"'
 holds trickles "while writes still arrive, a loss is not proved" '.verdict == "unknown" and .bounds["writes.lost"] == "at most"'
 holds replica "it converges after TCP's next retransmission" '.availability.replicas_equal_s | . >= 0 and . < 12'

@@ -237,7 +237,7 @@ static bool has_settled(struct probe *p, const struct sample *s)
 	if (s->send_ns < c->earliest_ns || (s->role == PROBE_ERROR && s->send_ns <= c->due_ns))
 		return false;
 	if (s->role == PROBE_ERROR && !violated)
-		return s->recv_ns - p->first_ns >= SETTLE_UNRESPONSIVE_NS;
+		return s->recv_ns - p->first_ns >= c->unresponsive_ns;
 	return s->send_ns - p->changed_ns >= c->quiet_ns ||
 	       s->recv_ns - p->first_ns >= SETTLE_MAX_NS;
 }

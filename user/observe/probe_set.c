@@ -130,6 +130,7 @@ static void configure_request(const struct probe_set *ps, struct instance_probe 
 		cfg->every_ns = cfg->every_ns < SETTLE_EVERY_NS ? cfg->every_ns : SETTLE_EVERY_NS;
 		cfg->earliest_ns = ps->stopped_ns + ps->cfg->e->settle_ns;
 		cfg->quiet_ns = ps->cfg->e->has_settle ? 0 : SETTLE_QUIET_NS;
+		cfg->unresponsive_ns = experiment__unresponsive_ns(ps->cfg->e);
 		cfg->due_ns = (ps->healed ? ps->heal_ns : ps->stopped_ns) + health->within_ns;
 		return;
 	}

@@ -286,6 +286,7 @@ static int open_workload(struct workload_set *ws, struct active_workload *aw, in
 		.seed = ws->cfg->e->seed,
 		.max_run_ns = max_run_ns(ws->cfg->e),
 		.memory_max = footprint__workload(w, aw->n_instances, ws->cfg->heap_bytes),
+		.unresponsive_ns = experiment__unresponsive_ns(ws->cfg->e),
 		.ready_by_ns = deadline_ns,
 		.stop = ws->cfg->cancel,
 	};

@@ -61,11 +61,11 @@ struct probe_config {
 	/*
 	 * With @settles, the probe stops by itself once its result is final: not before
 	 * @earliest_ns, not with a wrong result before @due_ns, and when it has not changed for
-	 * @quiet_ns.
+	 * @quiet_ns. Without a response, it gives up after @unresponsive_ns.
 	 */
 	bool settles;
 	bool keep_probing; /* after it has settled, until all invariants have */
-	int64_t earliest_ns, due_ns, quiet_ns;
+	int64_t earliest_ns, due_ns, quiet_ns, unresponsive_ns;
 };
 
 enum probe_role {

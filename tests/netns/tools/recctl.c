@@ -21,6 +21,7 @@
 #include "record/fields.h"
 #include "../../unit/observe/workload/start.h"
 #include "observe/probe.h"
+#include "systems/settle.h"
 
 #include <fcntl.h>
 #include <string.h>
@@ -151,6 +152,7 @@ static int start_load(char *text, const struct options *o, int netns, struct jou
 	cfg.w.system = next_field(&text);
 	cfg.w.port = (uint16_t)atoi(next_field(&text));
 	cfg.instances = instance_list;
+	cfg.unresponsive_ns = SETTLE_UNRESPONSIVE_NS;
 	if (!strcmp(cfg.w.check, "set"))
 		cfg.ready_by_ns = clock__now() + o->initial_ns;
 	while (text && cfg.n_instances < INSTANCES_MAX) {

@@ -15,6 +15,7 @@
 #include "observe/workload/reporter.h"
 
 #include <string.h>
+#include <sys/param.h>
 
 #define ERROR_BACKOFF_NS (100 * NS_PER_MS)
 #define DRAIN_POLL_NS (50 * NS_PER_MS)
@@ -316,7 +317,10 @@ void load__begin_drain(struct load *l)
 
 void load__drain(struct load *l, int64_t since_ns, int64_t settle_ns, const _Atomic int *stop)
 {
-	const int64_t until_ns = since_ns + (settle_ns >= 0 ? settle_ns : SETTLE_MAX_NS);
+	/* The final reads may have waited for a server that has only just returned. */
+	const int64_t until_ns = settle_ns >= 0 ? since_ns + settle_ns
+						: MAX(since_ns + SETTLE_MAX_NS,
+						      clock__now() + SETTLE_UNRESPONSIVE_NS);
 
 	for (size_t i = 0; i < n_subscriptions(l); i++)
 		while (!has_caught_up(l, &l->subscriptions[i], since_ns, settle_ns) &&

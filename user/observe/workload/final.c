@@ -10,7 +10,7 @@
  *     took longer than 2 s to show its own writes during the run, it gets 1.5 times that instead;
  *   - while a queue lacks a message that the server may still hold for a connection that a client
  *     has abandoned, or a log lacks a write and may hide its end, for at most 30 s;
- *   - while a server does not respond, for at most 10 s;
+ *   - while a server does not respond, for as long as the longest fault, from 10 to 30 s;
  *   - or else for the time that the experiment has as `settle`.
  * A node of a cluster cannot compare its replicas with those of other nodes. It waits 30 s for the
  * writes of its own clients, and otherwise until nothing has changed for 3 s. Machines with a
@@ -589,7 +589,7 @@ static const char *waits_for(const struct settling *s, int64_t ns, int64_t settl
 					     : "writes from other nodes may still arrive";
 	if (x->missing && x->held_back)
 		return "the server may still hold messages back";
-	if ((x->unresponsive || !x->responded) && waited < SETTLE_UNRESPONSIVE_NS)
+	if ((x->unresponsive || !x->responded) && waited < s->load->cfg.unresponsive_ns)
 		return "a server does not respond";
 	if (x->rejecting && waited < REJECTED_NS)
 		return "a server rejects reads";

@@ -87,8 +87,9 @@ struct load_config {
 	uint16_t aux_port;    /* 0: that of the other server */
 	bool in_lab;	      /* nobody else uses the servers, or removes values from them */
 	uint64_t seed;
-	int64_t max_run_ns;  /* the duration of the run and of its settling; 0: not known */
-	uint64_t memory_max; /* of each of its processes, as in struct worker_job */
+	int64_t max_run_ns;	 /* the duration of the run and of its settling; 0: not known */
+	uint64_t memory_max;	 /* of each of its processes, as in struct worker_job */
+	int64_t unresponsive_ns; /* see experiment__unresponsive_ns() */
 	/*
 	 * For a workload that is distributed over several processes, each with some of the
 	 * instances, @shared_run_id is a number that all of them have in common and no other run

@@ -8,6 +8,7 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 #include <sys/socket.h>
 
 const char *const retry_policies[RETRY_POLICIES + 1] = {
@@ -195,6 +196,15 @@ const char **experiment__machines(const struct experiment *e, size_t *ret_n)
 		*ARRAY_ADD(v, n) = MACHINE_LOCAL;
 	*ret_n = n;
 	return v;
+}
+
+int64_t experiment__unresponsive_ns(const struct experiment *e)
+{
+	int64_t ns = SETTLE_UNRESPONSIVE_NS;
+
+	for (const struct fault *f = e->faults; f < e->faults + e->n_faults; f++)
+		ns = MAX(ns, f->for_ns < 0 ? e->duration_ns - f->at_ns : f->for_ns);
+	return MIN(ns, SETTLE_MAX_NS);
 }
 
 int64_t probe_spec__settle_ns(const struct experiment *e, const struct probe_spec *w)

@@ -361,6 +361,13 @@ static inline void cleanup_experiment(struct experiment **e)
 	experiment__free(*e);
 }
 
+/*
+ * How long a server that does not respond is tried at the end: as long as the longest fault, from
+ * SETTLE_UNRESPONSIVE_NS to SETTLE_MAX_NS. TCP doubles its retransmission timeout (RFC 6298, 5.5),
+ * so a connection can stay silent after a fault for as long as the fault has lasted.
+ */
+int64_t experiment__unresponsive_ns(const struct experiment *e);
+
 /* The longest time for which invariant @w is evaluated after the clients have stopped. */
 int64_t probe_spec__settle_ns(const struct experiment *e, const struct probe_spec *w);
 

@@ -559,7 +559,8 @@ static void load_spec(struct agent_run *r)
  */
 static int64_t extra_settle_ns(const struct experiment *e)
 {
-	int64_t ns = e->has_settle ? e->settle_ns : SETTLE_MAX_NS;
+	const int64_t retries_ns = experiment__unresponsive_ns(e) - SETTLE_UNRESPONSIVE_NS;
+	int64_t ns = e->has_settle ? e->settle_ns : SETTLE_MAX_NS + retries_ns;
 	int64_t invariants_ns = 0;
 
 	/* The invariants are evaluated after the final reads. */
