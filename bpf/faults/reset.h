@@ -33,6 +33,10 @@ static __always_inline bool reset__decide(struct fault_ctx *f)
 			fault__hit(f, &f->counts->reset);
 		return false;
 	}
+	/* A server acknowledges a request before it reads it. That ACK is not its response. */
+	if ((f->rule->match.flags & CHAOS_MATCH_REQUEST) && !f->rule->match.tcp_flags &&
+	    !packet__payload_len(f->pkt))
+		return false;
 	if (!reset__happens(f, r))
 		return false;
 	fault__change(f, CHAOS_FAULT_RESET, r->to);

@@ -50,8 +50,8 @@ def kubectl(*args, text=None):
 class Handler(http.server.BaseHTTPRequestHandler):
     def do_GET(self):
         self.server.seen[self.path] = time.time()
-        self.send_response(204)
-        self.end_headers()
+        # A response of several segments, of which only the last has PSH.
+        self.wfile.write(b"HTTP/1.0 200 OK\r\n\r\n" + bytes(8000))
 
     do_POST = do_GET
 
@@ -123,8 +123,9 @@ class Group:
         start, done = time.time(), None
         try:
             c.request(method, path, headers=headers)
-            c.getresponse()
+            response = c.getresponse()
             done = time.time()
+            response.read()
         except ConnectionError:
             time.sleep(DELAY_S)
         c.close()

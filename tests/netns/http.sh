@@ -16,7 +16,7 @@ daemon off; master_process off; pid $tmp/pid; error_log $tmp/error;
 events { worker_connections 512; }
 http {
 	log_format path "\$request_method \$request_uri"; access_log $tmp/access path;
-	server { listen [::]:80 ipv6only=off; location / { return 200 "ok\n"; } }
+	server { listen [::]:80 ipv6only=off; location / { return 200 "ok\n"; } location /large { root $tmp; } }
 }
 EOF
 ip netns exec "$B" nginx -c "$tmp/nginx.conf" &
@@ -70,6 +70,13 @@ is "not another method" 200 "$(http_status -X DELETE /api/users)"
 is "a later request on a connection" "200 200 000 200" "$(http_status / /apis /api/users /)"
 heal
 like "the hits are counted" "[1-9][0-9]* reset" "$(cat "$tmp/fault")"
+
+# The request has several segments, so the server acknowledges some before it responds.
+head -c 20000 /dev/zero >"$tmp/large"
+inject reset --http /large --from "netns:$B" --to "netns:$A"
+is "reset of a response: not even its first segment arrives" 000 "$(http_status -H "X-Padding: $(printf %06000d 0)" /large)"
+check "reset of a response: the server has got the request" wait_until 60 grep -q "GET /large" "$tmp/access"
+heal
 
 inject delay 700ms --http '/slow*.html' --from "netns:$A" --to "netns:$B"
 check "delay: any method" slow -d x=1 /slow/7.html

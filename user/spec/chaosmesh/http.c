@@ -113,13 +113,11 @@ static void add_fault(struct chaosmesh_output *out, const struct chaosmesh_fault
 
 	json_object_set_new(f, client == response ? "to" : "from", json_string(pods));
 	json_object_set_new(f, "internal", json_true());
-	/* The server acknowledges the request before it has read it, and an ACK has no PSH. */
-	json_object_set_new(
-		f, "match",
-		json_pack("{s:[i],s:s*,s:{s:s*,s:s*,s:s*}}", response ? "sports" : "dports",
-			  h->port, "tcp_flags", response && h->abort ? "psh" : NULL, "http",
-			  "method", h->method, "path",
-			  h->path || h->method || h->header ? h->path : "*", "header", h->header));
+	json_object_set_new(f, "match",
+			    json_pack("{s:[i],s:{s:s*,s:s*,s:s*}}", response ? "sports" : "dports",
+				      h->port, "http", "method", h->method, "path",
+				      h->path || h->method || h->header ? h->path : "*", "header",
+				      h->header));
 	json_object_set_new(f, h->abort ? "reset" : "delay",
 			    h->abort ? json_true() : chaosmesh__duration_json(h->delay_ns));
 	chaosmesh_output__add_fault(out, c, f);
