@@ -1280,6 +1280,8 @@ spec:
                       message: "`duration` is out of range; expected more than 0 and at most 720h"
                     - rule: "!has(self.containerNames) || size(self.containerNames) == 0"
                       message: "the containers of a pod share a network namespace; expected no `containerNames`"
+                    - rule: "!has(self.patterns) || size(self.patterns) <= 15"
+                      message: "`patterns` has more than 15 names; expected the others in a second DNSChaos"
                   type: object
                   description: Makes DNS queries of pods fail.
                 httpChaos:
@@ -2362,6 +2364,8 @@ spec:
                                     message: "`duration` is out of range; expected more than 0 and at most 720h"
                                   - rule: "!has(self.containerNames) || size(self.containerNames) == 0"
                                     message: "the containers of a pod share a network namespace; expected no `containerNames`"
+                                  - rule: "!has(self.patterns) || size(self.patterns) <= 15"
+                                    message: "`patterns` has more than 15 names; expected the others in a second DNSChaos"
                                 type: object
                                 description: Makes DNS queries of pods fail.
                               httpChaos:
@@ -3520,6 +3524,8 @@ spec:
                                 message: "`duration` is out of range; expected more than 0 and at most 720h"
                               - rule: "!has(self.containerNames) || size(self.containerNames) == 0"
                                 message: "the containers of a pod share a network namespace; expected no `containerNames`"
+                              - rule: "!has(self.patterns) || size(self.patterns) <= 15"
+                                message: "`patterns` has more than 15 names; expected the others in a second DNSChaos"
                             type: object
                             description: Makes DNS queries of pods fail.
                           httpChaos:
@@ -4679,6 +4685,8 @@ spec:
                                 message: "`duration` is out of range; expected more than 0 and at most 720h"
                               - rule: "!has(self.containerNames) || size(self.containerNames) == 0"
                                 message: "the containers of a pod share a network namespace; expected no `containerNames`"
+                              - rule: "!has(self.patterns) || size(self.patterns) <= 15"
+                                message: "`patterns` has more than 15 names; expected the others in a second DNSChaos"
                             type: object
                             description: Makes DNS queries of pods fail.
                           httpChaos:
@@ -5814,6 +5822,8 @@ spec:
                             message: "`duration` is out of range; expected more than 0 and at most 720h"
                           - rule: "!has(self.containerNames) || size(self.containerNames) == 0"
                             message: "the containers of a pod share a network namespace; expected no `containerNames`"
+                          - rule: "!has(self.patterns) || size(self.patterns) <= 15"
+                            message: "`patterns` has more than 15 names; expected the others in a second DNSChaos"
                         type: object
                         description: Makes DNS queries of pods fail.
                       httpChaos:
@@ -6437,6 +6447,8 @@ spec:
                   message: "`duration` is out of range; expected more than 0 and at most 720h"
                 - rule: "!has(self.containerNames) || size(self.containerNames) == 0"
                   message: "the containers of a pod share a network namespace; expected no `containerNames`"
+                - rule: "!has(self.patterns) || size(self.patterns) <= 15"
+                  message: "`patterns` has more than 15 names; expected the others in a second DNSChaos"
               type: object
               description: Makes DNS queries of pods fail.
               # END chaos

@@ -19,6 +19,11 @@ static void all_containers(struct reader *r, const struct yaml_node *n, void *ob
 			"the containers of a pod share a network namespace; expected no names");
 }
 
+/* Each pattern is a rule for the same packets. */
+_Static_assert(CHAOS_RULES_PER_PAIR == 15, "the limit is repeated in a CEL rule and its message");
+#define TOO_MANY_PATTERNS \
+	"`patterns` has more than 15 names; expected the others in a second DNSChaos"
+
 static const char *const dns_actions[] = {"error", "random", NULL};
 
 static const struct option_def dns_options[] = {
@@ -38,6 +43,7 @@ static const struct cel_rule dns_rules[] = {
 	CHAOSMESH_COMMON_RULES,
 	{"!has(self.containerNames) || size(self.containerNames) == 0",
 	 "the containers of a pod share a network namespace; expected no `containerNames`"},
+	{"!has(self.patterns) || size(self.patterns) <= 15", TOO_MANY_PATTERNS},
 	{0},
 };
 
@@ -51,6 +57,12 @@ static const struct cel_rule dns_policy[] = {
 const struct option_table chaosmesh_dns_table =
 	KEYS("a DNSChaos", "Makes DNS queries of pods fail.", dns_options, .rules = dns_rules,
 	     .policy = dns_policy);
+
+static void check_dns(struct reader *r, const struct yaml_node *n, struct chaosmesh_fault *c)
+{
+	if (c->dns.patterns.n > CHAOS_RULES_PER_PAIR)
+		reader__error(r, n->pos, TOO_MANY_PATTERNS);
+}
 
 static void emit_dns(struct chaosmesh_output *out, const struct chaosmesh_fault *c,
 		     const struct chaosmesh_endpoint_names *n, const struct chaosmesh_timing *t)
@@ -74,5 +86,6 @@ static void emit_dns(struct chaosmesh_output *out, const struct chaosmesh_fault 
 
 const struct chaosmesh_kind_ops chaosmesh_dns_ops = {
 	.table = &chaosmesh_dns_table,
+	.validate = check_dns,
 	.emit = emit_dns,
 };
