@@ -24,6 +24,7 @@
 #include "lib/os/sandbox.h"
 #include "lib/log.h"
 #include "lib/os/privilege.h"
+#include "lib/os/process.h"
 #include "observe/logs/collector.h"
 #include "observe/observer.h"
 #include "record/journal.h"
@@ -149,6 +150,19 @@ static size_t expedite_rcu_from(const struct run_options *opts)
 	return opts->rcu == DP_RCU_AUTO && !opts->node ? DP_MANY_DEVICES : 0;
 }
 
+/* The plan can be large, so the limit must be in force before it is built. */
+static int limit_memory(const struct run *run, struct error *err)
+{
+	struct members_file *m;
+	int r = members_file__open(run->opts->members, run->e, &m, err);
+
+	if (r)
+		return r;
+	r = m->limits.run ? process__limit_memory(m->limits.run, false) : 0;
+	members_file__close(m);
+	return r ? err__set(err, r, "cannot limit the memory of the run: %s", strerror(-r)) : 0;
+}
+
 static int create_injector_and_observer(struct run *run, struct error *err)
 {
 	const struct run_coordinator *coordinator = run->opts->coordinator;
@@ -168,8 +182,10 @@ static int create_injector_and_observer(struct run *run, struct error *err)
 		.progress = on_progress,
 		.progress_arg = run,
 	};
-	int r;
+	int r = run->opts->members ? limit_memory(run, err) : 0;
 
+	if (r)
+		return r;
 	r = injector__new(&cfg, &run->injector, err);
 	if (r)
 		return r;

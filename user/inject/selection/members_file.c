@@ -218,6 +218,7 @@ static int apply(struct members_file *m, json_t *root, struct error *err)
 	m->off_since_ns = json__integer(json_object_get(root, "off"), "since_ns", 0);
 	m->limits.queue = (uint64_t)json__integer(json_object_get(root, "limits"), "queue", 0);
 	m->limits.heap = (uint64_t)json__integer(json_object_get(root, "limits"), "heap", 0);
+	m->limits.run = (uint64_t)json__integer(json_object_get(root, "limits"), "run", 0);
 	m->generation++;
 	parser.n_pods = 0;
 	return 0;

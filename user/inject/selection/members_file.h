@@ -16,7 +16,7 @@
  * {"since_ns": ..., "why": "its process was killed"} is present if an earlier process of this run
  * exited prematurely. "logs": {"shop": true} has the namespaces whose logs may be recorded.
  * "view" has what this node needs to know of the others (run/coordination.h).
- * "limits": {"queue": BYTES, "heap": BYTES} is a struct memory_limits.
+ * "limits": {"queue": BYTES, "heap": BYTES, "run": BYTES} is a struct memory_limits.
  * "spawned_ns" is the run time at which this process was started, if that was after the start.
  * A pod with "exempt_ports": true sends its HTTP probes from ports that no fault affects.
  *

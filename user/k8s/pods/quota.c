@@ -16,6 +16,12 @@ enum {
 	PROCESS_BYTES = 1 << 20, /* the page tables of a worker, and the pages that it copies */
 };
 
+/*
+ * The agent ends a run that exceeds the quota, but only when it next looks. The limit that the kernel
+ * enforces is higher by this much, since it also counts memory that is mapped but not used.
+ */
+enum { MARGIN_MIB = 128 };
+
 enum { LIMIT_MAX_MIB = 1 << 16 }; /* so that no sum overflows */
 
 /*
@@ -68,6 +74,7 @@ struct memory_limits quota__memory_limits(const struct pods *pods, const char *n
 	return (struct memory_limits){
 		.queue = MAX(1, MIN(quota__of(pods, ns, QUOTA_QUEUE), LIMIT_MAX_MIB)) << 20,
 		.heap = MAX(1, MIN(quota__of(pods, ns, QUOTA_HEAP), LIMIT_MAX_MIB)) << 20,
+		.run = (MIN(quota__of(pods, ns, QUOTA_MEMORY), LIMIT_MAX_MIB) + MARGIN_MIB) << 20,
 	};
 }
 
@@ -141,7 +148,8 @@ static struct node_demand demand_of(const struct experiment *e, const json_t *me
 		d.bytes = MAX(d.bytes, (uint64_t)json_integer_value(value));
 		d.probes = MAX(d.probes, (uint64_t)json__integer(node_probes, key, 0));
 	}
-	d.bytes += RUN_BYTES + (footprint__has_queue(e) ? limits.queue : 0);
+	d.bytes +=
+		RUN_BYTES + footprint__schedule(e) + (footprint__has_queue(e) ? limits.queue : 0);
 	return d;
 }
 

@@ -2,6 +2,7 @@
 #include "lib/os/process.h"
 
 #include "lib/cleanup.h"
+#include "lib/file.h"
 #include "lib/log.h"
 
 #include <fcntl.h>
@@ -11,6 +12,7 @@
 #include <sys/mman.h>
 #include <sys/mount.h>
 #include <sys/prctl.h>
+#include <sys/resource.h>
 #include <sys/syscall.h>
 
 static int unmap_bpf(void)
@@ -191,6 +193,28 @@ void process__mount_proc(void)
 	if (unshare(CLONE_NEWNS) || mount(NULL, "/", NULL, MS_REC | MS_SLAVE, NULL))
 		return;
 	mount("proc", "/proc", "proc", MS_NOSUID | MS_NODEV | MS_NOEXEC, NULL);
+}
+
+/* AddressSanitizer maps far more memory than the program allocates. */
+#ifdef __SANITIZE_ADDRESS__
+#define CAN_LIMIT_MEMORY false
+#else
+#define CAN_LIMIT_MEMORY true
+#endif
+
+int process__limit_memory(uint64_t bytes, bool hard)
+{
+	const int64_t mapped_kib = file__process_status(getpid(), "\nVmData:");
+	struct rlimit l;
+
+	if (!CAN_LIMIT_MEMORY)
+		return 0;
+	if (mapped_kib < 0 || getrlimit(RLIMIT_DATA, &l) < 0)
+		return -EIO;
+	l.rlim_cur = (uint64_t)mapped_kib * 1024 + bytes;
+	if (hard)
+		l.rlim_max = l.rlim_cur;
+	return setrlimit(RLIMIT_DATA, &l) < 0 ? -errno : 0;
 }
 
 bool process__crashed(int status)

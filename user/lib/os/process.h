@@ -6,6 +6,7 @@
 #include <signal.h>
 #include <stdbool.h>
 #include <stddef.h>
+#include <stdint.h>
 #include <sys/types.h>
 
 enum fork_flags {
@@ -69,6 +70,12 @@ int process__set_death_signal(int sig, pid_t parent);
  * Async-signal-safe.
  */
 void process__mount_proc(void);
+
+/*
+ * Let the caller map @bytes of private writable memory in addition to what it has (RLIMIT_DATA).
+ * Unless the limit is @hard, it and its children can raise it. Returns 0 or a negative errno.
+ */
+int process__limit_memory(uint64_t bytes, bool hard);
 
 /* Returns whether the @status of waitpid() has a signal that a bug causes, such as SIGSEGV. */
 bool process__crashed(int status);

@@ -32,13 +32,6 @@
 /* The stack of each thread of a worker with worker_job.memory_max. */
 #define LIMITED_STACK_BYTES (256 << 10)
 
-/* AddressSanitizer maps far more memory than the program allocates. */
-#ifdef __SANITIZE_ADDRESS__
-#define CAN_LIMIT_MEMORY false
-#else
-#define CAN_LIMIT_MEMORY true
-#endif
-
 /* --- halt ------------------------------------------------------------------------------------- */
 
 void halt__set(const struct halt *h)
@@ -102,17 +95,12 @@ static int enter(const struct worker_job *job, struct error *err)
 	return r ? err__set(err, r, "entering the network namespace: %s", strerror(-r)) : 0;
 }
 
-/*
- * RLIMIT_DATA counts private writable mappings, whether or not they are used. So threads get small
- * stacks and share one arena, and what was inherited from the caller is added to the limit.
- */
+/* The limit also counts memory that is not used, so threads get small stacks and share one arena. */
 static int limit_memory(uint64_t bytes, struct error *err)
 {
-	const int64_t inherited_kib = file__process_status(getpid(), "\nVmData:");
-	const rlim_t max = (uint64_t)inherited_kib * 1024 + bytes;
 	pthread_attr_t attr;
 
-	if (inherited_kib < 0 || setrlimit(RLIMIT_DATA, &(struct rlimit){max, max}) < 0)
+	if (process__limit_memory(bytes, true))
 		return err__set(err, -EIO, "cannot limit its memory");
 	mallopt(M_ARENA_MAX, 1);
 	pthread_attr_init(&attr);
@@ -133,7 +121,7 @@ static int setup(const struct worker_job *job, struct error *err)
 		if (r)
 			return r;
 	}
-	r = job->memory_max && CAN_LIMIT_MEMORY ? limit_memory(job->memory_max, err) : 0;
+	r = job->memory_max ? limit_memory(job->memory_max, err) : 0;
 	if (r)
 		return r;
 	if (!job->runs_commands)

@@ -1,11 +1,14 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "spec/experiment/footprint.h"
+#include "spec/experiment/schedule.h"
 
 #include <string.h>
 #include <sys/param.h>
 
 /* In a cluster, the default of max_clients does not exceed the default quota of clients. */
 enum { CLUSTER_CLIENTS = 100 };
+/* A run with 495,000 occurrences had 99 MiB of anonymous memory. */
+enum { OCCURRENCE_BYTES = 210 };
 
 bool footprint__has_queue(const struct experiment *e)
 {
@@ -14,6 +17,26 @@ bool footprint__has_queue(const struct experiment *e)
 		if (e->faults[i].types & (CHAOS_QUEUEING_FAULTS | CHAOS_BIT_DNS))
 			return true;
 	return false;
+}
+
+static uint64_t count_occurrences(const struct experiment *e, const struct fault *f)
+{
+	const struct flap *x = &f->flap;
+	const int64_t flap_ns = (x->down.lo_ns + x->down.hi_ns + x->up.lo_ns + x->up.hi_ns) / 2;
+	const int64_t span_ns = flap_ns && f->for_ns >= 0 ? f->for_ns : e->duration_ns - f->at_ns;
+	const int64_t period_ns = flap_ns ?: f->every_ns;
+	const uint64_t n = period_ns && span_ns > 0 ? (uint64_t)(span_ns / period_ns) + 1 : 1;
+
+	return f->n_occurrences ?: MIN(n, f->times ?: SCHEDULE_WINDOWS_MAX);
+}
+
+uint64_t footprint__schedule(const struct experiment *e)
+{
+	uint64_t n = 0;
+
+	for (size_t i = 0; i < e->n_faults; i++)
+		n += count_occurrences(e, &e->faults[i]);
+	return n * OCCURRENCE_BYTES >> 20 << 20;
 }
 
 unsigned int footprint__clients(const struct workload *w)

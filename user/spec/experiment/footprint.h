@@ -12,10 +12,14 @@
 struct memory_limits {
 	uint64_t queue; /* for the packets on the delay line */
 	uint64_t heap;	/* that a probe may allocate; the limits of clients are derived from it */
+	uint64_t run;	/* that the process of the run may allocate */
 };
 
 /* True if a fault of @e may queue packets. */
 bool footprint__has_queue(const struct experiment *e);
+
+/* The bytes that a run keeps for the occurrences of its faults, rounded down to whole MiB. */
+uint64_t footprint__schedule(const struct experiment *e);
 
 /* The most clients that @w may have in a cluster, on all nodes together. */
 unsigned int footprint__clients(const struct workload *w);

@@ -11,13 +11,12 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define WINDOWS_MAX 100000
 /* RNG stream i samples the random sets of fault i. Its flapping uses a separate stream. */
 #define STREAM_FLAP (1ULL << 32)
 
 static int add_window(struct windows *w, int64_t start, int64_t end)
 {
-	if (w->n == WINDOWS_MAX)
+	if (w->n == SCHEDULE_WINDOWS_MAX)
 		return -E2BIG;
 	*ARRAY_ADD(w->v, w->n) = (struct window){start, end};
 	return 0;

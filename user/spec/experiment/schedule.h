@@ -9,6 +9,8 @@
 #include "spec/experiment/experiment.h"
 #include "lib/window.h"
 
+#define SCHEDULE_WINDOWS_MAX 100000
+
 /*
  * The windows of fault @fault, clipped to the run. With `flap`, `for` is the total duration and
  * `times` counts the down periods. Returns -E2BIG above 100,000 windows. The caller frees v.

@@ -237,6 +237,16 @@ static void test_memory_quota(void **state)
 	text__add(&t, "]}");
 	fails(p, WEB, t.v, -EPERM,
 	      "spec: " QUOTA("218", "MiB of memory on one node", "200", "memory=218"));
+	t.n = 0;
+	text__add(&t, ", 'faults': [");
+	for (int i = 0; i < 10; i++)
+		text__add(
+			&t,
+			"%s{'at': '%dus', 'every': '100us', 'for': '1us', 'times': 100000, 'to': 'web', 'loss': '50%%'}",
+			i ? "," : "", i + 1);
+	text__add(&t, "]");
+	fails(p, WEB, t.v, -EPERM,
+	      "spec: " QUOTA("208", "MiB of memory on one node", "200", "memory=208"));
 }
 
 /* Selecting a pod, even one of the object's own namespace, gives no access to its logs. */

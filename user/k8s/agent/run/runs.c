@@ -819,8 +819,9 @@ static void refresh_members(struct agent_run *r)
 	if (!r->local->child)
 		r->limits = quota__memory_limits(r->runs->pods, r->object.ns);
 	json_object_set_new(res.members, "limits",
-			    json_pack("{s:I,s:I}", "queue", (json_int_t)r->limits.queue, "heap",
-				      (json_int_t)r->limits.heap));
+			    json_pack("{s:I,s:I,s:I}", "queue", (json_int_t)r->limits.queue, "heap",
+				      (json_int_t)r->limits.heap, "run",
+				      (json_int_t)r->limits.run));
 	if (res.n_local || r->local->members || r->local->segments)
 		supervisor__set_members(r->supervisor, json_incref(res.members));
 }

@@ -600,6 +600,7 @@ static void the_default_quota_has_memory_for_the_queues_of_all_runs(void **state
 	limits = json_object_get(w->runs->first->local->members, "limits");
 	assert_int_equal(json__integer(limits, "queue", 0), 16 << 20);
 	assert_int_equal(json__integer(limits, "heap", 0), 4 << 20);
+	assert_int_equal(json__integer(limits, "run", 0), 328 << 20);
 	bytes = usage(w->runs->first, QUOTA_MEMORY);
 	assert_in_range(bytes, 16 << 20,
 			(quota__of(NULL, "", QUOTA_MEMORY) << 20) /
