@@ -35,6 +35,7 @@ struct scenario {
 	bool tail;	     /* every eighth request takes 3.5 s, with or without a fault */
 	bool keepalive;	     /* the calls are segments, not connections */
 	bool one_ends;	     /* the first request of the fault ends 100 ms before it */
+	int work_ms;	     /* the latency without a fault, if it is not 20 ms */
 	bool prompt;	     /* a pending request ends 10 ms after the fault */
 };
 
@@ -43,10 +44,10 @@ static void write_request(FILE *f, const struct scenario *x, int at_ms, int i)
 	const bool affected = at_ms >= BEGIN_MS && (at_ms < END_MS || x->never_recovers) &&
 			      (!x->only || i < BEGIN_MS / 100 + x->only);
 	const int end_ms = x->tail && i % 8 == 1	      ? at_ms + 3500
-			   : !affected			      ? at_ms + 20
+			   : !affected			      ? at_ms + (x->work_ms ?: 20)
 			   : x->one_ends && at_ms == BEGIN_MS ? END_MS - 100
 			   : x->latency_ms		      ? at_ms + x->latency_ms
-							      : END_MS + (x->prompt ? 10 : 500);
+					   : END_MS + x->work_ms + (x->prompt ? 10 : 500);
 
 	fprintf(f,
 		"{\"t_ns\":%d000000,\"type\":\"op\",\"workload\":\"visit\",\"client\":%d,\"node\":"
@@ -151,7 +152,10 @@ static void impact_is_classified(void **state)
 		 .prompt = true},
 		{"a rare call with a timeout", 2900, "ok", 0, false, "unaffected", 1, .every = 2,
 		 .only = 4},
-		{"one late response", 0, "ok", 0, false, "unaffected", 1, .only = 1},
+		{"one late response", 0, "ok", 0, false, "unknown", 1, .only = 1},
+		{"slow work after a timeout of 2 s", 3100, "ok", 1, false, "slower", 1,
+		 .work_ms = 1100},
+		{"slow work and no timeout", 0, "ok", 1, false, "hangs", 1, .work_ms = 1100},
 		{"one error", 300, "fail", 0, false, "unaffected", 1, .only = 1},
 		{"a slow tail of its own", 20, "ok", 0, false, "unaffected", 1, .tail = true},
 		{"a slow tail and no timeout", 0, "ok", 0, false, "hangs", 1, .tail = true},
@@ -229,6 +233,35 @@ static void sweeps_use_the_verdicts_of_their_runs(void **state)
 	}
 }
 
+/* With keep-alive connections, several segments per request may be one call or several. */
+static void a_range_of_retries_is_a_bound(void **state)
+{
+	static const struct {
+		double least, most, value;
+		const char *bound, *verdict;
+	} cases[] = {{1, 2, 2, "at most", "pass"},
+		     {2.5, 5, 2.5, "at least", "unknown"},
+		     {4, 8, 4, "at least", "fail"}};
+
+	(void)state;
+	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+		json_auto_t *control = json_loads(PASS, 0, NULL);
+		json_t *link =
+			json_pack("{s:s,s:s,s:[{s:s,s:s,s:s,s:f,s:f}]}", "from", "web", "to", "db",
+				  "faults", "fault", "reset", "user", "errors", "verdict", "pass",
+				  "retries", cases[i].least, "retries_at_most", cases[i].most);
+		json_auto_t *s = json_pack("{s:[o]}", "links", link);
+
+		link__aggregate(link);
+		links__decide(s, control, NULL, NULL);
+		assert_true(json__number(link, "retries", 0) == cases[i].value);
+		assert_string_equal(
+			json__text(json_object_get(s, "bounds"), "links[web>db].retries", ""),
+			cases[i].bound);
+		assert_string_equal(json__text(s, "verdict", ""), cases[i].verdict);
+	}
+}
+
 static void links_are_found(void **state)
 {
 	static const struct scenario usual = {"usual", 20, "ok", 1, false, "", 1};
@@ -252,6 +285,7 @@ int main(void)
 		cmocka_unit_test(impact_is_classified),
 		cmocka_unit_test(sweeps_use_the_verdicts_of_their_runs),
 		cmocka_unit_test(links_are_found),
+		cmocka_unit_test(a_range_of_retries_is_a_bound),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -24,6 +24,10 @@
  * goodput in this last interval is below half of the baseline.
  */
 #define FINAL_INTERVAL_NS NS_PER_S
+/* The first call follows the start of a fault within this many mean intervals between requests. */
+#define FIRST_CALL_INTERVALS 3
+/* A connection with a single call may need this many segments, with those of a TLS handshake. */
+#define SEGMENTS_PER_CONNECTION 4
 /* Fewer calls than this are not a retry storm. */
 #define CALLS_MIN 10
 
@@ -56,6 +60,7 @@ struct link_episode {
 	int64_t timeout_ns;   /* the longest wait that the service itself ended during the fault */
 	int64_t until_ns;     /* when the last pending request completed */
 	int64_t longest_pending_ns;
+	int64_t last_pending_ns; /* when the last pending request was sent */
 };
 
 static bool is_delay(const struct history_fault *f)
@@ -100,6 +105,7 @@ static void count_request(struct link_episode *x, const struct history_op *o)
 	    x->w.end_ns - o->invoke_ns > x->timeout_ns + SLOWER_NS && early) {
 		x->pending++;
 		x->longest_pending_ns = MAX(x->longest_pending_ns, latency);
+		x->last_pending_ns = MAX(x->last_pending_ns, o->invoke_ns);
 		x->until_ns = o->return_ns > x->until_ns ? o->return_ns : x->until_ns;
 	} else if (ok) {
 		hist__add(&x->ok, latency);
@@ -108,9 +114,10 @@ static void count_request(struct link_episode *x, const struct history_op *o)
 	}
 }
 
-static bool belongs_to(const struct link_episode *x, const struct history_op *o)
+/* Each attempt counts as a request, because the retries of a client are not those of the service. */
+static bool get_request(const struct link_episode *x, size_t i, struct history_op *ret)
 {
-	return x->workload < 0 || o->workload == x->workload;
+	return history__attempt(x->h, i, ret) && (x->workload < 0 || ret->workload == x->workload);
 }
 
 /*
@@ -121,12 +128,14 @@ static int64_t find_timeout(const struct link_episode *x)
 {
 	int64_t longest_ns = 0, second_ns = 0, outlasting_ns = 0;
 
-	for (size_t i = 0; i < x->h->n_ops; i++) {
-		const struct history_op o = history__op(x->h, i);
-		const int64_t ns = o.return_ns - o.invoke_ns;
+	for (size_t i = 0; i < x->h->n_attempts; i++) {
+		struct history_op o;
+		int64_t ns;
 
-		if (!belongs_to(x, &o) || o.invoke_ns < x->w.start_ns || o.invoke_ns >= x->w.end_ns)
+		if (!get_request(x, i, &o) || o.invoke_ns < x->w.start_ns ||
+		    o.invoke_ns >= x->w.end_ns)
 			continue;
+		ns = o.return_ns - o.invoke_ns;
 		if (o.return_ns >= x->w.end_ns) {
 			outlasting_ns = MAX(outlasting_ns, ns);
 		} else if (o.cause != CAUSE_TIMEOUT) {
@@ -140,15 +149,40 @@ static int64_t find_timeout(const struct link_episode *x)
 		       : longest_ns;
 }
 
+static void count_requests(struct link_episode *x, int64_t timeout_ns)
+{
+	struct history_op o;
+
+	x->timeout_ns = timeout_ns;
+	for (size_t i = 0; i < x->h->n_attempts; i++)
+		if (get_request(x, i, &o))
+			count_request(x, &o);
+}
+
+/*
+ * The usual work of a slow service may carry all responses beyond the end of the fault, although a
+ * timeout has ended their calls. Without one, a call from the start of the fault waits for all of it.
+ */
+static bool work_hides_timeout(const struct link_episode *x)
+{
+	const int64_t usual_ns = median(&x->baseline), fault_ns = window__length(x->w);
+
+	return x->pending && usual_ns > SLOWER_NS &&
+	       x->longest_pending_ns - usual_ns <
+		       fault_ns - FIRST_CALL_INTERVALS * fault_ns / (int64_t)x->requests;
+}
+
 static void read_requests(struct link_episode *x)
 {
-	x->timeout_ns = find_timeout(x);
-	for (size_t i = 0; i < x->h->n_ops; i++) {
-		const struct history_op o = history__op(x->h, i);
+	const struct link_episode empty = *x;
+	int64_t timeout_ns;
 
-		if (belongs_to(x, &o) && o.invoke_ns != HISTORY_NONE)
-			count_request(x, &o);
-	}
+	count_requests(x, find_timeout(x));
+	if (!work_hides_timeout(x))
+		return;
+	timeout_ns = x->longest_pending_ns;
+	*x = empty;
+	count_requests(x, timeout_ns);
 }
 
 /* Returns how many response times of @h are above @ns. */
@@ -196,11 +230,30 @@ static bool is_beyond_chance(const struct link_episode *x, size_t k, size_t n)
 	return k && pow((double)n / ((double)n + others), (double)k) < 0.01;
 }
 
-/* A link may serve few requests, and the service may make some wait by itself. */
-static bool hangs(const struct link_episode *x)
+/* Returns whether a request has waited for the whole fault, and none for long without a fault. */
+static bool has_unusual_wait(const struct link_episode *x)
 {
 	const json_t *times = json_object_get(json_object_get(x->control, "latency"), "service_ms");
 
+	return x->longest_pending_ns >= window__length(x->w) && !x->waited_before &&
+	       json__number(times, "max", 0) * NS_PER_MS < (double)long_wait(x);
+}
+
+/* Without a read timeout, only the first requests hang: they get the connections of the pool. */
+static size_t count_until_last_pending(const struct link_episode *x)
+{
+	struct history_op o;
+	size_t n = 0;
+
+	for (size_t i = 0; i < x->h->n_attempts; i++)
+		n += get_request(x, i, &o) && o.invoke_ns >= x->w.start_ns &&
+		     o.invoke_ns <= x->last_pending_ns;
+	return MAX(n, x->pending);
+}
+
+/* A link may serve few requests, and the service may make some wait by itself. */
+static bool hangs(const struct link_episode *x)
+{
 	if (x->pending > 1 && 2 * x->pending > x->early)
 		return true;
 	/* Among few calls, a shorter wait may have ended by a timeout that no other one showed. */
@@ -213,8 +266,7 @@ static bool hangs(const struct link_episode *x)
 			       (double)x->before);
 	if (x->pending > 1 && x->pending * 10 > x->early)
 		return true;
-	return json__number(times, "max", 0) * NS_PER_MS < (double)long_wait(x) &&
-	       is_beyond_chance(x, x->pending, x->early);
+	return has_unusual_wait(x) && is_beyond_chance(x, x->pending, count_until_last_pending(x));
 }
 
 static bool has_errors(const struct link_episode *x)
@@ -261,7 +313,8 @@ static void narrow_to_worst(struct link_episode *x)
 /* ---- calls between services ---- */
 
 struct link_calls {
-	double packets, connections, in_fault;
+	double connections, in_fault;
+	double responses; /* segments with payload that the server sent in the baseline */
 	double segments, segments_in_fault; /* with payload, and not retransmitted */
 };
 
@@ -286,8 +339,9 @@ static void count(const struct link_episode *x, const struct history_bins *b, st
 
 		if (middle < x->fault_start_ns) {
 			c->connections += syn;
-			c->packets += bin_of(b, BINS_PACKETS, i);
 			c->segments += segments;
+			c->responses += bin_of(b, BINS_REPLY_DATA_PACKETS, i) -
+					bin_of(b, BINS_REPLY_RETRANSMITS, i);
 		} else if (middle >= x->w.start_ns && middle < x->w.end_ns) {
 			c->in_fault += syn;
 			c->segments_in_fault += segments;
@@ -314,34 +368,44 @@ static double calls_per_request(const struct link_episode *x, double baseline, d
 	return calls / (double)x->requests;
 }
 
-/*
- * Return the retry amplification. During the fault, each new connection is a call. If the baseline
- * uses keep-alive connections, each packet on them counts as a call, so the true factor can be
- * higher. A call that gets an error response needs no new connection, so segments are compared too.
- * That needs a baseline that shows how many a request takes, and few handshakes among them.
- */
-static double amplification(const struct link_episode *x, const struct link_calls *c)
-{
-	const double keepalive = c->packets - 6 * c->connections;
-	const double by_connections =
-		calls_per_request(x, fmax(c->connections, keepalive), c->in_fault);
+/* The calls per request in the fault, relative to the baseline. */
+struct amplification {
+	double least, most;
+};
 
-	if (2 * c->in_fault > (double)x->requests ||
-	    c->segments < 0.9 * (double)(x->baseline.n + x->failed_before))
-		return by_connections;
-	return fmax(by_connections, calls_per_request(x, c->segments, c->segments_in_fault));
+/*
+ * During the fault, each new connection is a call. On the keep-alive connections of the baseline, a
+ * call takes one segment in each direction or several, so the factor is known only as a range. A call
+ * that gets an error response needs no new connection, so segments are compared too. That needs a
+ * baseline that shows how many a request takes, and few handshakes among them.
+ */
+static struct amplification amplification(const struct link_episode *x, const struct link_calls *c)
+{
+	const double exchanges = c->responses > 0 ? fmin(c->segments, c->responses) : c->segments;
+	const double keepalive =
+		exchanges > SEGMENTS_PER_CONNECTION * c->connections ? exchanges : 0;
+	struct amplification a = {
+		calls_per_request(x, fmax(c->connections, keepalive), c->in_fault),
+		calls_per_request(x, fmax(c->connections, fmin(1, keepalive)), c->in_fault)};
+
+	if (2 * c->in_fault <= (double)x->requests &&
+	    c->segments >= 0.9 * (double)(x->baseline.n + x->failed_before))
+		a.least = fmax(a.least, calls_per_request(x, c->segments, c->segments_in_fault));
+	a.most = fmax(a.most, a.least);
+	return a;
 }
 
 /* Return the highest amplification of any link, at least 1. @ret_of points into @x->h. */
-static double most_retried(const struct link_episode *x, const struct history_bins **ret_of)
+static struct amplification most_retried(const struct link_episode *x,
+					 const struct history_bins **ret_of)
 {
-	double highest = 1;
+	struct amplification highest = {1, 1};
 
 	for (size_t i = 0; i < x->h->n_bins; i++) {
 		const struct history_bins *first = &x->h->bins[i];
 		bool duplicate = first->client == HISTORY_OTHER || first->server == HISTORY_OTHER;
 		struct link_calls c = {0};
-		double f;
+		struct amplification f;
 
 		for (size_t k = 0; k < i && !duplicate; k++)
 			duplicate = same_link(&x->h->bins[k], first);
@@ -355,10 +419,11 @@ static double most_retried(const struct link_episode *x, const struct history_bi
 		 * On a tie the later link wins: the calls of a process also count for the users'
 		 * namespace, which is listed first.
 		 */
-		if (f > 1 && f >= highest) {
-			highest = f;
+		if (f.least > 1 && f.least >= highest.least) {
+			highest.least = f.least;
 			*ret_of = first;
 		}
+		highest.most = fmax(highest.most, f.most);
 	}
 	return highest;
 }
@@ -388,6 +453,13 @@ static void describe_impact(struct link_episode *x, enum link_impact impact, str
 		text__add(t, "hangs until ");
 		text__seconds(t, x->until_ns - x->w.end_ns);
 		text__add(t, " after it");
+		break;
+	case IMPACT_UNKNOWN:
+		if (x->pending)
+			text__add(t, "%zu of %zu requests hung, too few to rule out chance",
+				  x->pending, x->requests);
+		else
+			text__add(t, "no requests during the fault");
 		break;
 	case IMPACT_NO_RECOVERY:
 		text__add(t, "not recovered ");
@@ -419,7 +491,7 @@ static json_t *describe(struct link_episode *x, size_t fault)
 {
 	const bool hit = has_hit(x->h, fault);
 	const struct history_bins *retried = NULL;
-	const double retries = most_retried(x, &retried);
+	const struct amplification retries = most_retried(x, &retried);
 	struct text phrase = {0};
 	_cleanup_free_ char *description = NULL;
 	enum link_impact impact;
@@ -427,6 +499,8 @@ static json_t *describe(struct link_episode *x, size_t fault)
 
 	narrow_to_worst(x);
 	impact = hit ? classify(x) : IMPACT_UNKNOWN;
+	if (impact < IMPACT_HANGS && has_unusual_wait(x))
+		impact = IMPACT_UNKNOWN;
 	if (hit && x->workload >= 0)
 		text__add(&phrase, "%s: ", x->h->workloads[x->workload].name);
 	if (hit)
@@ -437,7 +511,9 @@ static json_t *describe(struct link_episode *x, size_t fault)
 	o = json_pack("{s:s,s:s,s:s,s:I,s:I,s:I,s:f}", "fault", x->h->faults[fault].name, "user",
 		      link_impact_names[impact], "says", description, "asked",
 		      (json_int_t)x->requests, "failed", (json_int_t)x->failed.n, "waited",
-		      (json_int_t)x->pending, "retries", (double)(int)(retries * 10 + 0.5) / 10);
+		      (json_int_t)x->pending, "retries", round(retries.least * 10) / 10);
+	if (retries.most > 1.1 * retries.least)
+		json_object_set_new(o, "retries_at_most", json_real(round(retries.most * 10) / 10));
 	if (x->baseline.n)
 		json_object_set_new(o, "usual_ms",
 				    json_real((double)median(&x->baseline) / NS_PER_MS));

@@ -7,7 +7,9 @@
 #include "judge/verdict/verdict.h"
 #include "lib/cleanup.h"
 #include "lib/json.h"
+#include "lib/memory.h"
 
+#include <math.h>
 #include <string.h>
 
 static enum link_impact impact_of(const json_t *fault)
@@ -71,6 +73,29 @@ void link__aggregate(json_t *link)
 		json_object_set_new(link, "retries", json_null());
 }
 
+/* Where the trials give a range for the retries of @link, use the end that decides the default. */
+static void bound_retries(json_t *link, json_t *bounds)
+{
+	const double least = json__number(link, "retries", 0);
+	_cleanup_free_ char *path = xasprintf("links[%s>%s].retries", json__text(link, "from", ""),
+					      json__text(link, "to", ""));
+	json_t *most = NULL;
+	const json_t *f;
+	size_t i;
+
+	json_array_foreach(json_object_get(link, "faults"), i, f)
+		if (json__number(f, "retries_at_most", 0) > fmax(least, json_number_value(most)))
+			most = json_object_get(f, "retries_at_most");
+	if (!least || !most)
+		return;
+	if (defaults__missed("links.retries", most)) {
+		json_object_set_new(bounds, path, json_string("at least"));
+	} else {
+		json_object_set_new(bounds, path, json_string("at most"));
+		json_object_set(link, "retries", most);
+	}
+}
+
 /* Returns why each run has no verdict, unless it has shown an impact nevertheless. */
 static json_t *inconclusive_runs(const json_t *summary)
 {
@@ -108,9 +133,12 @@ void links__decide(json_t *summary, const json_t *control, const json_t *expect,
 		   const json_t *allow)
 {
 	json_auto_t *inconclusive = inconclusive_runs(summary);
-	json_t *defaults;
+	json_t *defaults, *link, *bounds = json_object();
 	size_t i;
 
+	json_object_set_new(summary, "bounds", bounds);
+	json_array_foreach(json_object_get(summary, "links"), i, link)
+		bound_retries(link, bounds);
 	verdict__decide_summary(summary, expect, allow);
 	judge_control(summary, control);
 	findings__add_sweep(control, inconclusive, summary);
