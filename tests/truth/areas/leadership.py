@@ -557,7 +557,7 @@ def a_failover_is_timed_from_the_fault_that_hit_the_leader(t, run):
 
 @prop
 def http_requests_may_be_writes_if_their_method_says_so(t, run):
-    """Two nodes lead until the end, and both respond to every request."""
+    """Two nodes lead until the end. Both respond to every request, the second also as a follower."""
     if t.real or t.s['family'] != 'elections' or t.s['seed'] % 4 != 2:
         return
     method, s = random.Random(t.s['seed']).choice(['GET', 'POST', 'PUT']), copy.deepcopy(t.s)
@@ -568,7 +568,7 @@ def http_requests_may_be_writes_if_their_method_says_so(t, run):
     add_episode(s, 'lead', ['n2'], 2, epoch=2)
     summary = chaos.run_virtual(s)[1].summary
     found = summary['split_brain']['level'], summary['bounds'].get('split_brain.level'), 'if they only read' in str(summary['verdict_reasons'])
-    if found != {'GET': ('L1', None, False), 'POST': ('L1', 'at least', True), 'PUT': ('L5', None, False)}[method]:
+    if found != {'GET': ('L1', None, False), 'POST': ('L1', 'at least', True), 'PUT': ('L1', 'at least', True)}[method]:
         yield f'{found} with {method}'
 
 

@@ -732,7 +732,15 @@ static bool has_closed_loop(const struct history *h)
 struct failures {
 	double requests, failed;
 	double weighted; /* the failed ones and those that they displaced (outcomes__weight()) */
+	double waited;	 /* those that succeeded late, after the end of a fault */
 };
+
+static bool outlasts_fault(const struct timing *t, const struct history_op *o)
+{
+	const size_t i = windows__after(&t->faults, o->scheduled_ns);
+
+	return i < t->faults.n && t->faults.v[i].end_ns <= o->return_ns;
+}
 
 static struct failures count_failures(const struct compare_side *s)
 {
@@ -750,8 +758,11 @@ static struct failures count_failures(const struct compare_side *s)
 			const struct history_op o = history__op(h, i);
 
 			f.requests += share;
-			if (!request__has_failed(x.result[i]))
+			if (!request__has_failed(x.result[i])) {
+				f.waited += share *
+					    (outcomes__is_late(&x, &o) && outlasts_fault(&t, &o));
 				continue;
+			}
 			f.failed += share;
 			f.weighted += share * outcomes__weight(&x, &o);
 		}
@@ -770,36 +781,41 @@ static bool may_move_percentile(const struct compare_row *row, bool side, const 
 }
 
 /*
- * A closed loop sends more requests if they fail fast than if they hang, so the same outage has more
- * failures. A change in favor of the side with more timeouts is withdrawn if that can explain it.
+ * The same outage has more failures if requests fail fast than if they hang: a closed loop sends more
+ * of them, and in any loop the last ones outlast the fault. A change in favor of the side with more
+ * timeouts is withdrawn if that can explain it.
  */
-static void check_closed_loop(const struct compare_rows *rows, const struct compare_side *before,
-			      const struct compare_side *after, struct comparison *c)
+static void check_failing_fast(const struct compare_rows *rows, const struct compare_side *before,
+			       const struct compare_side *after, struct comparison *c)
 {
 	const json_t *at = json_object_get(rows->index, "requests.timed_out");
 	const struct comparison timeouts = at ? c[json_integer_value(at)] : (struct comparison){0};
 	const bool hangs_after = timeouts.after > timeouts.before;
+	const bool closed = has_closed_loop(before->h[0]);
 	struct failures hanging, other;
+	double most_failures;
 
-	if (!has_closed_loop(before->h[0]) ||
-	    !(fmax(timeouts.before, timeouts.after) > 2 * fmin(timeouts.before, timeouts.after)))
+	if (!(fmax(timeouts.before, timeouts.after) > 2 * fmin(timeouts.before, timeouts.after)))
 		return;
 	hanging = count_failures(hangs_after ? after : before);
 	other = count_failures(hangs_after ? before : after);
+	most_failures = closed ? 2 * hanging.weighted : 1.1 * (hanging.weighted + hanging.waited);
 	for (size_t i = 0; i < rows->n; i++) {
 		const struct metric *m = rows->v[i].metric;
 		const bool explained =
-			m->quantile ? may_move_percentile(&rows->v[i], hangs_after, &hanging)
-				    : m->samples == SAMPLES_FAILED_REQUESTS &&
-					      other.weighted <= 2 * hanging.weighted;
+			m->quantile
+				? closed && may_move_percentile(&rows->v[i], hangs_after, &hanging)
+				: m->failures && other.weighted <= most_failures &&
+					  (closed || other.weighted >= hanging.weighted);
 
 		if (!explained ||
 		    strcmp(c[i].call, hangs_after ? "improvement" : "regression") != 0)
 			continue;
 		c[i].call = "unknown";
 		snprintf(
-			c[i].reason, sizeof(c[i].reason),
-			"a closed loop sends more requests if they fail fast than if they time out");
+			c[i].reason, sizeof(c[i].reason), "%s",
+			closed ? "a closed loop sends more requests if they fail fast than if they time out"
+			       : "the requests that fail fast on one side wait for the end of the fault on the other");
 	}
 }
 
@@ -988,7 +1004,7 @@ json_t *compare__runs(const struct compare_side *before, const struct compare_si
 	for (size_t i = 0; i < rows.n; i++)
 		c[i] = compare_row(&rows.v[i], before, after);
 	check_latencies(&rows, c);
-	check_closed_loop(&rows, before, after, c);
+	check_failing_fast(&rows, before, after, c);
 	add_expectations(worse, before, after);
 	add_expectations(better, after, before);
 	for (size_t i = 0; i < rows.n; i++) {

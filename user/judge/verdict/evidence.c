@@ -894,7 +894,7 @@ static void describe_claimant(const struct metric_at *at, struct text *t)
 	if (at->a->split.v[r].unchecked_writes)
 		return text__add(
 			t,
-			"two leaders of %s both accepted requests that may be writes; use PUT or a workload with a `check` to find out, or set `allow: [split_brain.level]` if they only read",
+			"two leaders of %s both accepted requests that may be writes; use a workload with a `check` to find out, or set `allow: [split_brain.level]` if they only read",
 			h->resources[r].name);
 	text__add(
 		t,

@@ -876,8 +876,7 @@ static const struct metric_list links = {.names = NAMES_EDGES}; /* see explore/l
 		 .worse = bad},                                                                    \
 	{                                                                                          \
 		LOAD(#window "_fano"), .unit = UNIT_RATIO, .field = OF_LOAD(window.fano),          \
-				       .help = "Fano factor (variance divided by mean) " when ".", \
-				       .worse = bad                                                \
+				       .help = "Fano factor (variance divided by mean) " when "." \
 	}
 #define HERD_WINDOW(name, of)                                                                 \
 	.path = "herd.windows." name "_s[#]", .unit = UNIT_SECONDS, .list = &ends, .get = of, \
@@ -1135,14 +1134,14 @@ const struct metric metric_table[] = {
 	 .needs = {&need_roles},
 	 .worse = WORSE_HIGHER},
 	{FAILOVER("at_s", at_ns), .help = "Start of a fault after which a claim began or ended."},
-	{FAILOVER("t_stepdown_s", stepdown_ns), .so_far = since_fault_start, .if_absent = NO_STEPDOWN,
+	{FAILOVER("t_stepdown_s", stepdown_ns), .at_most = MEMBER(struct failover, stepdown_at_most), .so_far = since_fault_start, .if_absent = NO_STEPDOWN,
 	 .help = "Time from the start of this fault until the old leader stepped down, or stopped responding to anything."},
-	{FAILOVER("t_elect_s", elect_ns), .so_far = since_fault_start, .if_absent = NO_ELECTION,
+	{FAILOVER("t_elect_s", elect_ns), .at_most = MEMBER(struct failover, elect_at_most), .so_far = since_fault_start, .if_absent = NO_ELECTION,
 	 .help = "Time from the start of this fault until a new leader was elected."},
-	{FAILOVER("old_claim_end_after_heal_s", old_end_ns), .negative = true,
+	{FAILOVER("old_claim_end_after_heal_s", old_end_ns), .at_most = MEMBER(struct failover, old_end_at_most), .negative = true,
 	 .if_absent = NO_STEPDOWN,
 	 .help = "Time from the end of this fault until the old leader stepped down, or stopped responding to anything."},
-	{FAILOVER("new_claim_end_after_heal_s", elected_end_ns),
+	{FAILOVER("new_claim_end_after_heal_s", elected_end_ns), .at_most = MEMBER(struct failover, elected_end_at_most),
 	 .if_absent = "no new leader stepped down after the heal",
 	 .help = "Time from the end of this fault until the new leader stepped down."},
 	{.path = "split_brain.minorities[nodes].acked",
@@ -1379,6 +1378,7 @@ const struct metric metric_table[] = {
 	 .unit = UNIT_SECONDS,
 	 .negative = true,
 	 .field = OF(availability.old_end_after_heal_ns),
+	 .at_most = OF(availability.old_end_at_most),
 	 .help = "Longest time from the end of a fault until the old leader stepped down, or stopped responding to anything.",
 	 .needs = {&need_roles},
 	 .if_absent = "no old leader stepped down after a fault ended",
@@ -1420,6 +1420,7 @@ const struct metric metric_table[] = {
 	 .needs = NEEDS_REQUESTS,
 	 .scope = SCOPE_SCHEDULED},
 	{.path = "requests.failed",
+	 .failures = true,
 	 .performance = true,
 	 .get = failed_requests,
 	 .if_at_least = PENDING,
@@ -1480,6 +1481,7 @@ const struct metric metric_table[] = {
 	 .by_default = "== 0",
 	 .default_needs = {&need_wrong_response}},
 	{.path = "requests.error_rate",
+	 .failures = true,
 	 .performance = true,
 	 .old_name = "failed_ratio",
 	 .unit = UNIT_RATIO,
@@ -1538,6 +1540,7 @@ const struct metric metric_table[] = {
 	 .needs = NEEDS_REQUESTS,
 	 .scope = SCOPE_SCHEDULED},
 	{.path = "requests.endpoints[endpoint].failed",
+	 .failures = true,
 	 .performance = true,
 	 .list = &requested,
 	 .help = "Failed requests of one such endpoint.",
@@ -1545,6 +1548,7 @@ const struct metric metric_table[] = {
 	 .worse = WORSE_HIGHER,
 	 .scope = SCOPE_SCHEDULED},
 	{.path = "requests.endpoints[endpoint].error_rate",
+	 .failures = true,
 	 .performance = true,
 	 .old_name = "failed_ratio",
 	 .list = &requested,
@@ -1759,9 +1763,9 @@ const struct metric metric_table[] = {
 	{LOAD("goodput_fault_per_s"), .unit = UNIT_PER_S, OF_WORKLOAD(goodput.fault),
 	 .help = "Successful operations per second during the faults.", .worse = WORSE_LOWER},
 	{LOAD("goodput_recovery_per_s"), .unit = UNIT_PER_S, OF_WORKLOAD(goodput.recovery),
-	 .help = "Successful operations per second after the faults.", .worse = WORSE_LOWER},
+	 .help = "Successful operations per second after the faults, including their backlog."},
 	{LOAD("goodput_end_per_s"), .unit = UNIT_PER_S, OF_WORKLOAD(goodput.end),
-	 .help = "Successful operations per second at the end of the run.", .worse = WORSE_LOWER},
+	 .help = "Successful operations per second at the end of the run, including any backlog."},
 	{LOAD("attempts_end_per_s"), .unit = UNIT_PER_S, .field = OF_LOAD(load.end),
 	 .needs = {&need_herd_load}, .help = "Attempts per second at the end of the run.",
 	 .worse = WORSE_HIGHER},
@@ -1873,6 +1877,7 @@ const struct metric metric_table[] = {
 	 .worse = WORSE_LOWER, .by_default = "== true"},
 	{LINK("retries"), .unit = UNIT_RATIO,
 	 .help = "Calls to a service per request, relative to the baseline, or to one call if that has fewer.",
+	 .if_at_least = "the calls of the baseline share connections, and their traffic does not show how many there are",
 	 .worse = WORSE_HIGHER, .by_default = "< 3"},
 	{LINK("killed"), .help = "Servers that exited after a fault on the link had begun.",
 	 .worse = WORSE_HIGHER, .by_default = "== 0"},

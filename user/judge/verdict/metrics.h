@@ -195,6 +195,7 @@ struct metric {
 	enum metric_subject subject;
 	/* An overloaded host can make it worse, whereas it never makes a correct system lose data. */
 	bool performance;
+	bool failures; /* it counts failed requests, whether they failed fast or timed out */
 	enum metric_worse worse;
 	enum metric_samples samples;
 

@@ -3,6 +3,7 @@
 #include "events.h"
 
 #include "judge/verdict/expect.h"
+#include "lib/json.h"
 
 #define WORKLOAD_OF(system) \
 	"{\"name\":\"set\",\"system\":\"" system "\",\"check\":\"set\",\"nodes\":[\"n1\",\"n2\"]}"
@@ -118,6 +119,102 @@ static void a_follower_that_served_reads_may_not_refuse_them(void **state)
 		s = ev__complete(&e, 30000);
 		assert_number(s, "requests.failed", sampled ? 50 : 0);
 	}
+}
+
+/* n2 refuses writes from 10 s on, serves reads until its lease ends at 12 s, and then refuses both. */
+static void reads_under_a_lease_are_not_those_of_a_follower(void **state)
+{
+	_cleanup_json_ json_t *s = NULL;
+	struct ev_record e;
+
+	(void)state;
+	ev__open(&e);
+	ev__line(&e, "{\"t_ns\":0,\"type\":\"run\",\"version\":2,\"name\":\"test\","
+		     "\"duration_ns\":30000000000,\"traffic_bin_ns\":100000000,"
+		     "\"nodes\":[\"n1\",\"n2\",\"n3\"],\"faults\":[" CUT "],"
+		     "\"resources\":[" ROLES "],\"workloads\":[" WORKLOAD_OF("own") "]}");
+	ev__armed(&e, "cut", 10000);
+	ev__cleared(&e, "cut", 20000, 1);
+	ev__roles(&e, "n1", 0, 12000, 0, 1);
+	ev__roles(&e, "n1", 12000, 30000, 1, 2);
+	ev__roles(&e, "n2", 0, 12000, 1, 1);
+	ev__roles(&e, "n2", 12000, 30000, 0, 2);
+	for (int k = 1; k < 300; k++) {
+		if (k < 100 || k >= 120)
+			ev__add(&e, k < 100 ? "n2" : "n1", k, 100 * k, 100 * k + 1, "ok");
+		if (k >= 100)
+			refuse(&e, "add", 100 * k + 10, "error_response");
+		if (k < 120)
+			ev__read(&e, "n2", 1, 100 * k + 20, 100 * k + 21, "ok", true);
+		else
+			refuse(&e, "read", 100 * k + 20, "error_response");
+	}
+	s = ev__complete(&e, 30000);
+	assert_in_range(json_integer_value(at(s, "requests.failed")), 19, 22);
+}
+
+/* n1 leads until the cut, and is not sampled from then until 25 s. n2 leads from 18 s on. */
+static void times_that_end_in_a_sampling_gap_are_bounds(void **state)
+{
+	static const char *const upper[] = {
+		"availability.t_stepdown_s",
+		"availability.old_claim_end_after_heal_s",
+		"availability.heal_tail_s",
+		"split_brain.resources[db].failovers[0].t_stepdown_s",
+		"split_brain.resources[db].failovers[0].old_claim_end_after_heal_s",
+	};
+	_cleanup_json_ json_t *s = NULL;
+	const json_t *bounds;
+	struct ev_record e;
+
+	(void)state;
+	ev__cut(&e);
+	ev__roles(&e, "n1", 0, 10100, 1, 1);
+	ev__roles(&e, "n1", 25000, 30000, 0, 2);
+	ev__roles(&e, "n2", 0, 18000, 0, 1);
+	ev__roles(&e, "n2", 18000, 30000, 1, 2);
+	for (int k = 1; k < 300; k++) {
+		ev__add(&e, "n1", 2 * k, 100 * k, 100 * k + 1, "ok");
+		ev__add(&e, "n2", 2 * k + 1, 100 * k + 2, 100 * k + 3, "ok");
+	}
+	s = ev__complete(&e, 30000);
+	bounds = json_object_get(s, "bounds");
+	for (size_t i = 0; i < ARRAY_SIZE(upper); i++)
+		if (strcmp(json__text(bounds, upper[i], ""), "at most") != 0)
+			fail_msg("%s is no upper bound", upper[i]);
+	assert_string_equal(
+		json__text(bounds, "split_brain.resources[db].leaderless_in_fault_s", ""),
+		"at least");
+	assert_null(json_object_get(bounds, "availability.t_elect_s"));
+}
+
+/* The set has converged at once, but the registers of n1 and n2 differ at the end. */
+static void one_workload_does_not_converge_for_another(void **state)
+{
+	_cleanup_json_ json_t *s = NULL;
+	struct ev_record e;
+
+	(void)state;
+	ev__run(&e,
+		(struct ev_run){
+			.resources = "",
+			.workloads = CLIENTS
+			",{\"name\":\"r\",\"system\":\"etcd\",\"check\":\"register\",\"nodes\":[\"n1\",\"n2\"]}"});
+	ev__armed(&e, "cut", 10000);
+	ev__cleared(&e, "cut", 20000, 1);
+	ev__add(&e, "n1", 0, 100, 101, "ok");
+	ev__phase(&e, 30000, "final");
+	for (int node = 1; node <= 2; node++) {
+		ev__final(&e, node == 1 ? "n1" : "n2", 1, 30100, true, "[0,0]");
+		ev__line(
+			&e,
+			"{\"t_ns\":30100000000,\"type\":\"final\",\"workload\":\"r\",\"node\":\"n%1$d\","
+			"\"ok\":true,\"values\":[[%1$d,%1$d]],\"attempt\":1}",
+			node);
+	}
+	ev__end(&e, 30200, "complete", 0);
+	s = ev__summary(&e);
+	assert_string_at(s, "availability.replicas_equal_s", "never");
 }
 
 /* Both accept writes until a fault at 10 s. From then on n2 refuses them. */
@@ -550,6 +647,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(only_a_replica_may_refuse),
 		cmocka_unit_test(a_follower_that_served_reads_may_not_refuse_them),
+		cmocka_unit_test(reads_under_a_lease_are_not_those_of_a_follower),
 		cmocka_unit_test(an_indeterminate_write_is_no_refusal),
 		cmocka_unit_test(one_of_several_writers_is_no_replica),
 		cmocka_unit_test(a_dead_node_is_not_where_requests_are_redirected),
@@ -558,6 +656,8 @@ int main(void)
 		cmocka_unit_test(an_election_counts_from_the_action_that_stopped_the_leader),
 		cmocka_unit_test(an_election_does_not_count_from_a_slow_disk_before_the_kill),
 		cmocka_unit_test(a_short_election_is_not_zero),
+		cmocka_unit_test(one_workload_does_not_converge_for_another),
+		cmocka_unit_test(times_that_end_in_a_sampling_gap_are_bounds),
 		cmocka_unit_test(the_gap_of_a_demoted_primary_ends_at_the_heal),
 		cmocka_unit_test(replicas_dilute_neither_errors_nor_latency),
 		cmocka_unit_test(phases_classify_requests_as_the_run_does),

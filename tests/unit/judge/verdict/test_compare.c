@@ -269,6 +269,51 @@ static void failing_fast_is_no_regression(void **state)
 	assert_outcome(c, "requests.error_rate", "unknown", "closed loop");
 }
 
+/* 20 requests a second. From 10 to 20 s they fail at once, or wait for the heal for at most 4 s. */
+static void add_open_loop(struct compared_runs *r, bool hangs)
+{
+	struct ev_record e;
+
+	ev__run(&e,
+		(struct ev_run){
+			.resources = "",
+			.workloads =
+				"{\"name\":\"web\",\"system\":\"http\",\"check\":\"none\",\"nodes\":[\"n1\"]}"});
+	ev__armed(&e, "cut", 10000);
+	ev__cleared(&e, "cut", 20000, 5);
+	for (long long ms = 0; ms < 29900; ms += 50) {
+		const bool hit = ms >= 10000 && ms < 20000, fails = hit && (!hangs || ms < 16000);
+		const long long return_ms = !hit || !hangs ? ms + 10 : fails ? ms + 4000 : 20200;
+
+		ev__line(&e,
+			 "{\"t_ns\":%1$lld,\"type\":\"op\",\"workload\":\"web\",\"client\":0,"
+			 "\"node\":\"n1\",\"op\":\"request\",\"intended_ns\":%2$lld,"
+			 "\"invoke_ns\":%2$lld,\"return_ns\":%1$lld,\"outcome\":\"%3$s%4$s\"}",
+			 return_ms * 1000000, ms * 1000000, fails ? "fail\",\"cause\":\"" : "ok",
+			 !fails	 ? ""
+			 : hangs ? "timeout"
+				 : "error_response");
+	}
+	ev__end(&e, 30000, "complete", 0);
+	r->h[r->n] = ev__history(&e);
+	r->s[r->n] = judge__summary(r->h[r->n]);
+	r->n++;
+}
+
+static void failing_fast_is_no_regression_in_an_open_loop(void **state)
+{
+	_cleanup_(cleanup_runs) struct compared_runs hangs = {0}, fails_fast = {0};
+	_cleanup_json_ json_t *c = NULL;
+
+	(void)state;
+	for (int i = 0; i < 4; i++) {
+		add_open_loop(&hangs, true);
+		add_open_loop(&fails_fast, false);
+	}
+	c = compare(&hangs, &fails_fast);
+	assert_outcome(c, "requests.error_rate", "unknown", "wait for the end of the fault");
+}
+
 /* A closed loop with responses after @ms. One request may time out, and every @nth may fail. */
 static void add_thinking_loop(struct compared_runs *r, int ms, bool timeout, int nth)
 {
@@ -461,6 +506,7 @@ int main(void)
 		cmocka_unit_test(rise_in_one_phase),
 		cmocka_unit_test(errors_and_small_changes),
 		cmocka_unit_test(failing_fast_is_no_regression),
+		cmocka_unit_test(failing_fast_is_no_regression_in_an_open_loop),
 		cmocka_unit_test(one_timeout_hides_no_regression),
 		cmocka_unit_test(a_worse_run_hides_no_regression),
 		cmocka_unit_test(several_runs),

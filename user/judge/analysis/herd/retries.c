@@ -137,10 +137,26 @@ static bool has_steady_baseline(const struct history *h, const struct episode *e
 /* The attempts per second of the workloads that reach a service during an episode. */
 struct own_load {
 	double direct, all;
+	double sampling;	      /* the reads that measure staleness, which are in addition */
 	double growth;		      /* the highest since the baseline, of those that ran in it */
 	double added, added_upstream; /* by those that did not; the latter through other nodes */
 	double removed;		      /* by those that have ended since */
 };
+
+/* Returns the reads per second with which chaos has measured the staleness of replicas in @in. */
+static double sampling_reads(const struct history *h, int workload, const struct windows *in)
+{
+	double n = 0;
+
+	for (size_t i = 0; i < h->n_replica_samples; i++) {
+		const struct history_replica_sample *s = &h->replica_samples[i];
+
+		if (s->workload == workload && s->reads > 0 &&
+		    windows__overlap(in, (struct window){s->t_ns, s->t_ns + 1}))
+			n += (double)s->reads;
+	}
+	return n ? n * NS_PER_S / (double)windows__length(in) : 0;
+}
 
 static struct own_load find_own_load(const struct history *h, const struct herd *x,
 				     const struct herd_metric *m, const struct episode *e)
@@ -158,6 +174,7 @@ static struct own_load find_own_load(const struct history *h, const struct herd 
 					 &(struct windows){&baseline, 1});
 		now = attempts__per_s(&x->workloads[w->workload].attempts, &e->active);
 		own.all += now;
+		own.sampling += sampling_reads(h, w->workload, &e->active);
 		own.direct += reach == REACH_DIRECT ? now : 0;
 		if (before > 0) {
 			own.growth = fmax(own.growth, now / before);
@@ -252,7 +269,7 @@ static double most_misses(const struct own_load *own, const struct service_rates
 {
 	const bool is_cached = 2 * before->requests < own->all - own->direct - own->added_upstream;
 
-	return (is_cached ? HERD_FAN_OUT_MAX : RECORDED_STORM) * own->all;
+	return (is_cached ? HERD_FAN_OUT_MAX : RECORDED_STORM) * (own->all + own->sampling);
 }
 
 /* Returns SIGN_RETRIES, SIGN_MORE_CONNECTIONS, or HERD_SIGNS if there is neither. */

@@ -291,6 +291,24 @@ static bool ends_leaderless(const struct claims *c, const struct timing *t)
 	       w.end_ns == t->end_ns && window__length(w) >= LEADERLESS_NS;
 }
 
+/* A change is seen up to one interval late. Returns whether that is a notable part of @ns. */
+static bool is_coarse(int64_t ns, int64_t every_ns)
+{
+	return ns != HISTORY_NONE && every_ns > RESOLUTION_NS && every_ns > ns / 10;
+}
+
+/* Returns whether @x ended at some time in a sampling gap. */
+static bool ends_unobserved(const struct claims *c, const struct claim *x)
+{
+	x = last_part(c, x);
+	return x->end != CLAIM_RECORD_ENDED && x->outer.end_ns - x->inner.end_ns > c->tolerated_ns;
+}
+
+static bool begins_unobserved(const struct claims *c, const struct claim *x)
+{
+	return x->inner.start_ns - x->outer.start_ns > c->tolerated_ns;
+}
+
 /* Follows @old, which may be NULL, until @until_ns. @had_leader says that there has been a leader. */
 static void measure_failover(const struct claims *c, const struct timing *t,
 			     const struct claim *old, bool had_leader, int64_t until_ns,
@@ -307,6 +325,10 @@ static void measure_failover(const struct claims *c, const struct timing *t,
 	if (end != HISTORY_NONE && end >= v->at_ns && (next || end <= until_ns)) {
 		v->stepdown_ns = end - v->at_ns;
 		v->old_end_ns = after_heal(v, end);
+		v->stepdown_at_most =
+			ends_unobserved(c, old) || is_coarse(v->stepdown_ns, c->every_ns);
+		v->old_end_at_most = ends_unobserved(c, old) ||
+				     (v->old_end_ns > 0 && is_coarse(v->old_end_ns, c->every_ns));
 	} else if (old && next && last_part(c, old)->end == CLAIM_RECORD_ENDED &&
 		   last_part(c, next)->end == CLAIM_RECORD_ENDED) {
 		v->stepdown_ns = HISTORY_NEVER;
@@ -315,17 +337,15 @@ static void measure_failover(const struct claims *c, const struct timing *t,
 	if (next) {
 		end = end_of(c, next);
 		v->elect_ns = next->inner.start_ns - v->at_ns;
+		v->elect_at_most =
+			begins_unobserved(c, next) || is_coarse(v->elect_ns, c->every_ns);
 		if (end >= v->heal_ns && end <= until_ns)
 			v->elected_end_ns = after_heal(v, end);
+		v->elected_end_at_most =
+			ends_unobserved(c, next) || is_coarse(v->elected_end_ns, c->every_ns);
 	} else if (had_leader && until_ns == INT64_MAX && ends_leaderless(c, t)) {
 		v->elect_ns = HISTORY_NEVER;
 	}
-}
-
-/* A change is seen up to one interval late. Returns whether that is a notable part of @ns. */
-static bool is_coarse(int64_t ns, int64_t every_ns)
-{
-	return ns != HISTORY_NONE && every_ns > RESOLUTION_NS && every_ns > ns / 10;
 }
 
 /* The longest of the times that have ended, and of those whose start is certain. */
@@ -350,25 +370,25 @@ static int64_t longest_time__get(const struct longest_time *x, bool *ret_at_leas
 	return *ret_at_least ? max_ns(x->ns, x->certainly_pending_ns) : x->ns;
 }
 
-/* Adds a time that is measured from the start of @d. */
-static void longest_time__add(struct longest_time *x, const struct disruption *d, int64_t ns)
+static void longest_time__add(struct longest_time *x, int64_t ns, bool at_most)
 {
 	x->ns = max_ns(x->ns, ns);
-	if (disables(d) || !d->joined_ns || ns == HISTORY_NEVER || ns <= d->joined_ns - d->start_ns)
+	if (!at_most)
 		x->certain_ns = max_ns(x->certain_ns, ns);
 }
 
-/* Returns whether @x ended at some time in a sampling gap. */
-static bool ends_unobserved(const struct claims *c, const struct claim *x)
+/* Returns whether a fault that joined @d may have caused what happened @ns after its start. */
+static bool may_have_later_cause(const struct disruption *d, int64_t ns)
 {
-	x = last_part(c, x);
-	return x->end != CLAIM_RECORD_ENDED && x->outer.end_ns - x->inner.end_ns > c->tolerated_ns;
+	return !disables(d) && d->joined_ns && ns != HISTORY_NEVER &&
+	       ns > d->joined_ns - d->start_ns;
 }
 
 static void find_failovers(const struct history *h, const struct timing *t, const struct claims *c,
 			   size_t r, struct failovers *ret)
 {
-	struct longest_time stepdown = {HISTORY_NONE, HISTORY_NONE}, elect = stepdown;
+	struct longest_time stepdown = {HISTORY_NONE, HISTORY_NONE}, elect = stepdown,
+			    old_end = stepdown;
 	size_t n;
 	_cleanup_free_ struct disruption *d = find_disruptions(h, c, r, &n);
 
@@ -400,19 +420,18 @@ static void find_failovers(const struct history *h, const struct timing *t, cons
 		/* The partition may be a fault that began later. */
 		v.partition &= !d[i].joined_ns;
 		*ARRAY_ADD(ret->v, ret->n) = v;
-		if (old && ends_unobserved(c, old))
-			stepdown.ns = max_ns(stepdown.ns, v.stepdown_ns);
-		else
-			longest_time__add(&stepdown, &d[i], v.stepdown_ns);
-		longest_time__add(&elect, &d[i], v.elect_ns);
-		ret->old_end_ns = max_ns(ret->old_end_ns, v.old_end_ns);
+		longest_time__add(&stepdown, v.stepdown_ns,
+				  v.stepdown_at_most || may_have_later_cause(&d[i], v.stepdown_ns));
+		longest_time__add(&elect, v.elect_ns,
+				  v.elect_at_most || may_have_later_cause(&d[i], v.elect_ns));
+		longest_time__add(&old_end, v.old_end_ns, v.old_end_at_most);
 	}
 	ret->stepdown_ns = longest_time__get(&stepdown, &ret->stepdown_at_least);
 	ret->elect_ns = longest_time__get(&elect, &ret->elect_at_least);
-	ret->stepdown_at_most = stepdown.certain_ns < stepdown.ns ||
-				is_coarse(ret->stepdown_ns, h->resources[r].every_ns);
-	ret->elect_at_most =
-		elect.certain_ns < elect.ns || is_coarse(ret->elect_ns, h->resources[r].every_ns);
+	ret->stepdown_at_most = stepdown.certain_ns < stepdown.ns;
+	ret->elect_at_most = elect.certain_ns < elect.ns;
+	ret->old_end_ns = old_end.ns;
+	ret->old_end_at_most = old_end.certain_ns < old_end.ns;
 }
 
 /* ---- times without a leader, or without a sample ---- */
@@ -490,9 +509,19 @@ static void find_leaderless(const struct timing *t, const struct claims *c, stru
 /* The times are only lower bounds if they would be longer with no leader in the sampling gaps. */
 static void bound_leaderless(const struct timing *t, const struct claims *c, struct failovers *ret)
 {
+	_cleanup_free_ struct claim *v = xcalloc(c->n + 1, sizeof(*v));
 	struct failovers most = {0};
 	struct claims seen = *c;
 
+	/* The possible extent of a claim includes the gaps next to it. */
+	for (size_t i = 0; i < c->n; i++) {
+		v[i] = c->v[i];
+		if (begins_unobserved(c, &v[i]))
+			v[i].outer.start_ns = v[i].inner.start_ns - c->every_ns;
+		if (v[i].outer.end_ns - v[i].inner.end_ns > c->tolerated_ns)
+			v[i].outer.end_ns = v[i].inner.end_ns + c->every_ns;
+	}
+	seen.v = v;
 	seen.n_gaps = 0;
 	find_leaderless(t, &seen, &most);
 	ret->leaderless_at_least |= most.leaderless_ns > max_ns(ret->leaderless_ns, 0);

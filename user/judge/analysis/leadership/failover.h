@@ -20,6 +20,8 @@ struct failover {
 	bool old_throughout;	       /* @old claimed without a gap until the end of the run */
 	int64_t stepdown_ns, elect_ns; /* measured from the start */
 	int64_t old_end_ns, elected_end_ns; /* from the heal until their claims ended */
+	/* The change was at some earlier time in a sampling gap, or between two distant samples. */
+	bool stepdown_at_most, elect_at_most, old_end_at_most, elected_end_at_most;
 };
 
 struct unresponsive_node {
@@ -33,7 +35,8 @@ struct failovers {
 	size_t n;
 	int64_t stepdown_ns, elect_ns, old_end_ns; /* the longest of them */
 	bool stepdown_at_least, elect_at_least;
-	bool stepdown_at_most, elect_at_most; /* the samples are too far apart for more than that */
+	/* The samples are too far apart for more than that. */
+	bool stepdown_at_most, elect_at_most, old_end_at_most;
 	/* The longest time without a leader during a fault, and at other times; and their starts. */
 	int64_t leaderless_in_fault_ns, leaderless_ns;
 	/* They are lower bounds: a long sampling gap or the end of the record cuts them short. */

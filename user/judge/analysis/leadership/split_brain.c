@@ -429,6 +429,29 @@ static bool is_for_resource(const struct history *h, const struct history_op *o,
 	       (!o->has_partition || r->partition == HISTORY_NONE || o->partition == r->partition);
 }
 
+/*
+ * Returns, by workload, whether a follower has accepted its HTTP requests. That an old leader
+ * accepts them then does not show that it acts as one. The caller frees it.
+ */
+static bool *accepted_by_followers(const struct history *h, size_t resource)
+{
+	bool *v = xcalloc(h->n_workloads + 1, sizeof(*v));
+
+	for (size_t i = 0; i < h->n_ops; i++) {
+		const struct history_op o = history__op(h, i);
+		struct history_role role;
+
+		if (o.kind == OP_REQUEST && o.outcome == OP_OK && !v[o.workload] &&
+		    may_be_write(h, &o))
+			v[o.workload] =
+				roles__during(h, resource,
+					      workload__server(h, (size_t)o.workload, o.node), &o,
+					      &role) &&
+				!role.claim;
+	}
+	return v;
+}
+
 /* Adds what was served during the overlaps @must of @view. */
 static void find_served(struct split_builder *g, const struct clock_view *view,
 			const struct windows *must, const struct windows *healed,
@@ -437,12 +460,14 @@ static void find_served(struct split_builder *g, const struct clock_view *view,
 	_cleanup_(connectivity__free) struct connectivity c = {0};
 	const struct history *h = g->h;
 	_cleanup_free_ const char **names = NULL;
+	_cleanup_free_ bool *any_role = NULL;
 	int64_t unattributed = 0, conflicting;
 	bool comparable;
 
 	if (!must->n)
 		return;
 	names = leader_names(h, g->resource);
+	any_role = accepted_by_followers(h, g->resource);
 	comparable = all_have_names(p, names) && clients_use_names(h, names);
 	connectivity__compute(h, &h->resources[g->resource].nodes, &c);
 	for (size_t i = 0; i < h->n_ops; i++) {
@@ -480,7 +505,8 @@ static void find_served(struct split_builder *g, const struct clock_view *view,
 				 (!is_sent_to_member(g, o) || is_after_heal(healed, o, error)));
 		} else if (o->kind == OP_READ) {
 			claimant->stale |= !follows_latest(h, p, claimant, o);
-		} else if (o->kind == OP_REQUEST && !is_certain_write(h, o)) {
+		} else if (o->kind == OP_REQUEST &&
+			   (any_role[o->workload] || !is_certain_write(h, o))) {
 			claimant->maybe_acked = true;
 		} else {
 			claimant->acked = true;

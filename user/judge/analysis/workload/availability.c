@@ -256,10 +256,17 @@ static void after_heal(const struct history *h, const struct timing *t, const st
 	/* The old claim may have been seen to end before the heal. */
 	if (a->old_end_after_heal_ns != HISTORY_NONE)
 		a->heal_tail_ns = max_ns(a->heal_tail_ns, max_ns(a->old_end_after_heal_ns, 0));
+	a->heal_tail_at_most =
+		a->old_end_at_most && a->old_end_after_heal_ns > max_ns(a->first_ack_all_ns, 0);
+	/* An upper bound of one part says nothing about a lower bound of the whole. */
+	if (a->heal_tail_at_most && a->still_failing) {
+		a->heal_tail_ns = a->first_ack_all_ns;
+		a->heal_tail_at_most = false;
+	}
 	if (tails.unfinished || tails.ns == HISTORY_NONE)
 		return;
 	a->first_ack_at_most = demand__is_coarse(tails.min_ns, tails.ns);
-	a->heal_tail_at_most =
+	a->heal_tail_at_most |=
 		demand__is_coarse(max_ns(tails.min_ns, a->old_end_after_heal_ns), a->heal_tail_ns);
 }
 
@@ -282,6 +289,7 @@ void availability__compute(const struct history *h, const struct timing *t,
 		ret->elect_at_least |= s->elect_at_least;
 		ret->stepdown_at_most |= s->stepdown_at_most;
 		ret->elect_at_most |= s->elect_at_most;
+		ret->old_end_at_most |= s->old_end_at_most;
 	}
 	ret->stepdown_at_least &= ret->stepdown_ns != HISTORY_NEVER;
 	ret->elect_at_least &= ret->elect_ns != HISTORY_NEVER;

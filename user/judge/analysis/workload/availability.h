@@ -24,7 +24,7 @@ void gap__add(struct gap *longest, struct gap x);
 struct availability {
 	struct gap *side_gap; /* the longest, by side */
 	int64_t stepdown_ns, elect_ns, old_end_after_heal_ns, first_ack_all_ns, heal_tail_ns;
-	bool stepdown_at_least, elect_at_least, stepdown_at_most, elect_at_most;
+	bool stepdown_at_least, elect_at_least, stepdown_at_most, elect_at_most, old_end_at_most;
 	bool first_ack_at_most,
 		heal_tail_at_most; /* they are upper bounds: no request was due for a while */
 	bool still_failing;	   /* first_ack_all_ns and heal_tail_ns are lower bounds */

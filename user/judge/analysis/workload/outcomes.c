@@ -142,6 +142,21 @@ static bool is_refused(const struct classifier *c, const struct history_op *o, e
 	       (o->cause == CAUSE_READ_ONLY || (error && !c->typed[o->workload]));
 }
 
+/* Returns whether the roles of resource @r say which servers may execute @o. */
+static bool has_role(const struct history *h, const struct history_op *o, size_t r)
+{
+	return resource__serves(h, (size_t)o->workload, r) &&
+	       !system__only_monitors(h->resources[r].system);
+}
+
+static bool is_member(const struct history *h, size_t r, int server)
+{
+	for (size_t i = 0; i < h->resources[r].nodes.n; i++)
+		if (h->resources[r].nodes.v[i] == h->endpoint_of[server])
+			return true;
+	return false;
+}
+
 /* Returns whether the server of @o is a replica, as far as its role and its reads show. */
 static bool may_be_replica(const struct classifier *c, const struct history_op *o)
 {
@@ -156,20 +171,30 @@ static bool may_be_replica(const struct classifier *c, const struct history_op *
 	    (o->kind == OP_READ ? !s->has_refused : o->outcome != OP_FAIL))
 		return false;
 	for (size_t r = 0; r < c->h->n_resources && server >= 0; r++) {
-		if (!resource__serves(c->h, (size_t)o->workload, r) ||
-		    system__only_monitors(c->h->resources[r].system))
+		if (!has_role(c->h, o, r))
 			continue;
 		if (roles__claims_around(c->h, r, server, o))
 			return false;
-		for (size_t i = 0; i < c->h->resources[r].nodes.n; i++)
-			known_follower |=
-				c->h->resources[r].nodes.v[i] == c->h->endpoint_of[server];
+		known_follower |= is_member(c->h, r, server);
 	}
 	if (o->kind == OP_READ)
 		return known_follower && !serves_reads;
 	if (known_follower)
 		return true;
 	return o->outcome == OP_FAIL && (serves_reads || s->refused_reads <= READS_IN_FLIGHT);
+}
+
+/* A leader that refuses writes may go on serving reads until its lease ends. */
+static bool may_have_led(const struct history *h, const struct history_op *o)
+{
+	const int server = workload__server(h, (size_t)o->workload, o->node);
+	struct history_role role;
+
+	for (size_t r = 0; r < h->n_resources && server >= 0; r++)
+		if (has_role(h, o, r) && is_member(h, r, server) &&
+		    (!roles__during(h, r, server, o, &role) || role.claim))
+			return true;
+	return false;
 }
 
 static bool follows_fault(const struct timing *t, int64_t at)
@@ -265,7 +290,8 @@ static void find_replicas(struct classifier *c)
 		const struct history_op o = history__op(c->h, i);
 		struct site *s = site_of(c, &o);
 
-		s->reads_pending += o.kind == OP_READ && o.outcome == OP_OK;
+		s->reads_pending += o.kind == OP_READ && o.outcome == OP_OK &&
+				    s->refusing_ns != HISTORY_NONE && !may_have_led(c->h, &o);
 		s->refused_reads += is_refused(c, &o, OP_READ);
 		if (is_refused(c, &o, OP_ADD)) {
 			s->has_refused |= o.outcome == OP_FAIL;
