@@ -193,7 +193,7 @@ static void test_steps_with_many_names(void **state)
 		for (int k = 0; k < 900; k++)
 			strcat(text, k ? ", d" : "d");
 		sprintf(text + strlen(text), "]}\n  - {name: d, templateType: %s", lists[i][0]);
-		for (int k = 0; k < 900; k++)
+		for (int k = 0; k < (i ? 900 : CHAOS_RULES_PER_PAIR); k++)
 			sprintf(text + strlen(text), "%sn%d", k ? ", " : "", k);
 		strcat(text, lists[i][1]);
 		assert_int_equal(experiment__parse("f", text, strlen(text), 1, &e, &err), -EINVAL);
