@@ -300,10 +300,11 @@ static void apply_run_quota(struct agent_run *r)
 	}
 	advance(r, AGENT_RUN_ON_QUEUE);
 	free(r->waiting_for);
+	/* The message has no counts, since each change would be a patch of every queued object. */
 	r->waiting_for = xasprintf(
-		"waiting for other runs of this namespace: %lu are active and %lu are pending, and %lu may be active (annotation " QUOTA_ANNOTATION
+		"waiting for other runs of this namespace, of which %lu may be active and %lu pending (annotation " QUOTA_ANNOTATION
 		": runs=%lu)",
-		active, pending, limit, limit);
+		limit, limit * PENDING_FACTOR, limit);
 	/* The more runs are queued, the less often each one is checked. */
 	run_object__requeue_at(&r->object, run_object__now(&r->object) +
 						   (int64_t)(100 + queued) * 10 * NS_PER_MS);

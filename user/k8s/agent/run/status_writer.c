@@ -11,6 +11,7 @@
 #include "run/coordination.h"
 
 #include <string.h>
+#include <sys/param.h>
 
 /* Lower bounds on the interval between two patches of a node's status. The largest one applies. */
 enum {
@@ -19,6 +20,8 @@ enum {
 	COUNTERS_EVERY_NODE_MS = 500, /* the same, if only counters have changed */
 	COUNTERS_DIVISOR = 5, /* for counters also the time since the start, divided by this */
 };
+
+enum { FREE_REWRITES = 4, REWRITE_DOUBLINGS_MAX = 8 };
 
 /* A run with more pods than this emits no Events on them. */
 enum { POD_EVENTS_MAX = 50 };
@@ -32,6 +35,7 @@ struct status_writer {
 	int64_t stale_since_ns; /* since when the object's phase and conditions are stale, or 0 */
 	json_t *pod_phases;	/* the phase in the last Event on each pod; NULL before the first */
 	char event_phase[16];	/* the phase in the last Event on the object */
+	unsigned int rewrites;	/* patches of the status while the object waited to be selected */
 	bool stop_wanted;
 	bool unresponsive_reported; /* an Event about an unresponsive node was emitted */
 };
@@ -391,6 +395,18 @@ static void requeue_for_deadlines(struct status_writer *w, const struct object_s
 					       run_object__now(w->object) + (at[i] - f->now_ns));
 }
 
+/*
+ * The reason for which an object waits may keep changing, and may differ between the nodes. A tenant
+ * can have many such objects, so after the first few, each patch @d waits twice as long as the last.
+ */
+static int64_t rewrite_delay(const struct status_writer *w, const json_t *d)
+{
+	if (w->rewrites < FREE_REWRITES || json_object_get(d, "phase") ||
+	    coordinate__is_selected(w->object->json))
+		return 0;
+	return NS_PER_S << MIN(w->rewrites - FREE_REWRITES + 1, REWRITE_DOUBLINGS_MAX);
+}
+
 bool status_writer__sync_object(struct status_writer *w, const struct object_status_input *f,
 				bool urgent)
 {
@@ -407,9 +423,12 @@ bool status_writer__sync_object(struct status_writer *w, const struct object_sta
 	if (!run_object__has_waited(
 		    w->object, &w->stale_since_ns,
 		    urgent ? 0
-			   : coordinate__status_delay(w->object->json, w->object->config->node)) ||
+			   : coordinate__status_delay(w->object->json, w->object->config->node) +
+				     rewrite_delay(w, d)) ||
 	    !api_call__is_idle(&w->object_status))
 		return false;
+	if (!coordinate__is_selected(w->object->json) && ++w->rewrites >= FREE_REWRITES)
+		w->stale_since_ns = 0;
 	patch = coordinate__conditional_patch(w->object->json, json_incref(d));
 	if (patch)
 		run_object__patch_status(w->object, &w->object_status, patch,

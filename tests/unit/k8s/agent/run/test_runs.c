@@ -499,6 +499,25 @@ static void an_invalid_object_of_chaos_mesh_can_be_deleted(void **state)
 }
 
 /* This also applies while all requests are still in flight. */
+/* Another agent keeps writing its own reason for which the object waits. */
+static void the_status_of_a_waiting_object_is_rewritten_less_and_less(void **state)
+{
+	struct world *w = *state;
+	int patches = 0;
+
+	runs__set_pods(w->runs, w->pods);
+	put_settled(w, object(w, "{}"));
+	for (int i = 0; i < 600; i++) {
+		struct sent_request *a = find(w, "PATCH", "/status", "message");
+
+		if (a)
+			respond(w, a, 200, object(w, "{'phase':'Pending','message':'another'}"));
+		patches += a != NULL;
+		advance_time(w, NS_PER_S / 2);
+	}
+	assert_in_range(patches, 5, 12);
+}
+
 static void runs_over_the_quota_are_queued(void **state)
 {
 	struct world *w = *state;
@@ -647,6 +666,7 @@ UNIT_TESTS(TEST(pods_are_selected_once_and_the_start_comes_when_all_are_ready),
 	   TEST(metadata_over_a_limit_is_refused),
 	   TEST(an_invalid_object_of_chaos_mesh_can_be_deleted),
 	   TEST(a_run_stops_if_its_annotations_cannot_be_read),
+	   TEST(the_status_of_a_waiting_object_is_rewritten_less_and_less),
 	   TEST(runs_over_the_quota_are_queued), TEST(a_namespace_cannot_fill_the_memory),
 	   TEST(a_namespace_has_at_most_2000_runs), TEST(many_namespaces_cannot_fill_the_memory),
 	   TEST(only_a_few_children_prepare_at_a_time), TEST(a_workflow_reports_its_current_steps))
