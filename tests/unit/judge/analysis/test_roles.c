@@ -188,6 +188,23 @@ static void times_that_end_in_a_sampling_gap_are_bounds(void **state)
 	assert_null(json_object_get(bounds, "availability.t_elect_s"));
 }
 
+/* n2 is not sampled from 10.2 s until it leads at 11 s, which is a tolerated gap. */
+static void an_election_in_a_short_gap_is_a_bound(void **state)
+{
+	_cleanup_json_ json_t *s = NULL;
+	struct ev_record e;
+
+	(void)state;
+	ev__cut(&e);
+	ev__roles(&e, "n1", 0, 10100, 1, 1);
+	ev__roles(&e, "n1", 10100, 30000, 0, 1);
+	ev__roles(&e, "n2", 0, 10200, 0, 1);
+	ev__roles(&e, "n2", 11000, 30000, 1, 2);
+	s = ev__complete(&e, 30000);
+	assert_string_equal(json__text(json_object_get(s, "bounds"), "availability.t_elect_s", ""),
+			    "at most");
+}
+
 /* The set has converged at once, but the registers of n1 and n2 differ at the end. */
 static void one_workload_does_not_converge_for_another(void **state)
 {
@@ -656,6 +673,7 @@ int main(void)
 		cmocka_unit_test(an_election_counts_from_the_action_that_stopped_the_leader),
 		cmocka_unit_test(an_election_does_not_count_from_a_slow_disk_before_the_kill),
 		cmocka_unit_test(a_short_election_is_not_zero),
+		cmocka_unit_test(an_election_in_a_short_gap_is_a_bound),
 		cmocka_unit_test(one_workload_does_not_converge_for_another),
 		cmocka_unit_test(times_that_end_in_a_sampling_gap_are_bounds),
 		cmocka_unit_test(the_gap_of_a_demoted_primary_ends_at_the_heal),

@@ -291,22 +291,26 @@ static bool ends_leaderless(const struct claims *c, const struct timing *t)
 	       w.end_ns == t->end_ns && window__length(w) >= LEADERLESS_NS;
 }
 
-/* A change is seen up to one interval late. Returns whether that is a notable part of @ns. */
-static bool is_coarse(int64_t ns, int64_t every_ns)
+/*
+ * A change is seen up to one interval late, and later still if samples are missing; @blind_ns is the
+ * time between the two that enclose it. Returns whether that is a notable part of @ns.
+ */
+static bool is_coarse(const struct claims *c, int64_t ns, int64_t blind_ns)
 {
-	return ns != HISTORY_NONE && every_ns > RESOLUTION_NS && every_ns > ns / 10;
+	const int64_t notable_ns = max_ns(RESOLUTION_NS, ns == HISTORY_NONE ? 0 : llabs(ns) / 10);
+
+	return ns != HISTORY_NONE &&
+	       (c->every_ns > notable_ns || blind_ns - c->every_ns > notable_ns);
 }
 
-/* Returns whether @x ended at some time in a sampling gap. */
-static bool ends_unobserved(const struct claims *c, const struct claim *x)
+static int64_t blind_at_start(const struct claim *x)
 {
-	x = last_part(c, x);
-	return x->end != CLAIM_RECORD_ENDED && x->outer.end_ns - x->inner.end_ns > c->tolerated_ns;
+	return x->inner.start_ns - x->outer.start_ns;
 }
 
-static bool begins_unobserved(const struct claims *c, const struct claim *x)
+static int64_t blind_at_end(const struct claim *x)
 {
-	return x->inner.start_ns - x->outer.start_ns > c->tolerated_ns;
+	return x->outer.end_ns - x->inner.end_ns;
 }
 
 /* Follows @old, which may be NULL, until @until_ns. @had_leader says that there has been a leader. */
@@ -325,10 +329,8 @@ static void measure_failover(const struct claims *c, const struct timing *t,
 	if (end != HISTORY_NONE && end >= v->at_ns && (next || end <= until_ns)) {
 		v->stepdown_ns = end - v->at_ns;
 		v->old_end_ns = after_heal(v, end);
-		v->stepdown_at_most =
-			ends_unobserved(c, old) || is_coarse(v->stepdown_ns, c->every_ns);
-		v->old_end_at_most = ends_unobserved(c, old) ||
-				     (v->old_end_ns > 0 && is_coarse(v->old_end_ns, c->every_ns));
+		v->stepdown_at_most = is_coarse(c, v->stepdown_ns, blind_at_end(last_part(c, old)));
+		v->old_end_at_most = is_coarse(c, v->old_end_ns, blind_at_end(last_part(c, old)));
 	} else if (old && next && last_part(c, old)->end == CLAIM_RECORD_ENDED &&
 		   last_part(c, next)->end == CLAIM_RECORD_ENDED) {
 		v->stepdown_ns = HISTORY_NEVER;
@@ -337,12 +339,11 @@ static void measure_failover(const struct claims *c, const struct timing *t,
 	if (next) {
 		end = end_of(c, next);
 		v->elect_ns = next->inner.start_ns - v->at_ns;
-		v->elect_at_most =
-			begins_unobserved(c, next) || is_coarse(v->elect_ns, c->every_ns);
+		v->elect_at_most = is_coarse(c, v->elect_ns, blind_at_start(next));
 		if (end >= v->heal_ns && end <= until_ns)
 			v->elected_end_ns = after_heal(v, end);
 		v->elected_end_at_most =
-			ends_unobserved(c, next) || is_coarse(v->elected_end_ns, c->every_ns);
+			is_coarse(c, v->elected_end_ns, blind_at_end(last_part(c, next)));
 	} else if (had_leader && until_ns == INT64_MAX && ends_leaderless(c, t)) {
 		v->elect_ns = HISTORY_NEVER;
 	}
@@ -516,9 +517,9 @@ static void bound_leaderless(const struct timing *t, const struct claims *c, str
 	/* The possible extent of a claim includes the gaps next to it. */
 	for (size_t i = 0; i < c->n; i++) {
 		v[i] = c->v[i];
-		if (begins_unobserved(c, &v[i]))
+		if (blind_at_start(&v[i]) > c->tolerated_ns)
 			v[i].outer.start_ns = v[i].inner.start_ns - c->every_ns;
-		if (v[i].outer.end_ns - v[i].inner.end_ns > c->tolerated_ns)
+		if (blind_at_end(&v[i]) > c->tolerated_ns)
 			v[i].outer.end_ns = v[i].inner.end_ns + c->every_ns;
 	}
 	seen.v = v;

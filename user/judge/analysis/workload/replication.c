@@ -18,8 +18,7 @@
  * servers, and they may reach only one.
  * By SSH, a sample learns of the writes of other machines with a delay, and cannot see a shorter lag.
  * So a value is exact only if it exceeds this delay, and the delay is at most SILENCE_NS.
- * For other objects, only the final reads show when the replicas converged. Beside a set, they count
- * only if they differ.
+ * For other objects, only the final reads show when the replicas converged.
  */
 #include "judge/analysis/workload/replication.h"
 #include "judge/analysis/intervals.h"
@@ -360,19 +359,6 @@ static void final_convergence(const struct history *h, int workload, const struc
 		e->lower = HISTORY_NEVER;
 }
 
-/* Returns whether the replicas of @workload still differed when the final reads began. */
-static bool converged_late(const struct history *h, int workload, const struct finals *x)
-{
-	for (size_t i = 0; i < h->n_finals; i++) {
-		const struct history_final *f = &h->finals[i];
-
-		if (f->workload == workload && f->ok && x->last[f->node] && !f->popped &&
-		    !finals__agree(f, x->last[f->node]))
-			return true;
-	}
-	return x->differ;
-}
-
 /* ---- the run ---- */
 
 static int64_t first_ack(const struct history *h, int workload)
@@ -536,8 +522,7 @@ void replication__compute(const struct history *h, const struct timing *t, const
 
 		if (h->workloads[i].is_set)
 			analyze_set(h, w, (int)i, &e);
-		else if (heals.n &&
-			 (!w->n_sets || converged_late(h, (int)i, &w->workloads[i].finals)))
+		else if (heals.n)
 			final_convergence(h, (int)i, &w->workloads[i].finals, heals.v[0],
 					  &e.convergence);
 		/* One server may lack a write for good, but cannot show that others have it. */
