@@ -14,6 +14,7 @@
 #include "lib/text.h"
 
 #include <math.h>
+#include <netinet/in.h>
 #include <string.h>
 #include <sys/param.h>
 
@@ -24,6 +25,8 @@
  * goodput in this last interval is below half of the baseline.
  */
 #define FINAL_INTERVAL_NS NS_PER_S
+/* A stall of the host does not explain a longer wait. */
+#define LONG_WAIT_MIN_NS (700 * NS_PER_MS)
 /* The first call follows the start of a fault within this many mean intervals between requests. */
 #define FIRST_CALL_INTERVALS 3
 /* A connection with a single call may need this many segments, with those of a TLS handshake. */
@@ -60,6 +63,7 @@ struct link_episode {
 	int64_t timeout_ns;   /* the longest wait that the service itself ended during the fault */
 	int64_t until_ns;     /* when the last pending request completed */
 	int64_t longest_pending_ns;
+	int64_t outlasting_ns;	 /* the longest latency beyond the heal that no timeout explains */
 	int64_t last_pending_ns; /* when the last pending request was sent */
 };
 
@@ -96,6 +100,9 @@ static void count_request(struct link_episode *x, const struct history_op *o)
 		return;
 	x->requests++;
 	x->early += early;
+	if (!is_delay(x->h->faults) && o->return_ns > x->w.end_ns &&
+	    x->w.end_ns - o->invoke_ns > x->timeout_ns + SLOWER_NS)
+		x->outlasting_ns = MAX(x->outlasting_ns, latency);
 	/*
 	 * Only requests from the first third of the fault count as pending. For a later one, the
 	 * service's own timeout may not have expired yet. Nor has it if another request showed a longer one.
@@ -230,13 +237,20 @@ static bool is_beyond_chance(const struct link_episode *x, size_t k, size_t n)
 	return k && pow((double)n / ((double)n + others), (double)k) < 0.01;
 }
 
-/* Returns whether a request has waited for the whole fault, and none for long without a fault. */
-static bool has_unusual_wait(const struct link_episode *x)
+static double slowest_in_control(const struct link_episode *x)
 {
 	const json_t *times = json_object_get(json_object_get(x->control, "latency"), "service_ms");
 
-	return x->longest_pending_ns >= window__length(x->w) && !x->waited_before &&
-	       json__number(times, "max", 0) * NS_PER_MS < (double)long_wait(x);
+	return json__number(times, "max", 0) * NS_PER_MS;
+}
+
+/* Returns whether a request has waited until the heal, and no timeout or slow tail explains that. */
+static bool may_hang(const struct link_episode *x)
+{
+	const double usual_ns =
+		fmax(slowest_in_control(x), (double)hist__quantile(&x->baseline, 1));
+
+	return !x->waited_before && (double)x->outlasting_ns > 2 * usual_ns + LONG_WAIT_MIN_NS;
 }
 
 /* Without a read timeout, only the first requests hang: they get the connections of the pool. */
@@ -266,7 +280,8 @@ static bool hangs(const struct link_episode *x)
 			       (double)x->before);
 	if (x->pending > 1 && x->pending * 10 > x->early)
 		return true;
-	return has_unusual_wait(x) && is_beyond_chance(x, x->pending, count_until_last_pending(x));
+	return slowest_in_control(x) < (double)long_wait(x) &&
+	       is_beyond_chance(x, x->pending, count_until_last_pending(x));
 }
 
 static bool has_errors(const struct link_episode *x)
@@ -335,7 +350,9 @@ static void count(const struct link_episode *x, const struct history_bins *b, st
 		const int64_t middle = b->start_ns + (int64_t)i * b->bin_ns + b->bin_ns / 2;
 		const double syn = bin_of(b, BINS_SYN, i);
 		const double segments =
-			bin_of(b, BINS_DATA_PACKETS, i) - bin_of(b, BINS_RETRANSMITS, i);
+			b->proto != IPPROTO_TCP
+				? bin_of(b, BINS_PACKETS, i)
+				: bin_of(b, BINS_DATA_PACKETS, i) - bin_of(b, BINS_RETRANSMITS, i);
 
 		if (middle < x->fault_start_ns) {
 			c->connections += syn;
@@ -376,8 +393,9 @@ struct amplification {
 /*
  * During the fault, each new connection is a call. On the keep-alive connections of the baseline, a
  * call takes one segment in each direction or several, so the factor is known only as a range. A call
- * that gets an error response needs no new connection, so segments are compared too. That needs a
- * baseline that shows how many a request takes, and few handshakes among them.
+ * that gets an error response needs no new connection, so segments are compared too. That needs
+ * few handshakes among them, and gives only an upper bound unless the baseline shows how many a request
+ * takes. A datagram counts as a segment.
  */
 static struct amplification amplification(const struct link_episode *x, const struct link_calls *c)
 {
@@ -388,9 +406,13 @@ static struct amplification amplification(const struct link_episode *x, const st
 		calls_per_request(x, fmax(c->connections, keepalive), c->in_fault),
 		calls_per_request(x, fmax(c->connections, fmin(1, keepalive)), c->in_fault)};
 
-	if (2 * c->in_fault <= (double)x->requests &&
-	    c->segments >= 0.9 * (double)(x->baseline.n + x->failed_before))
-		a.least = fmax(a.least, calls_per_request(x, c->segments, c->segments_in_fault));
+	if (2 * c->in_fault <= (double)x->requests) {
+		const double by_segments = calls_per_request(x, c->segments, c->segments_in_fault);
+
+		a.most = fmax(a.most, by_segments);
+		if (c->segments >= 0.9 * (double)(x->baseline.n + x->failed_before))
+			a.least = fmax(a.least, by_segments);
+	}
 	a.most = fmax(a.most, a.least);
 	return a;
 }
@@ -455,9 +477,10 @@ static void describe_impact(struct link_episode *x, enum link_impact impact, str
 		text__add(t, " after it");
 		break;
 	case IMPACT_UNKNOWN:
-		if (x->pending)
-			text__add(t, "%zu of %zu requests hung, too few to rule out chance",
-				  x->pending, x->requests);
+		if (x->outlasting_ns)
+			text__add(
+				t,
+				"too few calls to tell whether they would time out; raise `rate` or --fault-duration");
 		else
 			text__add(t, "no requests during the fault");
 		break;
@@ -499,7 +522,7 @@ static json_t *describe(struct link_episode *x, size_t fault)
 
 	narrow_to_worst(x);
 	impact = hit ? classify(x) : IMPACT_UNKNOWN;
-	if (impact < IMPACT_HANGS && has_unusual_wait(x))
+	if (impact < IMPACT_HANGS && may_hang(x))
 		impact = IMPACT_UNKNOWN;
 	if (hit && x->workload >= 0)
 		text__add(&phrase, "%s: ", x->h->workloads[x->workload].name);
@@ -637,6 +660,9 @@ json_t *link__judge(const struct history *h, const json_t *summary, const json_t
 	} else {
 		o = describe(&x, 0);
 		judge_run(o, summary, control);
+		if (summary__verdict(o) == VERDICT_PASS &&
+		    !strcmp(json__text(o, "user", ""), link_impact_names[IMPACT_UNKNOWN]))
+			set_verdict(o, VERDICT_UNKNOWN, json__text(o, "says", ""));
 	}
 	killed = killed_servers(summary, control, x.w.start_ns);
 	json_object_set_new(o, "killed", killed);

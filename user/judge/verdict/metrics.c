@@ -827,7 +827,7 @@ static const struct metric_list links = {.names = NAMES_EDGES}; /* see explore/l
 	.field = MEMBER(struct failover, member), .why_no_phase = FROM_FAULT
 #define NO_SAMPLE "no role probe of this resource returned a valid result"
 #define NO_STEPDOWN "no leader that was cut off stepped down"
-#define NO_ELECTION "no new leader was elected after a fault"
+#define NO_ELECTION "no new leader was seen after a fault"
 
 #define PERCENTILE(name, of, step, q, sampled, in, text)                                        \
 	{                                                                                       \
@@ -1877,7 +1877,7 @@ const struct metric metric_table[] = {
 	 .worse = WORSE_LOWER, .by_default = "== true"},
 	{LINK("retries"), .unit = UNIT_RATIO,
 	 .help = "Calls to a service per request, relative to the baseline, or to one call if that has fewer.",
-	 .if_at_least = "the calls of the baseline share connections, and their traffic does not show how many there are",
+	 .if_at_least = "the calls share connections, and their traffic does not show how many there are",
 	 .worse = WORSE_HIGHER, .by_default = "< 3"},
 	{LINK("killed"), .help = "Servers that exited after a fault on the link had begun.",
 	 .worse = WORSE_HIGHER, .by_default = "== 0"},
