@@ -33,9 +33,9 @@ static __always_inline bool reset__decide(struct fault_ctx *f)
 			fault__hit(f, &f->counts->reset);
 		return false;
 	}
-	/* A server acknowledges a request before it reads it. That ACK is not its response. */
+	/* A server may send an ACK and 100 Continue before it reads a request. Neither is the response. */
 	if ((f->rule->match.flags & CHAOS_MATCH_REQUEST) && !f->rule->match.tcp_flags &&
-	    !packet__payload_len(f->pkt))
+	    (!packet__payload_len(f->pkt) || (f->pkt->flags & PACKET_CONTINUE)))
 		return false;
 	if (!reset__happens(f, r))
 		return false;

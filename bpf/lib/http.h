@@ -71,6 +71,16 @@ static __always_inline bool http__is_version_2(const __u8 *start)
 	       (start[8] & 1);
 }
 
+/* Returns whether the packet starts with the interim response that asks for a request's body. */
+static __always_inline bool http__is_continue(struct __sk_buff *skb, const struct packet *pkt)
+{
+	__u8 s[sizeof("HTTP/1.1 100") - 1] = {};
+
+	return packet__payload_len(pkt) >= sizeof(s) &&
+	       !headers__load(skb, pkt->base, pkt->payload, s, sizeof(s)) && s[1] == 'T' &&
+	       s[4] == '/' && s[9] == '1' && s[10] == '0' && s[11] == '0';
+}
+
 /*
  * Searches for the rule's header in the chunk that starts at payload offset @at. text_pos of
  * scratch[1] is the number of header bytes that matched at the end of the previous chunk. Returns

@@ -38,6 +38,7 @@ enum packet_flags {
 	PACKET_TLS = 1 << 9,		/* starts with a TLS record; set like PACKET_REQUEST */
 	PACKET_HTTP2 = 1 << 10,		/* starts with cleartext HTTP/2; likewise */
 	PACKET_QUOTES_EXEMPT = 1 << 11, /* an ICMP error about an exempt flow (exempt.h) */
+	PACKET_CONTINUE = 1 << 12, /* starts with HTTP's 100 Continue; set like PACKET_REQUEST */
 };
 
 enum {

@@ -51,6 +51,8 @@ __global_func int request__classify(struct __sk_buff *skb)
 	}
 	if (http__is_version_2(start))
 		p->pkt.flags |= PACKET_HTTP2;
+	else if (start[0] == 'H' && http__is_continue(skb, &p->pkt))
+		p->pkt.flags |= PACKET_CONTINUE;
 	else if (start[0] >= 'A' && start[0] <= 'Z')
 		request__read_line(skb);
 	return 0;

@@ -76,6 +76,7 @@ head -c 20000 /dev/zero >"$tmp/large"
 inject reset --http /large --from "netns:$B" --to "netns:$A"
 is "reset of a response: not even its first segment arrives" 000 "$(http_status -H "X-Padding: $(printf %06000d 0)" /large)"
 check "reset of a response: the server has got the request" wait_until 60 grep -q "GET /large" "$tmp/access"
+is "reset of a response: 100 Continue arrives" 100 "$(http_status -X GET -H 'Expect: 100-continue' -d x=1 /large)"
 heal
 
 inject delay 700ms --http '/slow*.html' --from "netns:$A" --to "netns:$B"
