@@ -7,8 +7,6 @@
 #include <string.h>
 #include <unistd.h>
 
-#define STATUS 3 /* EXIT_RUNTIME of run/run.h */
-
 void *memory__check(void *p)
 {
 	static const char message[] =
@@ -17,7 +15,7 @@ void *memory__check(void *p)
 	if (p)
 		return p;
 	(void)!write(STDERR_FILENO, message, sizeof(message) - 1);
-	_exit(STATUS);
+	_exit(EXIT_OUT_OF_MEMORY);
 }
 
 void *xmalloc(size_t size)

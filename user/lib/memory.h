@@ -12,6 +12,8 @@
 
 #define NEVER_NULL __attribute__((returns_nonnull))
 
+#define EXIT_OUT_OF_MEMORY 3 /* the same as EXIT_RUNTIME of run/run.h */
+
 /* Returns @p, or exits the program if it is NULL. */
 void *memory__check(void *p) NEVER_NULL;
 

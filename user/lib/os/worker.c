@@ -301,7 +301,9 @@ bool worker__has_failed(const struct worker *w, char *buf, size_t size)
 	if (!w->pid || waitid(P_PID, (id_t)w->pid, &info, WEXITED | WNOHANG | WNOWAIT) < 0 ||
 	    !info.si_pid || (info.si_code == CLD_EXITED && !info.si_status))
 		return false;
-	if (info.si_code == CLD_EXITED)
+	if (info.si_code == CLD_EXITED && info.si_status == EXIT_OUT_OF_MEMORY)
+		snprintf(buf, size, "out of memory");
+	else if (info.si_code == CLD_EXITED)
 		snprintf(buf, size, "exit status %d", info.si_status);
 	else
 		snprintf(buf, size, "SIG%s", sigabbrev_np(info.si_status) ?: "?");

@@ -309,6 +309,9 @@ static void classify(struct http_loop *lp, struct loop_client *lc, CURLcode code
 	/* A transfer that broke off after its status has no body that could be wrong. */
 	if (r && lc->status && resp->cause == CAUSE_WRONG_RESPONSE)
 		resp->cause = CAUSE_OTHER;
+	/* The clients take turns, so in time each would keep a buffer for the largest response. */
+	free(lc->response.v);
+	lc->response = (struct text){0};
 }
 
 static bool add_transfer(struct http_loop *lp, struct loop_client *lc, bool reuse_only)
