@@ -21,6 +21,7 @@ enum collector_state { WAITING, ACQUIRING, FETCHING, RENDERING, WRITING, REPORTI
 enum {
 	RANK_S = 2, /* the delay between the attempts of two nodes */
 	RANK_MAX = 10,
+	MEMORY_POLL_MS = 200,
 	REJECTIONS_MAX = 6, /* consecutive rejections before a request is given up */
 };
 
@@ -43,6 +44,8 @@ struct collector {
 	struct record_unpack *unpack;
 	struct job *job;
 	int64_t job_since_ns;
+	uint64_t memory;
+	bool awaits_memory;
 	json_t *result;
 	char result_name[RECORD_NAME_MAX]; /* the Result's name */
 	bool name_has_uid, replace;
@@ -309,7 +312,7 @@ static void fetch(struct collector *c)
 
 static void render(struct collector *c)
 {
-	struct collect_render rd = {c->dir, c->node, c->records, c->missing};
+	struct collect_render rd = {c->dir, c->node, c->records, c->missing, c->memory};
 	json_t *result = NULL;
 	const char *error;
 	int r;
@@ -327,9 +330,10 @@ static void render(struct collector *c)
 	job__free(TAKE_PTR(c->job));
 	error = json__text(result, "error", NULL);
 	if (r <= 0 || error) {
-		give_up(c, error ? error
-			   : r	 ? "the process that renders it was killed; it may need more memory"
-				 : "it took too long to render");
+		give_up(c,
+			error ? error
+			: r ? "the process that renders it was killed; it may need a higher quota of `memory`"
+			    : "it took too long to render");
 		json_decref(result);
 		return;
 	}
@@ -462,10 +466,15 @@ static int64_t step_once(struct collector *c)
 	return INT64_MAX;
 }
 
-/* True if there is nothing to do until a response arrives or the backoff expires. */
+static bool awaits_memory(const struct collector *c)
+{
+	return c->state == RENDERING && !c->job && c->awaits_memory;
+}
+
+/* True if there is nothing to do until a response arrives, the backoff expires or memory is free. */
 static bool is_waiting(const struct collector *c)
 {
-	return c->state == DONE || !api_call__is_idle(&c->main);
+	return c->state == DONE || !api_call__is_idle(&c->main) || awaits_memory(c);
 }
 
 int64_t collector__step(struct collector *c)
@@ -484,6 +493,8 @@ int64_t collector__step(struct collector *c)
 		 (c->state == RENDERING && !c->job && !is_waiting(c)));
 	if (c->state == DONE)
 		return INT64_MAX;
+	if (awaits_memory(c))
+		due = now(c) + MEMORY_POLL_MS * NS_PER_MS;
 	if (!c->main.busy && c->main.not_before_ns > now(c) && c->main.not_before_ns < due)
 		due = c->main.not_before_ns;
 	if (c->state > ACQUIRING && c->renewed_ns + COLLECT_RENEW_NS < due)
@@ -516,6 +527,12 @@ void collector__put(struct collector *c, const json_t *obj)
 void collector__set_end(struct collector *c, int64_t end_ns)
 {
 	c->end_ns = end_ns;
+}
+
+void collector__set_memory(struct collector *c, uint64_t bytes)
+{
+	c->memory = bytes;
+	c->awaits_memory = !bytes;
 }
 
 struct collector *collector__new(const struct collect_config *cfg, const json_t *obj,

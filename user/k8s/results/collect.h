@@ -64,6 +64,8 @@ void collector__put(struct collector *c, const json_t *obj);
  * known yet.
  */
 void collector__set_end(struct collector *c, int64_t end_ns);
+/* The bytes that rendering may allocate; at first there is no limit. With 0, it waits. */
+void collector__set_memory(struct collector *c, uint64_t bytes);
 
 /* Call this after collector__put() and kube__wait(), and at the time that it returns. */
 int64_t collector__step(struct collector *c);
@@ -78,6 +80,7 @@ bool collector__done(const struct collector *c);
 struct collect_render {
 	const char *dir, *node;
 	const json_t *records, *missing; /* from collect__check() */
+	uint64_t memory;		 /* bytes that the job may allocate; 0: no limit */
 };
 
 /*

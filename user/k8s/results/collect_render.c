@@ -10,6 +10,7 @@
 #include "lib/cleanup.h"
 #include "lib/file.h"
 #include "lib/json.h"
+#include "lib/os/process.h"
 #include "lib/units.h"
 #include "record/merge/merge.h"
 #include "report/report.h"
@@ -208,6 +209,8 @@ json_t *collect__render(void *render, int progress_fd)
 	char merged[PATH_MAX];
 
 	(void)progress_fd;
+	if (rd->memory && process__limit_memory(rd->memory, true))
+		return json_pack("{s:s}", "error", "its memory cannot be limited");
 	snprintf(merged, sizeof(merged), "%s/events.jsonl", rd->dir);
 	if (merge(rd, merged, &err) < 0 || report__render(rd->dir, &summary, &err) < 0)
 		return failed(&err);

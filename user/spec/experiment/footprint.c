@@ -7,8 +7,8 @@
 
 /* In a cluster, the default of max_clients does not exceed the default quota of clients. */
 enum { CLUSTER_CLIENTS = 100 };
-/* A run with 495,000 occurrences had 99 MiB of anonymous memory. */
-enum { OCCURRENCE_BYTES = 210 };
+/* Runs with 495,000 and 940,000 occurrences had 99 and up to 212 MiB of anonymous memory. */
+enum { OCCURRENCE_BYTES = 240 };
 
 bool footprint__has_queue(const struct experiment *e)
 {

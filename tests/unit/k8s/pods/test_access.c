@@ -246,7 +246,7 @@ static void test_memory_quota(void **state)
 			i ? "," : "", i + 1);
 	text__add(&t, "]");
 	fails(p, WEB, t.v, -EPERM,
-	      "spec: " QUOTA("208", "MiB of memory on one node", "200", "memory=208"));
+	      "spec: " QUOTA("236", "MiB of memory on one node", "200", "memory=236"));
 }
 
 /* Selecting a pod, even one of the object's own namespace, gives no access to its logs. */

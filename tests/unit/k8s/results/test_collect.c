@@ -32,6 +32,21 @@ static void test_report(void **state)
 	json_decref(sum);
 }
 
+static void test_waits_for_memory(void **state)
+{
+	struct collector *c;
+
+	record("n1");
+	c = collector("n1");
+	collector__set_memory(c, 0);
+	drive(c, 30 * S);
+	assert_false(collector__done(c));
+	collector__set_memory(c, 1 << 30);
+	drive(c, 30 * S);
+	assert_json_string(json_object_get(status("summary"), "report"), "result/cut-chaos");
+	collector__free(c);
+}
+
 /* Both nodes compete and one wins. The other takes over when the winner dies midway. */
 static void test_one_collector_wins(void **state)
 {
@@ -316,6 +331,7 @@ static void test_messages(void **state)
 }
 
 UNIT_TESTS(cmocka_unit_test_setup_teardown(test_report, setup, teardown),
+	   cmocka_unit_test_setup_teardown(test_waits_for_memory, setup, teardown),
 	   cmocka_unit_test_setup_teardown(test_one_collector_wins, setup, teardown),
 	   cmocka_unit_test_setup_teardown(test_second_waits_for_first, setup, teardown),
 	   cmocka_unit_test_setup_teardown(test_failed_requests, setup, teardown),

@@ -72,6 +72,7 @@ struct agent_run {
 	int64_t slot_wait_since_ns; /* since when it waits in may_prepare(), or 0 */
 	int64_t due_since_ns;	    /* since when it waits for its turn in runs__step(), or 0 */
 	bool spec_change_reported, annotations_reported, pause_reported;
+	bool blocked; /* it could not be selected at its last turn, so later runs may pass it */
 	bool was_unguarded;		  /* see abort_after_unguarded_time() */
 	bool aborted;			  /* the stop at object.stop_seen_ns was a user's abort */
 	size_t json_bytes, members_bytes; /* see memory_usage() */
@@ -275,26 +276,37 @@ static bool uses_run_quota(const struct agent_run *r)
 	return status_writer__is_starting(r->status) || coordinate__is_selected(r->object.json);
 }
 
+/* True if @r will be selected when it is its turn, as far as is known. */
+static bool awaits_its_turn(const struct agent_run *r)
+{
+	return is_unselected(r) && !uses_run_quota(r) && !r->foreign && !r->over_limit &&
+	       !r->blocked;
+}
+
 /*
  * Queue a run whose namespace has reached its quota of active runs. Its spec is not even parsed, so
- * thousands of objects in one namespace do not slow down the others. Agents that start runs at the
- * same moment do not see each other's, so the quota can be exceeded by one run for each agent.
+ * thousands of objects in one namespace do not slow down the others. Agents do not see at once what
+ * the others start, so runs start in the order of their arrival, which all agents see alike. Where
+ * they do not, as for different kinds, the quota can be exceeded by one run for each agent.
  */
 static void apply_run_quota(struct agent_run *r)
 {
-	unsigned long limit, active = 0, pending = 0, queued = 0;
+	unsigned long limit, active = 0, pending = 0, ahead = 0, queued = 0;
+	bool earlier = false; /* the list begins with the newest run */
 
 	if (!is_unselected(r) || r->over_limit)
 		return;
 	limit = quota__of(r->runs->pods, r->object.ns, QUOTA_RUNS);
 	for (const struct agent_run *x = r->runs->first; x; x = x->next) {
+		earlier |= x == r;
 		if (x == r || strcmp(x->object.ns, r->object.ns) != 0)
 			continue;
 		active += uses_run_quota(x);
 		pending += x->phase == AGENT_RUN_PENDING && x->object.spec.e;
-		queued += x->phase == AGENT_RUN_QUEUED;
+		ahead += earlier && awaits_its_turn(x);
+		queued += earlier && x->phase == AGENT_RUN_QUEUED;
 	}
-	if (active < limit && pending < limit * PENDING_FACTOR) {
+	if (active + ahead < limit && pending < limit * PENDING_FACTOR) {
 		advance(r, AGENT_RUN_ON_RETRY);
 		return;
 	}
@@ -305,7 +317,7 @@ static void apply_run_quota(struct agent_run *r)
 		"waiting for other runs of this namespace, of which %lu may be active and %lu pending (annotation " QUOTA_ANNOTATION
 		": runs=%lu)",
 		limit, limit * PENDING_FACTOR, limit);
-	/* The more runs are queued, the less often each one is checked. */
+	/* The more runs are queued before this one, the less often it is checked. */
 	run_object__requeue_at(&r->object, run_object__now(&r->object) +
 						   (int64_t)(100 + queued) * 10 * NS_PER_MS);
 }
@@ -719,7 +731,9 @@ static void select_pods(struct agent_run *r)
 	struct error err = {0};
 	int rc;
 
-	if (coordinate__stop_requested(r->object.json) || coordinate__paused(r->object.json))
+	r->blocked =
+		coordinate__stop_requested(r->object.json) || coordinate__paused(r->object.json);
+	if (r->blocked)
 		return;
 	if (!pods_for(r)) {
 		replace_string(&r->waiting_for, r->runs->pods_error);
@@ -727,7 +741,8 @@ static void select_pods(struct agent_run *r)
 	}
 	rc = resolve__pods(r->runs->pods, &r->object.spec, r->object.config->node, NULL, &res,
 			   &err);
-	replace_string(&r->waiting_for, rc == -ENOENT ? err.msg : NULL);
+	r->blocked = rc == -ENOENT;
+	replace_string(&r->waiting_for, r->blocked ? err.msg : NULL);
 	if (rc == -EINVAL)
 		refuse(r, AGENT_RUN_ON_REFUSE, err.msg);
 	if (rc == -EPERM)
@@ -1125,6 +1140,16 @@ static void open_collector(struct agent_run *r)
 	r->collector = collector__new(&c, r->object.json, resolve__nodes(r->local->members));
 }
 
+/* A report may take all the memory of its namespace, so each has one at a time on a node. */
+static uint64_t memory_for_report(const struct agent_run *r)
+{
+	for (const struct agent_run *x = r->runs->first; x; x = x->next)
+		if (x != r && collector__fd(x->collector) >= 0 &&
+		    !strcmp(x->object.ns, r->object.ns))
+			return 0;
+	return quota__memory_limits(r->runs->pods, r->object.ns).run;
+}
+
 static void sync_collector(struct agent_run *r)
 {
 	/* If our clock is ahead, the last events of other nodes would come after the end. */
@@ -1145,6 +1170,7 @@ static void sync_collector(struct agent_run *r)
 	}
 	collector__put(r->collector, r->object.json);
 	collector__set_end(r->collector, at ? at : INT64_MAX);
+	collector__set_memory(r->collector, memory_for_report(r));
 	run_object__requeue_at(&r->object, collector__step(r->collector));
 	if (collector__done(r->collector))
 		collector__free(TAKE_PTR(r->collector));

@@ -533,6 +533,26 @@ static void runs_over_the_quota_are_queued(void **state)
 	assert_int_equal(selected, 8);
 }
 
+/* All agents must pick the same runs. Those that are paused must not hold up the others. */
+static void runs_start_in_the_order_of_their_arrival(void **state)
+{
+	struct world *w = *state;
+	json_t *paused;
+	char path[40];
+
+	put_pod(w, "web-1", "n1", "10.1.0.5");
+	put_copies(w, 20, object(w, "{}"));
+	paused = object(w, "{}");
+	annotate(paused, "netchaos.dev/pause");
+	put_copies(w, 9, paused);
+	for (int i = 0; i < 10; i++)
+		advance_time(w, NS_PER_S);
+	for (int i = 0; i < 20; i++) {
+		snprintf(path, sizeof(path), "/cut-%d/status", i);
+		assert_int_equal(find(w, "PATCH", path, "selectedAt") != NULL, i >= 9 && i < 17);
+	}
+}
+
 /* The limits apply before the first step, because a list arrives all at once. */
 static void a_namespace_cannot_fill_the_memory(void **state)
 {
@@ -667,6 +687,7 @@ UNIT_TESTS(TEST(pods_are_selected_once_and_the_start_comes_when_all_are_ready),
 	   TEST(an_invalid_object_of_chaos_mesh_can_be_deleted),
 	   TEST(a_run_stops_if_its_annotations_cannot_be_read),
 	   TEST(the_status_of_a_waiting_object_is_rewritten_less_and_less),
-	   TEST(runs_over_the_quota_are_queued), TEST(a_namespace_cannot_fill_the_memory),
-	   TEST(a_namespace_has_at_most_2000_runs), TEST(many_namespaces_cannot_fill_the_memory),
+	   TEST(runs_over_the_quota_are_queued), TEST(runs_start_in_the_order_of_their_arrival),
+	   TEST(a_namespace_cannot_fill_the_memory), TEST(a_namespace_has_at_most_2000_runs),
+	   TEST(many_namespaces_cannot_fill_the_memory),
 	   TEST(only_a_few_children_prepare_at_a_time), TEST(a_workflow_reports_its_current_steps))
