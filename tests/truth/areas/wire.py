@@ -122,9 +122,13 @@ def recorded_requests_were_received(t, _):
 
 @prop
 def timeouts_take_their_time(t, _):
-    if checked(t):
-        yield from (f'{key}: {x}' for key, recorded in exchanges(t).items() for x in recorded
-                    if x.cause == 'timeout' and not -0.002 <= x.ended - x.sent - x.timeout <= t.slack + 0.002)
+    """A real client may wait for a CPU while the processes that measure the slack do not. That delays only some timeouts."""
+    if not checked(t):
+        return
+    late = [(x.ended - x.sent - x.timeout, key, x) for key, recorded in exchanges(t).items() for x in recorded if x.cause == 'timeout']
+    yield from (f'{key}: {x}' for by, key, x in late if not -0.002 <= by <= t.slack + 0.002 + t.real * 0.25)
+    if len(late) >= 5 and sum(by > t.slack + 0.002 for by, _, _ in late) > len(late) / 2:
+        yield f'most of {len(late)} timeouts are late'
 
 
 @prop
