@@ -344,7 +344,7 @@ check "the other tenant's run starts" wait_until 60 no_ping
 api DELETE "$objects/short"
 check "and heals" wait_until 60 pings
 is "the first tenant's other runs wait" 8 "$(started)"
-check "and their status gives the reason" wait_until 60 eval 'curl -s "$url$theirs" | jq -e "[.items[].status.message // \"\" | select(test(\"8 are active\"))] | length == 12" >/dev/null'
+check "and their status gives the reason" wait_until 60 eval 'curl -s "$url$theirs" | jq -e "[.items[].status.message // \"\" | select(test(\"8 may be active\"))] | length == 12" >/dev/null'
 for i in {1..20}; do
 	api DELETE "$theirs/many-$i"
 done
