@@ -6,7 +6,7 @@
 # shellcheck disable=SC2016 # ${...} is for chaos
 . "$(dirname "$0")/../lib/tap.sh"
 need_root
-for program in ip jq redis-server redis-cli; do
+for program in ip jq socat redis-server redis-cli; do
 	command -v "$program" >/dev/null || skip_all "$program is not installed"
 done
 tmp=$(mktemp -d "${TMPDIR:-/tmp}/data-test-XXXXXX") || exit 1
@@ -83,6 +83,26 @@ start silent <<END
     command: "test ! -e \${dir}/down && cat \${dir}/out && echo end"}}}}]
   observe: {workloads: [{name: w, system: files, check: set, endpoints: [a], rate: 1/s, reads: 0, timeout: 10s}]}
 END
+# The relay's connection retransmits about 13 s and 26 s after the cut began, so 10 s after the end of the run.
+for what in set invariant; do
+	observed="systems: [{name: files, workload: {set: {$add, $list}}}]
+  observe: {workloads: [{name: w, system: files, check: set, endpoints: [a], rate: 5/s, reads: 0, timeout: 10s}]}"
+	writer=:
+	if [ $what = invariant ]; then
+		observed='invariants: [{name: relayed, endpoints: [a], command: "cmp ${dir}/in ${dir}/out"}]'
+		writer='for i in $(seq 50); do echo $i >> in; sleep 0.2; done'
+	fi
+	start backoff-$what <<END
+  duration: 19s
+  allow: [availability, requests, recovery]
+  lab:
+    nodes:
+      a: {sh: true, run: 'touch in out; $writer & tail -n +1 -f in | socat - TCP:\${b.ip}:7000,retry=100,interval=0.1 > out'}
+      b: {run: "socat TCP-LISTEN:7000,fork PIPE", ready: {tcp: 7000}}
+  faults: [{at: 2s, for: 16s, partition: {isolate: b}}]
+  $observed
+END
+done
 start replica <<'END'
   duration: 12s
   allow: [availability]
@@ -110,6 +130,8 @@ holds slow "settle waits longer" '.verdict == "pass" and .writes.lost == 0'
 holds late "a loss late in the settle time is no pause between batches" '.verdict == "fail" and .writes.lost == 2'
 holds crash "a server that crashes while the run settles fails it" '.verdict == "fail" and .servers.crashed == 1'
 holds silent "after a long fault, a server gets as long to respond" '.writes.acked > 0 and .writes.lost == 0'
+holds backoff-set "writes that wait for a retransmission are not lost" '.writes.acked > 0 and .writes.lost == 0'
+holds backoff-invariant "nor do they violate an invariant" '.invariants[0].verdict == "pass"'
 holds behind "staleness that still grows is a lower bound" '.writes.lost == 0 and .bounds["reads.max_staleness_s"] == "at least"'
 holds trickles "while writes still arrive, a loss is not proved" '.verdict == "unknown" and .bounds["writes.lost"] == "at most"'
 holds replica "it converges after TCP's next retransmission" '.availability.replicas_equal_s | . >= 0 and . < 12'

@@ -266,7 +266,7 @@ static bool settle_invariants(struct observer *o, int64_t stopped_ns)
 	if (!await_machines(o, FINAL_DATA_READ))
 		return false;
 	journal__log(j, journal__now(j), "evaluating the invariants until they have settled");
-	probe_set__start_settling(o->probes, stopped_ns);
+	probe_set__start_settling(o->probes, stopped_ns, sampler__backoff_end(o->sampler));
 	probe_set__await_settled(o->probes);
 	ok = await_machines(o, FINAL_INVARIANTS_SETTLED);
 	if (ok && o->cfg.await_machines)
@@ -288,7 +288,7 @@ bool observer__read_final(struct observer *o)
 	stopped_ns = clock__now();
 	if (data && !*o->cfg.cancel) {
 		journal__log(j, journal__now(j), "reading the final data of the servers");
-		workload_set__read_final(o->workloads);
+		workload_set__read_final(o->workloads, sampler__backoff_end(o->sampler));
 	}
 	if (o->cfg.e->n_invariants && !*o->cfg.cancel && !settle_invariants(o, stopped_ns))
 		return false;

@@ -10,6 +10,7 @@
 
 #include <poll.h>
 #include <string.h>
+#include <sys/param.h>
 
 enum { RESPONSE_POLL_MS = 10 };
 #define SETTLE_EVERY_NS (500 * NS_PER_MS)
@@ -36,11 +37,12 @@ struct probe_set {
 	struct instance_probe **probes;
 	size_t n_probes;
 	bool started;
-	json_t *remote_roles; /* see probe_set__set_remote_roles() */
-	bool healed;	      /* a fault has ended, and at most a background fault is active */
-	int64_t cleared_ns;   /* the last result of journal__heal() */
-	int64_t heal_ns;      /* when @healed became true, in CLOCK_MONOTONIC */
-	int64_t stopped_ns;   /* when the clients stopped; 0 until the invariants settle */
+	json_t *remote_roles;	/* see probe_set__set_remote_roles() */
+	int64_t backoff_end_ns; /* see probe_set__start_settling() */
+	bool healed;		/* a fault has ended, and at most a background fault is active */
+	int64_t cleared_ns;	/* the last result of journal__heal() */
+	int64_t heal_ns;	/* when @healed became true, in CLOCK_MONOTONIC */
+	int64_t stopped_ns;	/* when the clients stopped; 0 until the invariants settle */
 };
 
 struct probe_set *probe_set__new(const struct observer_config *cfg,
@@ -132,6 +134,9 @@ static void configure_request(const struct probe_set *ps, struct instance_probe 
 		cfg->quiet_ns = ps->cfg->e->has_settle ? 0 : SETTLE_QUIET_NS;
 		cfg->unresponsive_ns = experiment__unresponsive_ns(ps->cfg->e);
 		cfg->due_ns = (ps->healed ? ps->heal_ns : ps->stopped_ns) + health->within_ns;
+		if (cfg->purpose == PURPOSE_END && ps->backoff_end_ns && cfg->quiet_ns)
+			cfg->due_ns = MIN(ps->backoff_end_ns + cfg->quiet_ns,
+					  ps->stopped_ns + SETTLE_MAX_NS);
 		return;
 	}
 	if (health->step) {
@@ -384,11 +389,12 @@ static bool is_settling(const struct probe_set *ps, const struct instance_probe 
 	       clock__now() < since_ns + probe_spec__settle_ns(ps->cfg->e, pr->spec);
 }
 
-void probe_set__start_settling(struct probe_set *ps, int64_t stopped_ns)
+void probe_set__start_settling(struct probe_set *ps, int64_t stopped_ns, int64_t backoff_end_ns)
 {
 	/* Other probes have done their job, and must not fail while the run waits. */
 	probe_set__stop(ps, false);
 	ps->stopped_ns = stopped_ns;
+	ps->backoff_end_ns = backoff_end_ns;
 	probe_set__update(ps);
 }
 

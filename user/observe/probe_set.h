@@ -23,8 +23,11 @@ bool probe_set__is_started(const struct probe_set *ps);
 void probe_set__update(struct probe_set *ps);
 /* Call this regularly: it starts and stops the invariants that are evaluated after each heal. */
 void probe_set__follow_faults(struct probe_set *ps);
-/* From now on only invariants run. The clients stopped at @stopped_ns (CLOCK_MONOTONIC). */
-void probe_set__start_settling(struct probe_set *ps, int64_t stopped_ns);
+/*
+ * From now on only invariants run. The clients stopped at @stopped_ns (CLOCK_MONOTONIC).
+ * @backoff_end_ns is from sampler__backoff_end().
+ */
+void probe_set__start_settling(struct probe_set *ps, int64_t stopped_ns, int64_t backoff_end_ns);
 /* Waits until the results of the invariants are final, or the run is cancelled. */
 void probe_set__await_settled(const struct probe_set *ps);
 /* With @keep_sessions, probes whose program is slow to start keep running. */

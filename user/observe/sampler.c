@@ -118,6 +118,13 @@ int64_t sampler__next(const struct sampler *t)
 	return t ? t->next_bin_ns : INT64_MAX;
 }
 
+int64_t sampler__backoff_end(const struct sampler *t)
+{
+	const int64_t ns = t ? listen_monitor__backoff_ns(t->listens) : 0;
+
+	return ns ? clock__now() + ns : 0;
+}
+
 void sampler__losses(const struct sampler *t, struct sampling_losses *ret)
 {
 	ret->late_bins = t ? t->late_bins : 0;

@@ -34,6 +34,11 @@ int64_t sampler__next(const struct sampler *t);
 void sampler__tick(struct sampler *t, int64_t now);
 /* Records the rest, after the faults were disarmed. */
 void sampler__finish(struct sampler *t, int64_t now);
+/*
+ * Returns when all connections that are in TCP's backoff will have retransmitted (CLOCK_MONOTONIC),
+ * or 0 if there is none. The timeout doubles during a partition, so data can wait long after the heal.
+ */
+int64_t sampler__backoff_end(const struct sampler *t);
 /* Sets late_bins and unnamed_flows. */
 void sampler__losses(const struct sampler *t, struct sampling_losses *ret);
 

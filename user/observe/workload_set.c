@@ -497,7 +497,7 @@ bool workload_set__stores_data(const struct workload_set *ws)
 	return false;
 }
 
-void workload_set__read_final(struct workload_set *ws)
+void workload_set__read_final(struct workload_set *ws, int64_t backoff_end_ns)
 {
 	_cleanup_free_ struct load **loads = xcalloc(ws->n + 1, sizeof(*loads));
 	const int64_t settle_ns = ws->cfg->e->has_settle ? ws->cfg->e->settle_ns : -1;
@@ -509,7 +509,7 @@ void workload_set__read_final(struct workload_set *ws)
 		if (ws->v[i].workload->consumer.log)
 			load__begin_drain(loads[i]);
 	}
-	load__settle(loads, ws->n, settle_ns, ws->cfg->cancel);
+	load__settle(loads, ws->n, settle_ns, backoff_end_ns, ws->cfg->cancel);
 	for (size_t i = 0; i < ws->n; i++)
 		if (ws->v[i].workload->consumer.log)
 			load__drain(loads[i], since_ns, settle_ns, ws->cfg->cancel);

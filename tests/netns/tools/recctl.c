@@ -209,7 +209,7 @@ static void read_commands(struct load *load, const struct journal *journal, cons
 			       (long long)(clock__now() - journal__shared_t0(journal)));
 		if (!strcmp(line, "final\n") && load) {
 			load__stop(load);
-			printf("final %d\n", load__settle(&load, 1, o->final_ns, NULL));
+			printf("final %d\n", load__settle(&load, 1, o->final_ns, 0, NULL));
 		}
 	}
 }

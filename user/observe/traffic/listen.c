@@ -2,6 +2,7 @@
 #include "lib/array.h"
 #include "observe/traffic/listen.h"
 #include "lib/cleanup.h"
+#include "lib/clock.h"
 #include "lib/compare.h"
 #include "lib/os/netlink.h"
 
@@ -147,7 +148,9 @@ static int on_listener(const struct nlmsghdr *h, void *arg)
 	return MNL_CB_OK;
 }
 
-static int dump(struct monitored_netns *s, int family)
+/* Calls @fn for each TCP socket whose state is in the bit mask @states. */
+static int dump(const struct monitored_netns *s, int family, uint32_t states, mnl_cb_t fn,
+		void *arg)
 {
 	char buf[256];
 	struct nlmsghdr *h = mnl_nlmsg_put_header(buf);
@@ -160,8 +163,8 @@ static int dump(struct monitored_netns *s, int family)
 	q->sdiag_family = (uint8_t)family;
 	q->sdiag_protocol = IPPROTO_TCP;
 	q->idiag_ext = 1u << (INET_DIAG_SKMEMINFO - 1);
-	q->idiag_states = 1u << TCP_LISTEN;
-	r = netlink__request(s->nl, h, on_listener, s);
+	q->idiag_states = states;
+	r = netlink__request(s->nl, h, fn, arg);
 	/* -ENOENT means that the kernel does not support this address family. */
 	return r == -ENOENT || r == -EINTR ? 0 : r;
 }
@@ -174,7 +177,8 @@ static int read_sockets(struct monitored_netns *s)
 
 	for (size_t i = 0; i < s->n_sockets; i++)
 		s->sockets[i].open = false;
-	r = dump(s, AF_INET) ?: dump(s, AF_INET6);
+	r = dump(s, AF_INET, 1u << TCP_LISTEN, on_listener, s)
+		    ?: dump(s, AF_INET6, 1u << TCP_LISTEN, on_listener, s);
 	if (r)
 		return r;
 	for (size_t i = 0; i < s->n_sockets; i++)
@@ -246,6 +250,32 @@ void listen_monitor__sample(struct listen_monitor *l, listener_name_fn *name, li
 		sample(&l->v[l->next], name, fn, arg);
 		l->next = (l->next + 1) % l->n;
 	}
+}
+
+/* ---- retransmission timers ---- */
+
+static int on_connection(const struct nlmsghdr *h, void *arg)
+{
+	enum { TIMER_RETRANSMIT = 1 }; /* sock_diag(7) */
+	const struct inet_diag_msg *m = mnl_nlmsg_get_payload(h);
+	uint32_t *longest_ms = arg;
+
+	if (mnl_nlmsg_get_payload_len(h) >= sizeof(*m) && m->idiag_timer == TIMER_RETRANSMIT &&
+	    m->idiag_retrans && m->idiag_expires > *longest_ms)
+		*longest_ms = m->idiag_expires;
+	return MNL_CB_OK;
+}
+
+int64_t listen_monitor__backoff_ns(const struct listen_monitor *l)
+{
+	const uint32_t states = 1u << TCP_ESTABLISHED | 1u << TCP_SYN_SENT;
+	uint32_t longest_ms = 0;
+
+	for (size_t i = 0; i < l->n; i++) {
+		dump(&l->v[i], AF_INET, states, on_connection, &longest_ms);
+		dump(&l->v[i], AF_INET6, states, on_connection, &longest_ms);
+	}
+	return longest_ms * NS_PER_MS;
 }
 
 /* ---- namespaces ---- */

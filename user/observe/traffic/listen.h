@@ -58,6 +58,12 @@ enum { LISTENS_PER_SAMPLE = 64 };
 void listen_monitor__sample(struct listen_monitor *l, listener_name_fn *name, listen_sample_fn *fn,
 			    void *arg);
 
+/*
+ * Return the time until each open connection of these namespaces that has had a retransmission
+ * timeout sends again, or 0 if there is none.
+ */
+int64_t listen_monitor__backoff_ns(const struct listen_monitor *l);
+
 /* Find the TcpExt counter @name in the contents of /proc/net/netstat. Returns 0 or -ENOENT. */
 int netstat__find(const char *text, const char *name, uint64_t *ret);
 

@@ -7,7 +7,8 @@
  * At the end the system gets time to settle. The reads are repeated
  *   - while the replicas differ, for at most 30 s;
  *   - while all lack a write, until nothing has changed for 3 s, and for at most 30 s. If a server
- *     took longer than 2 s to show its own writes during the run, it gets 1.5 times that instead;
+ *     took longer than 2 s to show its own writes during the run, it gets 1.5 times that instead.
+ *     The 3 s do not begin before the connections that are in TCP's backoff have retransmitted;
  *   - while a queue lacks a message that the server may still hold for a connection that a client
  *     has abandoned, or a log lacks a write and may hide its end, for at most 30 s;
  *   - while a server does not respond, for as long as the longest fault, from 10 to 30 s;
@@ -469,6 +470,7 @@ struct settling {
 	int64_t first_ns;	  /* when the first attempt ended; the limits count from then */
 	int64_t changed_ns;	  /* when the last attempt ended that saw a change; 0: none did */
 	int64_t longest_pause_ns; /* before a change that delivered values */
+	int64_t backoff_end_ns;	  /* see load__settle() */
 	int64_t shown_ns;	  /* when the progress was shown last */
 	struct final_state state;
 };
@@ -587,6 +589,8 @@ static const char *waits_for(const struct settling *s, int64_t ns, int64_t settl
 	if (x->missing && (!quiet || lacks_remote_reads(x)))
 		return is_missing_certain(s) ? "acknowledged writes are missing"
 					     : "writes from other nodes may still arrive";
+	if (x->missing && ns < s->backoff_end_ns + SETTLE_QUIET_NS)
+		return "a connection is waiting to retransmit";
 	if (x->missing && x->held_back)
 		return "the server may still hold messages back";
 	if ((x->unresponsive || !x->responded) && waited < s->load->cfg.unresponsive_ns)
@@ -647,13 +651,14 @@ static void settling__end(struct settling *s)
 	s->readers = NULL;
 }
 
-static int settling__init(struct settling *s, const struct load *l)
+static int settling__init(struct settling *s, const struct load *l, int64_t backoff_end_ns)
 {
 	struct store_spec spec;
 
 	if (!load__has_state(l))
 		return 0;
 	s->load = l;
+	s->backoff_end_ns = backoff_end_ns;
 	s->readers = alloc_readers(l->n_instances);
 	s->last = xcalloc(l->n_instances, sizeof(*s->last));
 	if (l->object != OBJECT_QUEUE || !l->ops->drains || !l->n_instances)
@@ -709,14 +714,15 @@ static bool read_unsettled(struct settling *v, size_t n, int attempt, int64_t se
 	return again;
 }
 
-int load__settle(struct load *const *loads, size_t n, int64_t settle_ns, const _Atomic int *stop)
+int load__settle(struct load *const *loads, size_t n, int64_t settle_ns, int64_t backoff_end_ns,
+		 const _Atomic int *stop)
 {
 	_cleanup_free_ struct settling *v = xcalloc(n + 1, sizeof(*v));
 	int64_t due = clock__now();
 	int r = 0;
 
 	for (size_t i = 0; i < n && !r; i++)
-		r = settling__init(&v[i], loads[i]);
+		r = settling__init(&v[i], loads[i], backoff_end_ns);
 	for (int attempt = 1; !r && read_unsettled(v, n, attempt, settle_ns, stop); attempt++) {
 		due = cadence__next(due, ATTEMPT_EVERY_NS, clock__now());
 		if (pause_until(due, stop))
