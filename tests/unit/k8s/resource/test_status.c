@@ -357,7 +357,7 @@ static void a_stop_outlives_its_annotation(void **state)
 		assert_string_equal(json__text(update(obj, &f), "phase", ""), "Stopped");
 		if (!f.start_at_ns)
 			assert_string_equal(json__text(update(obj, &f), "reason", ""),
-					    i % 2 ? "Aborted" : "");
+					    i % 2 ? "Aborted" : "NotInjected");
 		json_object_set_new(obj, "metadata", json_object());
 		assert_true(coordinate__stop_requested(obj));
 		f.stop = false;
