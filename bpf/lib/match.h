@@ -51,13 +51,29 @@ static __always_inline bool ports__from_server(__u32 sport, __u32 dport)
 	return dport >= 32768 && (sport < 32768 || (sport & ~dport & 1));
 }
 
-static __always_inline bool match__part(const struct chaos_match *m, const struct packet *pkt)
+/*
+ * All fragments of a datagram must be in one part: a node reassembles them for connection tracking,
+ * so a delay of some at the sender would add to that of the others at the receiver. Only the first
+ * has ports, but the kernel sends the others right after it on the same CPU.
+ */
+static __always_inline bool match__part(const struct chaos_match *m, struct scratch *p)
 {
+	const struct packet *pkt = &p->pkt;
+	bool response;
+
 	if (m->part == CHAOS_PART_ALL)
 		return true;
-	if ((pkt->flags & PACKET_PORTS) && ports__from_server(pkt->sport, pkt->dport))
-		return m->part == CHAOS_PART_RESPONSES;
-	return m->part == CHAOS_PART_OTHERS;
+	response = (pkt->flags & PACKET_PORTS) && ports__from_server(pkt->sport, pkt->dport);
+	if (pkt->proto == IPPROTO_UDP) {
+		__u8 *last = &p->was_response[(bpf_ntohl(pkt->src.w[3]) * 31 +
+					       bpf_ntohl(pkt->dst.w[3])) &
+					      0xff];
+
+		if (pkt->flags & PACKET_NONFIRST_FRAGMENT)
+			response = *last;
+		*last = response;
+	}
+	return m->part == (response ? CHAOS_PART_RESPONSES : CHAOS_PART_OTHERS);
 }
 
 static __always_inline __u64 packet__connection(const struct packet *pkt, __u64 seed)
@@ -182,7 +198,7 @@ __global_func int match__packet(__u32 rule_id, __u64 run_ns, __u32 mode)
 		return false;
 	if ((m->flags & CHAOS_MATCH_DNS) && !(pkt->flags & PACKET_DNS))
 		return false;
-	return match__part(m, pkt) && match__ports(m, pkt) && match__connection(m, pkt) &&
+	return match__part(m, p) && match__ports(m, pkt) && match__connection(m, pkt) &&
 	       match__request(m, pkt) && match__after(m, pkt);
 }
 

@@ -162,6 +162,8 @@ struct scratch {
 	struct chaos_conn_key nat_key;	     /* a map key of owner.h, kept off the stack */
 	struct sender_key sender_key;	     /* likewise of sender.h */
 	__u32 n_verdicts; /* verdicts that this CPU has passed to the delay line */
+	/* By a hash of the addresses: whether the last UDP packet with ports was a response (match.h). */
+	__u8 was_response[256];
 };
 
 /* Prepare for a new packet. */

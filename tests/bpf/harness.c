@@ -521,3 +521,15 @@ int harness__main(const char *name, const struct CMUnitTest *tests, size_t n)
 	}
 	return _cmocka_run_group_tests(name, tests, n, harness__setup, harness__teardown);
 }
+
+void stay_on_one_cpu(bool on)
+{
+	static cpu_set_t all;
+	cpu_set_t one;
+
+	CPU_ZERO(&one);
+	CPU_SET((size_t)sched_getcpu(), &one);
+	if (on)
+		assert_int_equal(sched_getaffinity(0, sizeof(all), &all), 0);
+	assert_int_equal(sched_setaffinity(0, sizeof(all), on ? &one : &all), 0);
+}

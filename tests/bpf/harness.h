@@ -210,4 +210,7 @@ static inline size_t harness__times(size_t n)
 
 int harness__main(const char *name, const struct CMUnitTest *tests, size_t n);
 
+/* Pins this thread to its current CPU, for tests of per-CPU state, or undoes that. */
+void stay_on_one_cpu(bool on);
+
 #endif

@@ -2,8 +2,6 @@
 /* Matching by length, DSCP, packet number and TCP flags, on the delay line and at the hook. */
 #include "harness.h"
 
-#include <sched.h>
-
 static struct frame sized(int v6, size_t length)
 {
 	struct frame f = v6 ? udp_frame("2001:db8::1", 1, "2001:db8::2", 2)
@@ -288,15 +286,11 @@ static void test_no_overtaking(void **state)
 	struct chaos_rule rule = {.types = CHAOS_BIT_LOSS};
 	struct frame f = sized(0, 100);
 	int n_fast = 0;
-	cpu_set_t all, one;
 	_fixture_ struct fixture b;
 
 	(void)state;
 	/* Each CPU counts its own packets, and a process that sleeps may wake up on another. */
-	CPU_ZERO(&one);
-	CPU_SET((size_t)sched_getcpu(), &one);
-	assert_int_equal(sched_getaffinity(0, sizeof(all), &all), 0);
-	assert_int_equal(sched_setaffinity(0, sizeof(one), &one), 0);
+	stay_on_one_cpu(true);
 	fixture__open_default(&b);
 	fixture__fault(&b, &rule);
 	connect_line(&b);
@@ -319,7 +313,7 @@ static void test_no_overtaking(void **state)
 	assert_true(n_fast > 0);
 	usleep(60000);
 	assert_int_equal(fixture__run(&b, CHAOS_EGRESS, &f), PASSED);
-	sched_setaffinity(0, sizeof(all), &all);
+	stay_on_one_cpu(false);
 }
 
 /* Exempt packets are not redirected, which would delay and reorder them. */

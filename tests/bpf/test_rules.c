@@ -110,8 +110,15 @@ static void test_parts(void **state)
 		{40000, 50052, false}, {2000, 8080, false},   {7946, 7946, false},
 	};
 	_fixture_ struct fixture responses, others;
+	struct frame fragment;
 
 	(void)state;
+	frame__eth(&fragment, ETH_P_IP);
+	frame__ipv4(&fragment, "10.0.0.1", "10.0.0.2", IPPROTO_UDP, 100, 0);
+	frame__payload(&fragment, 64);
+	frame__finish(&fragment);
+	/* The kernel sends all fragments of a datagram on one CPU. */
+	stay_on_one_cpu(true);
 	fixture__open_default(&responses);
 	fixture__partition(&responses, &(struct chaos_match){.part = CHAOS_PART_RESPONSES});
 	fixture__open_default(&others);
@@ -121,7 +128,10 @@ static void test_parts(void **state)
 				 cases[i].is_response);
 		assert_int_equal(ports_drop(&others, cases[i].sport, cases[i].dport),
 				 !cases[i].is_response);
+		assert_int_equal(drops(&responses, &fragment), cases[i].is_response);
+		assert_int_equal(drops(&others, &fragment), !cases[i].is_response);
 	}
+	stay_on_one_cpu(false);
 }
 
 /* A fraction of the connections matches, each entirely and in both directions. */
