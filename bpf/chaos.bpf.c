@@ -242,6 +242,9 @@ static __always_inline int hook__run(struct __sk_buff *skb, __u32 direction)
 		return TC_VERDICT_PASS;
 	if (hook__already_processed(skb, hook, number, direction))
 		return TC_VERDICT_PASS;
+	if (skb->pkt_type == PKT_TYPE_OTHERHOST && direction == CHAOS_INGRESS &&
+	    (hook->flags & CHAOS_HOOK_SKIP_OTHERHOST))
+		return TC_VERDICT_PASS;
 	/* Read once: user space may clear it at any time. */
 	t0_ns = *(volatile __u64 *)&ctl->t0_ns;
 	if (!t0_ns && !(hook->flags & CHAOS_HOOK_TRAFFIC))

@@ -115,6 +115,11 @@ enum chaos_hook_flags {
 	CHAOS_HOOK_SCOPE = 1 << 6,
 	/* A single endpoint that forwards: locally generated packets come from chaos_hook.ident. */
 	CHAOS_HOOK_SENDER = 1 << 7,
+	/*
+	 * Frames for other MAC addresses are discarded after this hook. A bridge floods them, and they
+	 * must neither count as hits nor get a reset in the name of their real receiver.
+	 */
+	CHAOS_HOOK_SKIP_OTHERHOST = 1 << 8,
 };
 
 /* Value of hooks: the per-device configuration. */

@@ -2233,6 +2233,21 @@ static bool has_single_group(const struct netns_info *p, const struct link_info 
 	return true;
 }
 
+/*
+ * Unlike a NIC, a veth device does not filter by MAC address. Frames for other addresses are of use
+ * only to a device on top of it, or to a VM to whose TAP device they are redirected, as with Kata.
+ */
+static bool discards_other_frames(const struct netns_scan *s, const struct link_info *l)
+{
+	if (!l->peer || l->master)
+		return false;
+	for (const struct link_info *x = s->links; x < s->links + s->n_links; x++)
+		if (x->lower == l->ifindex ||
+		    (!strcmp(x->kind, "tun") && !x->is_l3 && !delay_line__is_device(x->name)))
+			return false;
+	return true;
+}
+
 static void add_hook(struct compiler *c, const struct netns_info *p, const struct link_info *l)
 {
 	struct compiled_hook h = {
@@ -2254,6 +2269,8 @@ static void add_hook(struct compiler *c, const struct netns_info *p, const struc
 				       : CHAOS_HOOK_FIXED;
 	if (p->whole && has_vlans(p->scan, l))
 		h.hook.flags |= CHAOS_HOOK_SKIP_TAGGED;
+	if (discards_other_frames(p->scan, l))
+		h.hook.flags |= CHAOS_HOOK_SKIP_OTHERHOST;
 	if (p->whole && has_tunnels(p->scan))
 		h.hook.flags |= CHAOS_HOOK_TUNNELS;
 	if (c->plan->count_traffic && !l->loopback && h.hook.ident.endpoint != CHAOS_ENDPOINT_OTHER)
