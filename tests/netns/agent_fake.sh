@@ -197,6 +197,7 @@ metrics_code()
 }
 is "metrics require authentication" 401 "$(metrics_code)"
 is "an unknown token is rejected" 403 "$(metrics_code x)"
+is "so is one that is not UTF-8, and it blocks no other" 403 "$(metrics_code $'\xff')"
 is "an account without permission is rejected" 403 "$(metrics_code web-token)"
 is "an account with permission is accepted" 200 "$(metrics_code reader-token)"
 

@@ -21,7 +21,7 @@ struct metrics_auth {
 	void (*on_decision)(void *arg);
 	struct token_decision cache[CACHE_MAX];
 	size_t next;	 /* the entry to replace next */
-	char *reviewing; /* the token that is being reviewed, or NULL */
+	char *reviewing; /* the token that @call is about while it is busy */
 };
 
 struct metrics_auth *metrics_auth__new(const struct api_ops *ops, void *arg, const char *node,
@@ -88,6 +88,8 @@ static void on_token(struct api_call *call, const struct kube_response *resp)
 		       json_pack("{s:s, s:s, s:o}", "apiVersion", "authorization.k8s.io/v1", "kind",
 				 "SubjectAccessReview", "spec", spec),
 		       on_access, "/apis/authorization.k8s.io/v1/subjectaccessreviews");
+	if (!r->call.busy)
+		cache_decision(r, false, ERROR_TTL_S);
 }
 
 int metrics_auth__check(struct metrics_auth *r, const char *token)
@@ -102,8 +104,9 @@ int metrics_auth__check(struct metrics_auth *r, const char *token)
 		if (x->token && x->until_ns > now && !strcmp(x->token, token))
 			return x->allowed;
 	}
-	if (r->reviewing)
+	if (r->call.busy)
 		return -EAGAIN;
+	free(r->reviewing);
 	r->reviewing = xstrdup(token);
 	/* A failure concerns one token, so the next one does not back off. */
 	api_call__reset(&r->call);
@@ -111,5 +114,6 @@ int metrics_auth__check(struct metrics_auth *r, const char *token)
 		       json_pack("{s:s, s:s, s:{s:s}}", "apiVersion", "authentication.k8s.io/v1",
 				 "kind", "TokenReview", "spec", "token", token),
 		       on_token, "/apis/authentication.k8s.io/v1/tokenreviews");
-	return -EAGAIN;
+	/* No request is sent for a token that is not UTF-8. */
+	return r->call.busy ? -EAGAIN : 0;
 }
