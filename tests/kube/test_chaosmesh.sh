@@ -127,6 +127,10 @@ restarts()
 apply PodChaos "action: container-kill, containerNames: [c], mode: all, selector: {labelSelectors: {name: w3}}"
 check "container-kill: the container restarts" wait_until 40 eval '[ "$(restarts)" = 1 ]'
 kn delete podchaos row --wait=false >/dev/null
+apply Workflow "entry: e, templates: [{name: e, templateType: Schedule, deadline: 12s, schedule: {schedule: '@every 2s', type: PodChaos,
+  podChaos: {action: container-kill, containerNames: [c], mode: all, selector: {labelSelectors: {name: w1}}}}}]"
+check "a kill of a container that is in its backoff has not taken place" kn wait workflow row --for=condition=Stalled --timeout=60s
+like "the message names the pod" "reached no process of w1" "$(kn get workflow row -o jsonpath='{.status.message}')"
 apply PodChaos "action: pod-kill, duration: 1h, mode: all, selector: {labelSelectors: {name: w2}}"
 check "pod-kill: the pod is deleted" wait_until 40 eval '! kn get pod w2 2>/dev/null'
 check "a kill finishes, whatever its duration" wait_phase podchaos/row Finished

@@ -34,7 +34,7 @@ struct process_list {
 	size_t n;
 	int n_pods;	     /* pods that the agent deletes */
 	int error;	     /* of a process that could not be killed */
-	const char *missed;  /* an endpoint that has no process, or NULL */
+	const char *missed;  /* an endpoint or a pod that has no process, or NULL */
 	const json_t *known; /* IDs of containers to leave out, as keys, or NULL */
 	bool spares_ssh;     /* such a process may carry a control connection, as on a jump host */
 };
@@ -115,6 +115,9 @@ static bool selects_container(const struct member_pod *pod, const struct discove
 static void add_pod(const struct snapshot *s, const struct member_pod *pod, const struct fault *f,
 		    const struct selector_query *t, struct process_list *ret)
 {
+	const char *container = f->process.container ?: t->container;
+	const size_t before = ret->n;
+
 	for (size_t i = 0; i < s->n_processes; i++) {
 		const struct discover_process *p = &s->processes[i];
 		uint32_t in =
@@ -125,6 +128,11 @@ static void add_pod(const struct snapshot *s, const struct member_pod *pod, cons
 		    selects_container(pod, process__container(s, p), f, t, ret->known))
 			add_process(s, p, f, ret);
 	}
+	/* The kubelet backs off before it restarts a container again. */
+	if (ret->n == before && has_type(f, FAULT_KILL) &&
+	    (container ? !!json_object_get(pod->containers, container)
+		       : json_object_size(pod->containers)))
+		ret->missed = pod->name;
 }
 
 /* The agent reads the list from the status of the run ("doomed"), and deletes these pods. */

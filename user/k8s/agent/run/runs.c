@@ -1256,6 +1256,24 @@ static void abort_after_missed_check(struct agent_run *r)
 	status_writer__stop(r->status, "Aborted", message);
 }
 
+/* Returns whether a pod on this node has a container that a kill names, if it names any. */
+static bool has_pod_to_kill(const struct agent_run *r)
+{
+	const struct experiment *e = r->object.spec.e;
+	const json_t *endpoint, *pod;
+	size_t i, k;
+
+	if (!e->faults[0].process.container)
+		return r->placement.n_local;
+	json_array_foreach(json_object_get(r->local->members, "endpoints"), i, endpoint)
+		json_array_foreach(json_object_get(endpoint, "pods"), k, pod)
+			for (const struct fault *f = e->faults; f < e->faults + e->n_faults; f++)
+				if (json_object_get(json_object_get(pod, "containers"),
+						    f->process.container))
+					return true;
+	return false;
+}
+
 /* The child only lists the pods to delete, so its record does not show whether that has worked. */
 static void reconcile_kills(struct agent_run *r)
 {
@@ -1270,7 +1288,7 @@ static void reconcile_kills(struct agent_run *r)
 	if (status__has_hit_processes(r->local->live) && !has_undeleted_pods(r))
 		r->kill = NODE_KILL_DONE;
 	/* A pod that appears after the start is a replacement, which is not killed. */
-	else if (!r->kill && r->placement.n_local &&
+	else if (!r->kill && has_pod_to_kill(r) &&
 		 (!r->object.start_at_ns ||
 		  run_object__realtime(&r->object) < r->object.start_at_ns))
 		r->kill = NODE_KILL_DUE;
