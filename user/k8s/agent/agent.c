@@ -554,6 +554,9 @@ static int watch_objects(struct agent *a)
 		r = watch_kind(a, &a->kinds[k], &run_kinds[k], on_run);
 		if (r)
 			return r;
+		/* An earlier agent may have handled this kind, and left its faults pinned. */
+		if (!a->kinds[k].watch)
+			runs__synced(a->runs, (enum run_kind)k);
 	}
 	for (int k = 0; k < SCHEDULE_KINDS; k++) {
 		r = watch_kind(a, &a->schedules_of[k], &schedule_kinds[k], on_schedule);

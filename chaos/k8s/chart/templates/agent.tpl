@@ -18,7 +18,7 @@
 {{- $template := $agent.spec.template }}
 {{- $container := first $template.spec.containers }}
 {{- $kinds := include "chaos.kinds" . }}
-{{- $args := concat $container.args .Values.args }}
+{{- $args := concat $container.args (.Values.args | default list) }}
 {{- if not $kinds }}
 {{- $args = append $args "--no-chaosmesh" }}
 {{- else if kindIs "slice" .Values.chaosmesh }}
