@@ -37,11 +37,14 @@ struct scenario {
 	bool one_ends;	     /* the first request of the fault ends 100 ms before it */
 	int work_ms;	     /* the latency without a fault, if it is not 20 ms */
 	bool prompt;	     /* a pending request ends 10 ms after the fault */
+	int lag_ms;	     /* the fault takes effect, and ceases to, so much later */
+	bool flaky;	     /* one request in ten fails, with or without a fault */
 };
 
 static void write_request(FILE *f, const struct scenario *x, int at_ms, int i)
 {
-	const bool affected = at_ms >= BEGIN_MS && (at_ms < END_MS || x->never_recovers) &&
+	const bool affected = at_ms >= BEGIN_MS + x->lag_ms &&
+			      (at_ms < END_MS + x->lag_ms || x->never_recovers) &&
 			      (!x->only || i < BEGIN_MS / 100 + x->only);
 	const int end_ms = x->tail && i % 8 == 1	      ? at_ms + 3500
 			   : !affected			      ? at_ms + (x->work_ms ?: 20)
@@ -56,7 +59,10 @@ static void write_request(FILE *f, const struct scenario *x, int at_ms, int i)
 		"d000000,"
 		"\"invoke_ns\":%d000000,\"return_ns\":%d000000,\"outcome\":\"%s\"}\n",
 		end_ms, i % 40, i, affected && strcmp(x->outcome, "ok") != 0 ? "502" : "200", at_ms,
-		at_ms, end_ms, affected ? x->outcome : "ok");
+		at_ms, end_ms,
+		x->flaky && i % 10 == 0 ? "fail"
+		: affected		? x->outcome
+					: "ok");
 }
 
 static void write_rare_request(FILE *f, int at_ms, int latency_ms)
@@ -157,6 +163,10 @@ static void impact_is_classified(void **state)
 		 .work_ms = 1100},
 		{"slow work and no timeout", 0, "ok", 1, false, "hangs", 1, .work_ms = 1100},
 		{"no call in the first third", 0, "ok", 0, false, "unknown", 1, .every = 17},
+		{"errors that begin at the heal", 10, "fail", 0, false, "errors", 1,
+		 .lag_ms = 3000},
+		{"errors of its own", 20, "ok", 0, false, "unaffected", 1, .flaky = true},
+		{"errors on top of its own", 10, "fail", 0, false, "errors", 1, .flaky = true},
 		{"one error", 300, "fail", 0, false, "unaffected", 1, .only = 1},
 		{"a slow tail of its own", 20, "ok", 0, false, "unaffected", 1, .tail = true},
 		{"a slow tail and no timeout", 0, "ok", 0, false, "hangs", 1, .tail = true},
@@ -166,7 +176,7 @@ static void impact_is_classified(void **state)
 	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
 		const struct scenario *x = &cases[i];
 		_cleanup_(cleanup_history) struct history *h = record(x);
-		json_auto_t *f = link__judge(h, NULL, NULL);
+		json_auto_t *f = link__judge(h, NULL, NULL, NULL);
 
 		if (strcmp(json__text(f, "user", ""), x->user) != 0 ||
 		    json__number(f, "retries", 0) != x->retries)
@@ -181,9 +191,10 @@ static json_t *sweep(const char *trial, const char *control, bool last_tested)
 	static const struct scenario usual = {"usual", 20, "ok", 1, false, "", 1};
 	_cleanup_(cleanup_history) struct history *h = record(&usual);
 	json_auto_t *t = json_loads(trial, 0, NULL), *c = json_loads(control, 0, NULL);
-	json_t *link = json_pack(
-		"{s:s,s:s,s:[o,o]}", "from", "web", "to", "db", "faults", link__judge(h, t, c),
-		last_tested ? link__judge(h, t, c) : link__not_tested("reset", "why"));
+	json_t *link = json_pack("{s:s,s:s,s:[o,o]}", "from", "web", "to", "db", "faults",
+				 link__judge(h, t, NULL, c),
+				 last_tested ? link__judge(h, t, NULL, c)
+					     : link__not_tested("reset", "why"));
 	json_t *summary = json_pack("{s:[o]}", "links", link);
 
 	link__aggregate(link);

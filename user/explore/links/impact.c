@@ -4,6 +4,7 @@
 
 #include "judge/analysis/format.h"
 #include "judge/analysis/intervals.h"
+#include "judge/analysis/workload/outcomes.h"
 #include "judge/verdict/verdict.h"
 #include "record/reader/history.h"
 #include "lib/cleanup.h"
@@ -52,8 +53,9 @@ struct link_episode {
 	struct window w;
 	int64_t fault_start_ns;
 	int64_t end_ns;
-	const json_t *control; /* the summary of the run without faults */
-	bool never_recovered;  /* according to the verdict of the trial */
+	const json_t *control;		       /* the summary of the run without faults */
+	const struct history *control_history; /* may be NULL */
+	bool never_recovered;		       /* according to the verdict of the trial */
 	/* requests */
 	struct hist baseline, ok, failed; /* latencies */
 	size_t requests, failed_before, pending, ok_at_end;
@@ -81,7 +83,7 @@ static int64_t long_wait(const struct link_episode *x)
 static void count_request(struct link_episode *x, const struct history_op *o)
 {
 	const int64_t latency = o->return_ns - o->invoke_ns;
-	const bool ok = o->outcome == OP_OK;
+	const bool ok = request__is_served(o);
 	const bool early = o->invoke_ns - x->w.start_ns < window__length(x->w) / 3;
 
 	if (o->invoke_ns + long_wait(x) <= x->fault_start_ns) {
@@ -95,8 +97,8 @@ static void count_request(struct link_episode *x, const struct history_op *o)
 	if (o->return_ns < x->fault_start_ns && ok)
 		hist__add(&x->baseline, latency);
 	x->failed_before += o->return_ns < x->fault_start_ns && !ok;
-	if (o->invoke_ns >= x->w.end_ns ||
-	    (o->invoke_ns < x->w.start_ns && o->return_ns <= x->w.end_ns))
+	if (o->invoke_ns >= x->w.end_ns || o->return_ns < x->w.start_ns ||
+	    (ok && o->invoke_ns < x->w.start_ns && o->return_ns <= x->w.end_ns))
 		return;
 	x->requests++;
 	x->early += early;
@@ -284,14 +286,68 @@ static bool hangs(const struct link_episode *x)
 	       is_beyond_chance(x, x->pending, count_until_last_pending(x));
 }
 
-static bool has_errors(const struct link_episode *x)
-{
-	const double before = (double)x->failed_before / (double)(x->baseline.n + x->failed_before);
+struct error_count {
+	double n, failed;
+};
 
-	if (x->failed.n > 1 && (double)x->failed.n > (before + 0.02) * (double)x->requests)
-		return true;
-	return !before && !json__number(json_object_get(x->control, "requests"), "failed", 0) &&
-	       is_beyond_chance(x, x->failed.n, x->requests);
+/* Counts the requests of @workload, or of all if it is -1, that were sent from @from_ns on. */
+static struct error_count count_errors(const struct history *h, int workload, int64_t from_ns)
+{
+	struct error_count c = {0};
+	struct history_op o;
+
+	for (size_t i = 0; h && i < h->n_attempts; i++) {
+		if (!history__attempt(h, i, &o) || (workload >= 0 && o.workload != workload) ||
+		    o.invoke_ns < from_ns || o.cause == CAUSE_STALLED)
+			continue;
+		c.n++;
+		c.failed += !request__is_served(&o);
+	}
+	return c;
+}
+
+static double log_binomial(double n, double k)
+{
+	return lgamma(n + 1) - lgamma(k + 1) - lgamma(n - k + 1);
+}
+
+/* Returns the one-sided p-value of Fisher's exact test that @a has a higher error rate than @b. */
+static double fisher_test(struct error_count a, struct error_count b)
+{
+	const double failed = a.failed + b.failed;
+	double p = 0;
+
+	for (int64_t k = (int64_t)a.failed; k <= (int64_t)fmin(a.n, failed); k++)
+		p += exp(log_binomial(a.n, (double)k) + log_binomial(b.n, failed - (double)k) -
+			 log_binomial(a.n + b.n, failed));
+	return p;
+}
+
+/*
+ * Returns whether @c has more errors than the baseline and the control run explain. A sweep makes
+ * dozens of these tests, so a service with errors of its own needs a low p-value.
+ */
+static bool exceeds_usual_errors(const struct link_episode *x, struct error_count c)
+{
+	struct error_count usual = count_errors(x->control_history, x->workload, 0);
+
+	usual.n += (double)(x->baseline.n + x->failed_before);
+	usual.failed += (double)x->failed_before;
+	if (usual.failed)
+		return fisher_test(c, usual) < 0.001;
+	return (c.failed > 1 && c.failed > 0.02 * c.n) || fisher_test(c, usual) < 0.01;
+}
+
+static bool has_errors_in_fault(const struct link_episode *x)
+{
+	return exceeds_usual_errors(x,
+				    (struct error_count){(double)x->requests, (double)x->failed.n});
+}
+
+/* A fault can take effect late, as when a lease expires that could not be renewed. */
+static struct error_count errors_after_heal(const struct link_episode *x)
+{
+	return count_errors(x->h, x->workload, x->w.end_ns);
 }
 
 static enum link_impact classify(struct link_episode *x)
@@ -305,7 +361,7 @@ static enum link_impact classify(struct link_episode *x)
 		return IMPACT_NO_RECOVERY;
 	if (hangs(x))
 		return IMPACT_HANGS;
-	if (has_errors(x))
+	if (has_errors_in_fault(x) || exceeds_usual_errors(x, errors_after_heal(x)))
 		return IMPACT_ERRORS;
 	return slow_fraction(x) ? IMPACT_SLOWER : IMPACT_NONE;
 }
@@ -314,8 +370,13 @@ static enum link_impact classify(struct link_episode *x)
 static void narrow_to_worst(struct link_episode *x)
 {
 	for (size_t i = 0; x->h->n_workloads > 1 && i < x->h->n_workloads; i++) {
-		struct link_episode own = {x->h,      (int)i,	 x->w, x->fault_start_ns,
-					   x->end_ns, x->control};
+		struct link_episode own = {x->h,
+					   (int)i,
+					   x->w,
+					   x->fault_start_ns,
+					   x->end_ns,
+					   x->control,
+					   x->control_history};
 		enum link_impact impact;
 
 		read_requests(&own);
@@ -464,6 +525,11 @@ static void describe_impact(struct link_episode *x, enum link_impact impact, str
 		text__seconds(t, median(&x->baseline));
 		break;
 	case IMPACT_ERRORS:
+		if (!has_errors_in_fault(x)) {
+			text__add(t, "%.0f errors after the fault had ended",
+				  errors_after_heal(x).failed);
+			break;
+		}
 		if (median(&x->failed) <= 2 * median(&x->baseline) + SLOWER_NS) {
 			text__add(t, "immediate errors");
 			break;
@@ -639,11 +705,15 @@ bool link__fails_without_fault(const json_t *summary, const json_t *control)
 		       json__number(usual, "error_rate", 0) * n0, n0);
 }
 
-json_t *link__judge(const struct history *h, const json_t *summary, const json_t *control)
+json_t *link__judge(const struct history *h, const json_t *summary,
+		    const struct history *control_history, const json_t *control)
 {
 	const struct history_fault *f = &h->faults[0];
-	struct link_episode x = {
-		.h = h, .workload = -1, .end_ns = h->duration_ns, .control = control};
+	struct link_episode x = {.h = h,
+				 .workload = -1,
+				 .end_ns = h->duration_ns,
+				 .control = control,
+				 .control_history = control_history};
 	json_t *o, *killed;
 
 	if (!f->actual.n)

@@ -75,10 +75,11 @@ int64_t link__timeout(int64_t fault_ns);
 
 /*
  * Return an element of `faults`, without its `run`, for the trial with history @h and @summary.
- * What also happened in the run without faults, whose summary is @control, is not attributed to the
- * fault.
+ * What also happened in the run without faults, which has @control_history and the summary @control,
+ * is not attributed to the fault.
  */
-json_t *link__judge(const struct history *h, const json_t *summary, const json_t *control);
+json_t *link__judge(const struct history *h, const json_t *summary,
+		    const struct history *control_history, const json_t *control);
 /* Return an element of `faults` for a trial that could not be run, because of @reason. */
 json_t *link__not_tested(const char *fault, const char *reason);
 

@@ -249,7 +249,7 @@ static json_t *judge_trial(struct sweep *s, const struct link_trial *t,
 	json_t *o;
 
 	if (!load_history(s, name_of(t, name, sizeof(name)), res, &h, &err) && h->n_faults) {
-		o = link__judge(h, res->summary, s->control_summary);
+		o = link__judge(h, res->summary, s->control, s->control_summary);
 		json_object_set_new(o, "run", json_string(name));
 		if (json__integer(o, "waited", 0) &&
 		    link__connects_per_request(t->link, s->probe ?: s->control))
