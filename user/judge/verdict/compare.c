@@ -215,7 +215,8 @@ static bool is_sample(const struct statistic *w, const struct history_op *o,
 	case STAT_SERVICE:
 		return history_op__service_time(o) != HISTORY_NONE;
 	case STAT_COUNT:
-		return o->outcome == w->outcome && o->kind == w->kind;
+		return o->outcome == w->outcome &&
+		       (w->per_s ? o->kind != OP_READ : o->kind == w->kind);
 	case STAT_FAILED:
 		return request__has_failed(result);
 	case STAT_TIMED_OUT:
@@ -264,16 +265,17 @@ static bool fill_blocks(const struct history *h, const struct statistic *w, stru
 	if (b->all < 5)
 		return false;
 	b->lo = BUCKETS - 1;
-	b->requests = h->n_ops;
 	b->count = xcalloc(b->all, sizeof(*b->count));
 	if (is_latency(w))
 		b->buckets = xcalloc(b->all * BUCKETS, sizeof(*b->buckets));
 	for (size_t i = 0; i < h->n_ops; i++) {
 		const struct history_op op = history__op(h, i), *o = &op;
 
+		if ((w->workload && strcmp(h->workloads[o->workload].name, w->workload) != 0) ||
+		    (w->phase && !is_in_phase(h, w->phase, o->scheduled_ns)))
+			continue;
+		b->requests++;
 		if (!is_sample(w, o, x.result[i]) ||
-		    (w->workload && strcmp(h->workloads[o->workload].name, w->workload) != 0) ||
-		    (w->phase && !is_in_phase(h, w->phase, o->scheduled_ns)) ||
 		    !block_at(b, w->stat == STAT_COUNT ? o->return_ns : o->scheduled_ns, &at))
 			continue;
 		b->count[at]++;
@@ -317,6 +319,14 @@ static double resample(const struct blocks *b, const struct statistic *w, struct
 
 ORDER_VALUES(by_value, double);
 
+static bool has_random_arrivals(const struct history *h)
+{
+	for (size_t i = 0; i < h->n_workloads; i++)
+		if (h->workloads[i].poisson || h->workloads[i].closed)
+			return true;
+	return false;
+}
+
 /*
  * Returns the half-width of the confidence interval for the difference of metric @m between the
  * two runs, in its unit. It is negative if single runs cannot provide one. @phases has the phase of
@@ -346,9 +356,9 @@ static double noise_within(const struct history *a, const struct history *b, con
 		d[i] = fabs(d[i] - mean);
 	qsort(d, RESAMPLES, sizeof(*d), by_value);
 	/* A count is uncertain by one operation, which may fall on either side of a boundary. */
-	if (w.stat == STAT_COUNT)
+	if (w.stat == STAT_COUNT && !has_random_arrivals(a))
 		least = to_unit(&x, &w, 1);
-	/* A short fault has too few blocks to vary, but its failures vary as Poisson counts do. */
+	/* A short phase has too few blocks to vary, but failures and random arrivals are Poisson counts. */
 	else if (!is_latency(&w))
 		least = Z_SCORE * hypot(to_unit(&x, &w, sqrt((double)x.counted)),
 					to_unit(&y, &w, sqrt((double)y.counted)));
@@ -362,6 +372,7 @@ static double noise_within(const struct history *a, const struct history *b, con
  * need more, because the load of the host differs between them, and above all changes the latency.
  */
 #define EFFECT_GROUPS 0.05
+#define EFFECT_GROUPS_LATENCY_MS 1
 #define EFFECT_SINGLE 0.1
 #define EFFECT_SINGLE_LATENCY 0.5
 #define EFFECT_SINGLE_LATENCY_MS 10
@@ -421,26 +432,20 @@ static void read_value(void *arg, const struct metric *m, const char *path, stru
 	row->at_most[r->run >= r->n_before] |= v.kind == VALUE_AT_MOST;
 }
 
-/*
- * A percentile of the whole run hides what a short fault does, and jumps if a fault lasts for half of
- * the run. So the response times of each phase are compared too. @values is @phase, or one of its workloads.
- */
-static void read_phase(struct compare_rows *r, const json_t *phase, const json_t *values,
-		       const char *percentile)
+/* Reads the member @key of @values, which is the metric with the path @whole in @phase. */
+static void read_column(struct compare_rows *r, const json_t *phase, const json_t *values,
+			const char *key, const char *whole)
 {
 	const char *workload = json__text(values, "workload", NULL);
-	_cleanup_free_ char *whole = xasprintf("latency.intended_ms.%s", percentile);
 	_cleanup_free_ char *path =
 		xasprintf("%s in %s%s%s", whole, json__text(phase, "window", ""),
 			  workload ? ": " : "", workload ?: "");
-	_cleanup_free_ char *key = xasprintf("%s_ms", percentile);
 	const char *bound = json__text(json_object_get(values, "bounds"), key, "");
 	const json_t *at = json_object_get(r->index, whole);
 	const bool after = r->run >= r->n_before;
 	struct compare_row *row;
 
-	/* If most requests fail, the percentiles only say how long an error takes. */
-	if (!at || json__number(values, "error_rate", 0) >= 0.5)
+	if (!at)
 		return;
 	row = row_of(r, path, r->v[json_integer_value(at)].metric);
 	row->v[r->run] = json__number(values, key, NAN);
@@ -448,6 +453,20 @@ static void read_phase(struct compare_rows *r, const json_t *phase, const json_t
 	row->phases[after] = phase;
 	row->at_least[after] |= !strcmp(bound, "at least");
 	row->at_most[after] |= !strcmp(bound, "at most");
+}
+
+/*
+ * A value of the whole run hides what a short fault does, or what happens to a small workload. So
+ * those of each phase are compared too. @values is @phase, or one of its workloads.
+ */
+static void read_phase(struct compare_rows *r, const json_t *phase, const json_t *values)
+{
+	read_column(r, phase, values, "error_rate", "requests.error_rate");
+	/* If most requests fail, the percentiles only say how long an error takes. */
+	if (json__number(values, "error_rate", 0) >= 0.5)
+		return;
+	read_column(r, phase, values, "p50_ms", "latency.intended_ms.p50");
+	read_column(r, phase, values, "p95_ms", "latency.intended_ms.p95");
 }
 
 static void read_summary(struct compare_rows *r, size_t run, const json_t *summary)
@@ -465,12 +484,9 @@ static void read_summary(struct compare_rows *r, size_t run, const json_t *summa
 		    strcmp(json__text(phase, "window", ""), "baseline") != 0 &&
 		    strcmp(json__text(phase, "window", ""), "recovery") != 0)
 			continue;
-		read_phase(r, phase, phase, "p50");
-		read_phase(r, phase, phase, "p95");
-		json_array_foreach(json_object_get(phase, "workloads"), k, part) {
-			read_phase(r, phase, part, "p50");
-			read_phase(r, phase, part, "p95");
-		}
+		read_phase(r, phase, phase);
+		json_array_foreach(json_object_get(phase, "workloads"), k, part)
+			read_phase(r, phase, part);
 	}
 }
 
@@ -520,6 +536,8 @@ static double smallest_effect(const struct metric *m, const struct comparison *c
 {
 	const double lower = fmin(fabs(c->before), fabs(c->after));
 
+	if (!single && m->unit == UNIT_MS)
+		return fmax(EFFECT_GROUPS * lower, EFFECT_GROUPS_LATENCY_MS);
 	if (!single)
 		return m->performance ? EFFECT_GROUPS * lower : 0;
 	if (m->unit == UNIT_MS)
@@ -703,7 +721,8 @@ static void check_latencies(const struct compare_rows *rows, struct comparison *
 
 	for (size_t i = 0; i < rows->n; i++)
 		if (rows->v[i].metric->samples == SAMPLES_FAILED_REQUESTS &&
-		    rows->v[i].metric->unit == UNIT_RATIO)
+		    rows->v[i].metric->unit == UNIT_RATIO && !rows->v[i].phases[0] &&
+		    !rows->v[i].phases[1])
 			/* Even within the noise, that many more errors can explain a faster tail. */
 			errors = c[i].after > 1.5 * c[i].before && c[i].after > 0.01 ? "regression"
 										     : c[i].call;

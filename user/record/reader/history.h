@@ -163,7 +163,8 @@ struct history_workload {
 	bool opaque;	    /* nothing shows whether its requests change the state */
 	const char *method; /* of those requests, or NULL */
 	bool ordered;	    /* a queue that must be FIFO */
-	bool closed; /* closed loop: a client waits for the response, then for its think time */
+	bool closed;  /* closed loop: a client waits for the response, then for its think time */
+	bool poisson; /* open loop with random arrivals */
 	int64_t clients, timeout_ns; /* HISTORY_NONE if not recorded */
 	int64_t total;		     /* of the accounts of a bank, or HISTORY_NONE */
 	double rate_per_s, reads;    /* -1 if not recorded */

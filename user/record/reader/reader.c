@@ -330,6 +330,7 @@ static void parse_workload(struct event_parser *ep, struct history *h, const jso
 	x->reads = event__number(ep, o, "reads");
 	mode = event__string(ep, o, "mode");
 	x->closed = mode && !strcmp(mode, "closed");
+	x->poisson = !strcmp(event__string(ep, o, "arrival") ?: "", "poisson");
 	x->target = event__node(ep, o, "target");
 	x->via = event__node(ep, o, "via");
 	parse_strings(ep, o, "unrelated", &x->unrelated);

@@ -174,6 +174,36 @@ static void rise_in_one_phase(void **state)
 	assert_number(worse, "regressions", 1);
 }
 
+/* Of 100 requests per second, those fail that are due in the second from @from_ms, and after 20 s. */
+static void add_failing_second(struct compared_runs *r, int from_ms)
+{
+	struct ev_record e;
+
+	ev__run(&e, (struct ev_run){.resources = ""});
+	ev__armed(&e, "cut", 10000);
+	ev__cleared(&e, "cut", 11000, 5);
+	for (int ms = 1; ms < 30000; ms += 10)
+		ev__add(&e, "n1", ms, ms, ms + 2,
+			ms / 1000 == from_ms / 1000 || ms > 20000 ? "fail" : "ok");
+	ev__end(&e, 30000, "complete", 0);
+	r->h[r->n] = ev__history(&e);
+	r->s[r->n] = judge__summary_with_phases(r->h[r->n]);
+	r->n++;
+}
+
+static void errors_in_one_phase(void **state)
+{
+	_cleanup_(cleanup_runs) struct compared_runs a = {0}, b = {0};
+	_cleanup_json_ json_t *c = NULL;
+
+	(void)state;
+	add_failing_second(&a, 25000);
+	add_failing_second(&b, 10000);
+	c = compare(&a, &b);
+	assert_outcome(c, "requests.error_rate", "noise", NULL);
+	assert_outcome(c, "requests.error_rate in fault cut", "regression", NULL);
+}
+
 /* Two faults of 5 s. All requests fail at once in the first @failing of them; others take @ms. */
 static void add_service(struct compared_runs *r, int ms, int failing)
 {
@@ -504,6 +534,7 @@ int main(void)
 		cmocka_unit_test(rank_test),
 		cmocka_unit_test(one_run_each),
 		cmocka_unit_test(rise_in_one_phase),
+		cmocka_unit_test(errors_in_one_phase),
 		cmocka_unit_test(errors_and_small_changes),
 		cmocka_unit_test(failing_fast_is_no_regression),
 		cmocka_unit_test(failing_fast_is_no_regression_in_an_open_loop),
