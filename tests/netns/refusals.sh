@@ -54,6 +54,11 @@ absent='no running (container|pod)|no such pod|no pod here|no interface|no proce
 lab='lab: {nodes: {web: {}, db: {}}}'
 clients='observe: {workloads: [{name: w, system: http, url: "http://web/"}]}'
 
+guard='guard: [{when: "requests.failed > 5", then: abort}]'
+like "a guard without a source of data is refused" "no workloads" "$(check_file "$lab, $guard")"
+like "so is one whose data come too late" "read only at the end" \
+	"$(check_file "$lab, $guard, observe: {workloads: [{name: w, command: make, results: out.xml}]}")"
+
 fault() { check_file "$lab, faults: [{$1}]" "${2-}"; }
 rows fault <<'EOF'
 at: 1s, to: db, loss: 1%, @ | duration: 10s | for: 10s

@@ -184,6 +184,7 @@ int expressions__check(const struct experiment *e, bool by_field, struct error *
 		}
 		workloads[names.n_workloads] = e->workloads[i].name;
 		checks[names.n_workloads++] = e->workloads[i].check;
+		names.late_results |= e->workloads[i].command.results != NULL;
 		if (e->workloads[i].command.line)
 			commands[names.n_commands++] = e->workloads[i].name;
 	}

@@ -129,7 +129,7 @@ static int check_indexes(const struct metric *m, const struct allow_indexes *x,
 			text__add(&t, "[%.*s]", (int)x->length[i], x->v[i]);
 	}
 	text__add(&t, " %s", m->by_default);
-	any.guard = true; /* a default may be allowed even if it does not apply */
+	any.guard = any.allowed = true;
 	return expect__check(t.v, &any, &col, err);
 }
 

@@ -585,12 +585,18 @@ static const char *missing_input(const struct expect *e, const struct expect_nam
 {
 	const struct evidence *const *needs = e->metric->needs;
 
-	if (x->guard)
+	if (x->allowed)
 		return NULL;
-	if (!x->n_faults && !x->gets_faults && (e->phase == IN_FAULT || e->phase == IN_RECOVERY))
+	if (x->guard && x->late_results && needs[0] == &need_workloads && needs[1] != &need_sets &&
+	    needs[1] != &need_checked_workloads)
+		return "the files of `results` are read only at the end; let the command write to ${results}, or use `expect`";
+	if (!x->guard && !x->n_faults && !x->gets_faults &&
+	    (e->phase == IN_FAULT || e->phase == IN_RECOVERY))
 		return "there is no fault, so the run has no such phase";
+	/* A guard may remain undecided, but protects nothing without its source of data. */
 	for (size_t i = 0; i < METRIC_NEEDS_MAX && needs[i]; i++)
-		if (needs[i]->possible && !needs[i]->possible(x))
+		if (needs[i]->possible && !needs[i]->possible(x) &&
+		    (!x->guard || needs[i]->is_lost))
 			return needs[i]->impossible;
 	return NULL;
 }

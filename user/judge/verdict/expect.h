@@ -80,6 +80,8 @@ struct expect_names {
 	size_t n_consumers;
 	bool no_servers, no_vrrp; /* no process is monitored; no role has the system vrrp */
 	bool guard;		  /* the text is a guard, which is allowed to remain undecided */
+	bool allowed; /* with @guard: it is a default in `allow`, which need not apply at all */
+	bool late_results; /* the operations of a command are read only when it has exited */
 };
 
 /*
