@@ -288,6 +288,9 @@ bool observer__read_final(struct observer *o)
 	stopped_ns = clock__now();
 	if (data && !*o->cfg.cancel) {
 		journal__log(j, journal__now(j), "reading the final data of the servers");
+		/* What is missing during the time that the user allows for a recovery is not lost. */
+		if (!o->cfg.e->has_settle)
+			probe_set__await_recovery(o->probes);
 		workload_set__read_final(o->workloads, sampler__backoff_end(o->sampler));
 	}
 	if (o->cfg.e->n_invariants && !*o->cfg.cancel && !settle_invariants(o, stopped_ns))

@@ -389,6 +389,24 @@ static bool is_settling(const struct probe_set *ps, const struct instance_probe 
 	       clock__now() < since_ns + probe_spec__settle_ns(ps->cfg->e, pr->spec);
 }
 
+static bool is_recovering(const struct probe_set *ps, const struct instance_probe *pr)
+{
+	struct probe_state st;
+
+	if (pr->spec->config.purpose != PURPOSE_WITHIN || !pr->probe || *ps->cfg->cancel)
+		return false;
+	probe__state(pr->probe, &st);
+	return !strcmp(st.role, probe_role_names[PROBE_ERROR]) &&
+	       clock__now() < ps->heal_ns + pr->spec->health.within_ns;
+}
+
+void probe_set__await_recovery(const struct probe_set *ps)
+{
+	for (size_t i = 0; i < ps->n_probes; i++)
+		while (is_recovering(ps, ps->probes[i]))
+			poll(NULL, 0, RESPONSE_POLL_MS);
+}
+
 void probe_set__start_settling(struct probe_set *ps, int64_t stopped_ns, int64_t backoff_end_ns)
 {
 	/* Other probes have done their job, and must not fail while the run waits. */

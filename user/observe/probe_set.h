@@ -23,6 +23,8 @@ bool probe_set__is_started(const struct probe_set *ps);
 void probe_set__update(struct probe_set *ps);
 /* Call this regularly: it starts and stops the invariants that are evaluated after each heal. */
 void probe_set__follow_faults(struct probe_set *ps);
+/* Waits until each invariant with `within` is true, or its time since the last heal has passed. */
+void probe_set__await_recovery(const struct probe_set *ps);
 /*
  * From now on only invariants run. The clients stopped at @stopped_ns (CLOCK_MONOTONIC).
  * @backoff_end_ns is from sampler__backoff_end().
