@@ -9,7 +9,7 @@
  * A wrong response shows that the probed condition is false. A missing response shows that only if
  * the probe got a response earlier and no fault explains it, which makes it an outage. A failure is
  * conclusive if such results alone reach the threshold, or if the successes did not come in time.
- * During a fault, a response with a server error (5xx) counts as no response, so that failing fast is
+ * During a fault, a status 5xx, 408 or 429 counts as no response, so that failing fast is
  * not judged worse than hanging. So does a failure whose cause is not known, such as that of a
  * command whose exit status does not mean "false".
  */
@@ -38,7 +38,9 @@ static bool near_fault(const struct history *h, int64_t t_ns)
 
 static bool is_unavailable(const struct history *h, const struct history_probe_result *a)
 {
-	return a->error && (a->cause == CAUSE_OTHER || a->status / 100 == 5) &&
+	return a->error &&
+	       (a->cause == CAUSE_OTHER || a->status / 100 == 5 || a->status == 408 ||
+		a->status == 429) &&
 	       near_fault(h, a->t_ns);
 }
 

@@ -18,7 +18,7 @@ struct probe_totals {
 	bool conclusive;	 /* it has failed, and not merely for lack of a response */
 	bool pending;		 /* some node has neither passed nor failed */
 	bool ends_failing;	 /* the last result at some node is a failure */
-	bool unavailable;	 /* it got a status 5xx, or no result, during a fault */
+	bool unavailable;	 /* it got a status 5xx, 408 or 429, or no result, during a fault */
 	const char *error;	 /* of the last failure */
 	int error_node;		 /* where that was */
 	const char *no_response; /* the error of the last failure that was no response */

@@ -60,7 +60,7 @@ static const struct {
 	/* test: no_response_proves_no_violation */
 	{.rule = "A probe that fails for lack of a response, during a fault or from the start, makes the run unknown instead. So does one that stays below `failures` only because a request that hung delayed the next ones."},
 	/* test: no_response_proves_no_violation */
-	{.rule = "During a fault, a status 5xx counts as no response. So does a command that exits with a status above 1, as curl does, or with any but 0 if it has `ok` or `expect`."},
+	{.rule = "During a fault, a status 5xx, 408 or 429 counts as no response. So does a command that exits with a status above 1, as curl does, or with any but 0 if it has `ok` or `expect`."},
 	/* test: an_outage_without_a_fault */
 	{.rule = "While no fault is active, no workload has an outage of more than 10 s."},
 	/* test: the_next_fault_cuts_an_outage_short */
