@@ -770,6 +770,9 @@ int64_t outcomes__time(const struct outcomes *x, const struct timing *t, const s
 	const size_t i = windows__after(&t->faults, o->scheduled_ns);
 	const int64_t start = i < t->faults.n ? t->faults.v[i].start_ns : INT64_MAX;
 
+	if (request__is_served(o) &&
+	    o->return_ns - o->scheduled_ns <= x->series[request__series(o)].slowest_ns)
+		return o->scheduled_ns;
 	if (o->scheduled_ns < start && start < o->return_ns &&
 	    start - o->scheduled_ns <= outcomes__max_in_flight_at(x, o, i))
 		return start;

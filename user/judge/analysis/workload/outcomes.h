@@ -115,7 +115,7 @@ int64_t outcomes__max_in_flight_at(const struct outcomes *x, const struct histor
 bool outcomes__may_be_hit(const struct outcomes *x, const struct history_op *o, int64_t start_ns);
 /*
  * Returns the time that decides in which window @o is: when it was due or, if it was in flight at
- * the start of a fault, that start.
+ * the start of a fault and then failed or was slower than the baseline, that start.
  */
 int64_t outcomes__time(const struct outcomes *x, const struct timing *t,
 		       const struct history_op *o);

@@ -22,6 +22,9 @@
  * A closed loop with slow responses has too few of them for this, so a single slow one would count
  * as an outage. After each heal, its response times are compared with the baseline directly.
  *
+ * If an open loop stays slower than its baseline without a failure, the deficit also follows the
+ * number of requests in flight. The trend of its response times decides then.
+ *
  * A workload that ends while its requests fail gives a lower bound too, unless another workload of
  * the same service shows the recovery afterwards. So does a command whose rate stays low.
  */
@@ -466,6 +469,11 @@ static int64_t shortest(struct recovery_time x)
 	return x.ns - x.idle_ns;
 }
 
+static bool is_recovered(struct recovery_time x)
+{
+	return x.ns != HISTORY_NONE && x.ns != HISTORY_NEVER && !x.at_least;
+}
+
 static bool is_still_down(const struct cusum *c, struct window w)
 {
 	return w.end_ns - w.start_ns >= RECOVERY_NEVER_NS && p_value_if_down(c) >= P_VALUE_DOWN &&
@@ -508,7 +516,10 @@ static struct recovery_time after_heal(const struct goodput_bins *b, const struc
 	}
 	if (!c.due && !c.served)
 		return (struct recovery_time){HISTORY_NONE, false};
-	if (has_recovered(&c, end))
+	/* During a long time of partial service, chance brings short runs of successes. */
+	if (has_recovered(&c, end) &&
+	    !(c.down_served && c.up_ns - c.outage_ns >= RECOVERY_NEVER_NS &&
+	      end - c.up_ns < HEALTHY_NS))
 		return time_until_up(s, &c, w.start_ns);
 	/* A first success after idle time may well be the recovery, although it proves none. */
 	may_be_up = c.up_ns != HISTORY_NONE && !c.down_served &&
@@ -667,6 +678,88 @@ static struct recovery_time review_sparse(const struct history *h, const struct 
 	return (struct recovery_time){ns < window__length(w) ? ns : window__length(w), true};
 }
 
+/* ---- open loops that stay slow ---- */
+
+#define TREND_PARTS 4
+#define TREND_REQUESTS_MIN 5 /* in each part */
+
+/* The requests that were due in one part of the time after a heal. */
+struct trend_part {
+	double n, due_ns, response_ns; /* the times are sums */
+	int64_t slowest_ns;
+	bool failed;
+};
+
+static bool is_served_throughout(const struct trend_part *p)
+{
+	return p->n >= TREND_REQUESTS_MIN && !p->failed;
+}
+
+/*
+ * Returns the goodput from part @p to the next as a fraction of the load, or NAN if requests failed or
+ * were too few. What is due within a time T is served within T plus the rise of the response time.
+ */
+static double served_fraction(const struct trend_part *p)
+{
+	double ns;
+
+	if (!is_served_throughout(p) || !is_served_throughout(p + 1))
+		return NAN;
+	ns = p[1].due_ns / p[1].n - p->due_ns / p->n;
+	return ns / fmax(1, ns + p[1].response_ns / p[1].n - p->response_ns / p->n);
+}
+
+static void sum_up_trend(const struct history *h, const struct goodput_bins *b, size_t series,
+			 struct window w, struct trend_part *ret)
+{
+	for (size_t i = LOWER_BOUND(h->n_ops, k, history__op(h, k).return_ns < w.start_ns);
+	     i < h->n_ops; i++) {
+		const struct history_op o = history__op(h, i);
+		const enum request_result result = b->outcomes->result[i];
+		struct trend_part *p;
+
+		if (request__series(&o) != series || result == REQUEST_REPLICA_REFUSED ||
+		    o.scheduled_ns < w.start_ns || o.scheduled_ns >= w.end_ns)
+			continue;
+		p = &ret[(o.scheduled_ns - w.start_ns) / (window__length(w) / TREND_PARTS + 1)];
+		p->n++;
+		p->due_ns += (double)o.scheduled_ns;
+		p->response_ns += (double)(o.return_ns - o.scheduled_ns);
+		p->slowest_ns = MAX(p->slowest_ns, o.return_ns - o.scheduled_ns);
+		p->failed |= result != REQUEST_SUCCEEDED || b->writes->op_lost[i];
+	}
+}
+
+/*
+ * Rechecks @x, the result of the last heal. A service whose response time keeps rising has not
+ * recovered. One whose response time is high but steady keeps up with its load.
+ */
+static struct recovery_time review_trend(const struct history *h, const struct goodput_bins *b,
+					 size_t i, struct window seen, struct recovery_time x)
+{
+	const struct window w = window__intersect(seen, (struct window){0, b->v[i].load_end_ns});
+	struct trend_part v[TREND_PARTS] = {0}, *p = &v[TREND_PARTS - 1];
+	bool falls_behind = true;
+	int64_t ns;
+
+	if (h->workloads[i / 2].closed || h->workloads[i / 2].command.exists ||
+	    window__length(w) < RECOVERY_NEVER_NS)
+		return x;
+	sum_up_trend(h, b, i, w, v);
+	if (p->response_ns <= p->n * (double)b->v[i].usual_ns)
+		return x;
+	for (size_t k = 0; k + 1 < TREND_PARTS; k++)
+		falls_behind &= served_fraction(&v[k]) < RECOVERED;
+	if (falls_behind)
+		return (struct recovery_time){HISTORY_NEVER};
+	for (ns = p->slowest_ns; p > v && fabs(served_fraction(p - 1) - 1) <= 1 - RECOVERED; p--)
+		ns = MAX(ns, p[-1].slowest_ns);
+	ns += window__length(w) / TREND_PARTS * (p - v);
+	if (ns > window__length(w) / 2 || (is_recovered(x) && x.ns <= ns))
+		return x;
+	return (struct recovery_time){ns, .at_most = true, .idle_ns = ns};
+}
+
 /* ---- all series and heals ---- */
 
 /* Returns whether @x is the new maximum. */
@@ -693,6 +786,33 @@ static int64_t effect_length(int64_t recovery_ns)
 	return recovery_ns < EFFECT_MAX_NS ? recovery_ns : EFFECT_MAX_NS;
 }
 
+/* Failures at a constant rate pause for this many mean intervals once in e^5 times. */
+#define CEASED_INTERVALS 5
+
+/*
+ * Returns for how long requests failed from the heal at the start of @w, if they were seen to cease
+ * within EFFECT_MAX_NS; otherwise 0. A few such failures must not be judged worse than an outage of
+ * the same length.
+ */
+static int64_t transient_failures(const struct goodput_bins *b, const struct goodput_series *s,
+				  struct window w)
+{
+	const int64_t end_ns = MIN(w.end_ns, s->load_end_ns);
+	int64_t n = 0, failing_ns = 0, ceased_ns = 0;
+
+	for (int64_t at = w.start_ns; at < end_ns && failing_ns <= EFFECT_MAX_NS;
+	     at += b->width_ns) {
+		if (s->bins[at / b->width_ns].failed) {
+			n++;
+			failing_ns = at + b->width_ns - w.start_ns;
+		} else if (n && at - w.start_ns - failing_ns >=
+					MAX(DOWN_MIN_NS, CEASED_INTERVALS * failing_ns / n)) {
+			ceased_ns = failing_ns;
+		}
+	}
+	return ceased_ns;
+}
+
 static void record_recovery(struct recovery *r, size_t series, struct recovery_time x,
 			    int64_t heal_ns, enum recovery_end end)
 {
@@ -708,11 +828,6 @@ static void record_recovery(struct recovery *r, size_t series, struct recovery_t
 bool recovery__stops_early(const struct history *h, const struct timing *t, size_t workload)
 {
 	return timing__active(h, t, workload).end_ns <= t->end_ns - TAIL_MIN_NS;
-}
-
-static bool is_recovered(struct recovery_time x)
-{
-	return x.ns != HISTORY_NONE && x.ns != HISTORY_NEVER && !x.at_least;
 }
 
 /* The timeline goes on after the planned duration, until the last request in flight has ended. */
@@ -780,6 +895,7 @@ static void analyze_heal(const struct history *h, const struct timing *t,
 	const bool last = k + 1 == t->faults.n || t->faults.v[k + 1].start_ns >= t->end_ns;
 	const struct window w = after_fault(t, k);
 	struct recovery_time longest = {HISTORY_NONE, false};
+	int64_t failing_ns = 0;
 
 	for (size_t i = 0; i < b->n; i++) {
 		struct goodput_series *s = &b->v[i];
@@ -798,6 +914,9 @@ static void analyze_heal(const struct history *h, const struct timing *t,
 		x = recovery_in(h, t, b, i, seen, ends);
 		if ((ends || window__length(seen) >= INTERVAL_MIN_NS) && !is_recovered(x))
 			x = review_sparse(h, t, b, i, seen, ends, x);
+		if (ends)
+			x = review_trend(h, b, i, seen, x);
+		failing_ns = MAX(failing_ns, transient_failures(b, s, seen));
 		if (!ends && !is_recovered(x))
 			end = RECOVERY_NEXT_FAULT;
 		x = record_heal(s, seen, ends, x);
@@ -809,7 +928,7 @@ static void analyze_heal(const struct history *h, const struct timing *t,
 		keep_longest(&longest, x);
 		record_recovery(r, i, x, w.start_ns, end);
 	}
-	r->effect_end_ns[k] = w.start_ns + effect_length(shortest(longest));
+	r->effect_end_ns[k] = w.start_ns + MAX(effect_length(shortest(longest)), failing_ns);
 	if (k && r->effect_end_ns[k] < r->effect_end_ns[k - 1])
 		r->effect_end_ns[k] = r->effect_end_ns[k - 1];
 }

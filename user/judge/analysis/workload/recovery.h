@@ -15,8 +15,8 @@
 
 /*
  * Failures are an effect of a fault for 5 s after the heal, which covers retransmission timers and
- * health checks. If the service is still recovering then, this time extends until it has recovered,
- * up to 10 s.
+ * health checks. If the service is still recovering then, this time extends until it has recovered
+ * and its failures have ceased, up to 10 s.
  */
 #define EFFECT_MIN_NS (5 * NS_PER_S)
 #define EFFECT_MAX_NS (10 * NS_PER_S)
