@@ -32,7 +32,7 @@ store()
   allow: [availability, requests]
   lab: {nodes: {a: {sh: true, run: 'touch in out; $3'}}}
   systems: [{name: files, workload: {$2: {$4}}}]
-  observe: {workloads: [{name: w, system: files, check: $2, endpoints: [a], rate: 5/s, reads: 0, timeout: 10s}]}
+  observe: {workloads: [{name: w, system: files, check: $2, endpoints: [a], rate: 5/s, reads: 0, timeout: 10s, ${options:-}}]}
 END
 }
 
@@ -55,6 +55,10 @@ store counts counter "$outbox" "$counter"
 wait
 store lost set 'sleep 1000' "$add, $list"
 store slow set 'until [ -s in ]; do sleep 0.1; done; sleep 8; cp in out; sleep 1000' "$add, $list" 'settle: 9s'
+duration=4s store within set 'until [ -s in ]; do sleep 0.1; done; sleep 14; cp in out; sleep 1000' "$add, $list" \
+	'faults: [{at: 1s, for: 1s, to: a, pause: true}]
+  invariants: [{name: drained, endpoints: [a], command: "test -s ${dir}/out", within: 60s}]'
+options='sample_replicas: false' store unsampled set "$outbox" "$add, $list"
 duration=9s store batches set 'until [ -s in ]; do sleep 0.1; done; while sleep 7; do cp in next; mv next out; done' "$add, $list"
 duration=9s store refills set \
 	'until [ -s in ]; do sleep 0.1; done; while sleep 0.1; do n=$(wc -l < in); tail -n +$((n > 15 && n < 35 ? 12 : 1)) in > next; mv next out; done' \
@@ -125,6 +129,9 @@ check "lost: the run shows what it waits for" grep -q 'settling .*acknowledged w
 check "lost: and gives up after 3 s" jq -se 'map(select(.type == "final") | .t_ns) | (max - min) / 1e9 | . >= 3 and . < 25' \
 	"$tmp/lost/events.jsonl"
 holds batches "a store that showed its writes 7 s late gets that long again" '.writes.acked > 0 and .writes.lost == 0'
+holds within "the time that an invariant allows is waited for" '.writes.acked > 0 and .writes.lost == 0'
+holds outbox "the reads that measure staleness are reported" '.reads.sampling > 0'
+holds unsampled "they can be turned off" '.reads.sampling == 0 and .bounds["reads.max_staleness_s"] == "at least"'
 holds refills "old writes that are missing for 4 s are stale" '.reads.max_staleness_s > 4'
 holds slow "settle waits longer" '.verdict == "pass" and .writes.lost == 0'
 holds late "a loss late in the settle time is no pause between batches" '.verdict == "fail" and .writes.lost == 2'

@@ -53,6 +53,7 @@ class Truth:
         self.finished = self.end  # when the last final read had ended; the log may go on
         self.read_until = {}  # by workload: when its last final read was, if that is known
         self.found = set()  # each (workload, value) that a sample in virtual time has found without an acknowledgement
+        self.sampling_reads = 0  # in virtual time
         self.slack = 1e-6  # by how much a time may be off because a process had to wait for a CPU
         self.facts = {}
 

@@ -209,6 +209,23 @@ def _(t):
     return bool(least) or bool(most) and ANY
 
 
+@metric('reads.sampling')
+def _(t):
+    """A server does not log the reads that a fault kept from it, and the record lacks those after the last sample."""
+    clients = {w['name']: w['more'].get('max_clients', w['clients']) for w in t.workloads('kv')}
+    if not clients:
+        return one_of(0, UNKNOWN)
+    if not t.real:
+        return t.sampling_reads
+    logged = sum(hasattr(e, 'client') and e.op == 'read' and e.client >= clients[e.workload] for e in t.entries('request'))
+    return near(logged, sum(len(w['nodes']) for w in t.workloads('kv')) * (15 + t.end / 0.3))
+
+
+@finding('reads.sampling')
+def _(t):
+    return ANY if t.real or not operations(t) else bool(t.sampling_reads) and f'chaos sent {t.sampling_reads:,} read'
+
+
 @finding('requests.client_limit')
 def _(t):
     return any(a.sent is None for a in t.attempts) if failures_are_unambiguous(t) else ANY
@@ -484,7 +501,9 @@ def clients_that_hang_beyond_the_run_have_not_recovered(t, run):
     add_workload(s, 'http', ['c1'], 'n1', mode='closed', clients=20, think=0.5, timeout=15)
     add_episode(s, 'hang', ['n1'], 6.1, 6.4)
     truth, own = chaos.run_virtual(s)
-    if len(failed(truth)) >= 8 and own.summary['recovery']['time_s'] != 'never':
+    found = own.summary['recovery']['time_s'], own.summary['bounds'].get('recovery.time_s')
+    # The other clients think for random times, so the run may end in a burst of their requests.
+    if len(failed(truth)) >= 8 and not agrees(one_of(NEVER, at_least(between(9, 10))), *found):
         yield f"recovery.time is {own.summary['recovery']['time_s']}"
 
 
@@ -553,6 +572,61 @@ def a_background_fault_hides_no_heal(t, run):
     expected, verdict = (at_least(0), 'unknown') if back == FOREVER else (near(back - 5, 0.6), 'pass')
     if not agrees(expected, found, bound) or summary['verdict'] != verdict:
         yield f"back at {back} s: recovery.time is {found}, and the verdict {summary['verdict']}"
+
+
+def one_server(t, duration, **workload):
+    """Returns a scenario with a harmless fault from 4 to 6 s."""
+    s = emptied(t.s, duration=duration, roles=None)
+    add_nodes(s, 1, 1)
+    add_fault(s, 'delay', 4, 2, source='c1', target='n1', latency=0.001)
+    add_workload(s, 'http', ['c1'], 'n1', max_clients=500, **workload)
+    return s
+
+
+@prop
+def fewer_errors_are_not_judged_worse(t, run):
+    """All requests fail until 8 s after the heal, or only some."""
+    if t.s['family'] != 'comeback' or t.s['seed'] % 8 != 3:
+        return
+    for ratio in (1, 0.07):
+        s = one_server(t, 20, rate=80)
+        add_episode(s, 'errors', ['n1'], 4, 14, ratio=ratio)
+        if (summary := chaos.run_virtual(s)[1].summary)['verdict'] != 'pass':
+            yield f"at a ratio of {ratio}: {summary['verdict_reasons']}"
+
+
+@prop
+def a_slower_service_that_keeps_up_has_recovered(t, run):
+    if t.s['family'] != 'comeback' or t.s['seed'] % 2:
+        return
+    s = one_server(t, 20, rate=10, arrival='poisson', timeout=5)
+    add_episode(s, 'slow', ['n1'], 4, seconds=1.5)
+    summary = chaos.run_virtual(s)[1].summary
+    found = summary['recovery']['time_s'], summary['bounds'].get('recovery.time_s')
+    if not agrees(one_of(between(0, 1.6), at_most(between(0, 1.6))), *found):
+        yield f'recovery.time is {found}'
+
+
+@prop
+def a_queue_that_grows_in_steps_is_no_recovery(t, run):
+    """Of every 1.5 s, the server responds for 1 s, and so has two thirds of its goodput."""
+    if t.s['family'] != 'comeback' or t.s['seed'] % 4 != 1:
+        return
+    s = one_server(t, 20, rate=20, timeout=30)
+    for i in range(15):
+        add_episode(s, 'slow', ['n1'], 5.5 + i, 6.5 + i, seconds=0.5 * i + t.s['seed'] % 15 / 10)
+    if (found := chaos.run_virtual(s)[1].summary['recovery']['time_s']) != 'never':
+        yield f'recovery.time is {found}'
+
+
+@prop
+def requests_that_a_fault_has_missed_do_not_dilute_it(t, run):
+    if t.s['family'] != 'comeback' or t.s['seed'] % 8 != 6:
+        return
+    s = one_server(t, 12, rate=20, timeout=5)
+    add_episode(s, 'slow', ['n1'], seconds=1.5)
+    if (due := chaos.run_virtual(s)[1].summary['phases'][1]['requests']) > 42:
+        yield f'{due} requests count for a fault in which 40 were due'
 
 
 @prop

@@ -83,7 +83,8 @@ class Sampler:
             if values[unknown[self.cursor - 1]] > 0:
                 event['found'] = unknown[self.cursor - 1]
                 world.truth.found.add((self.spec['name'], event['found']))
-        world.record('replica', workload=self.spec['name'], node=self.node, **event)
+        world.truth.sampling_reads += len(missing)
+        world.record('replica', workload=self.spec['name'], node=self.node, reads=len(missing), **event)
         world.after(EVERY, self.sample)
 
 

@@ -404,6 +404,16 @@ static void declined(struct finding *f)
 			as_plural(finding__count(f, "requests.due"), "request", "requests").v);
 }
 
+static void sampling_load(struct finding *f)
+{
+	if (finding__count(f, "reads.sampling"))
+		finding__add(
+			f,
+			"To measure staleness, chaos sent %s in addition to the %s; `sample_replicas: false` removes that load",
+			as_plural(finding__count(f, "reads.sampling"), "read", "reads").v,
+			as_plural(finding__count(f, "requests.due"), "request", "requests").v);
+}
+
 static void host_stalled(struct finding *f)
 {
 	if (finding__ns(f, "requests.longest_stall_s") >= NS_PER_S / 2)
@@ -709,5 +719,7 @@ const struct finding_type requests_findings[] = {
 	 unavailability, .metrics = {"availability.gap_s"}},
 	{"recovery.goodput", SEVERITY_INFO, "When goodput returned to its baseline.", recovered,
 	 .metrics = {"recovery.time_s", "recovery.goodput_baseline_per_s"}},
+	{"reads.sampling", SEVERITY_INFO, "The measurement of staleness added load.", sampling_load,
+	 .metrics = {"reads.sampling", "requests.due"}},
 	{0},
 };

@@ -76,6 +76,7 @@ struct replica_reader {
 	int64_t latency_ns; /* of the last read */
 	bool balanced;	    /* a write that had arrived was missing again at once */
 	bool failed;	    /* a read of this sample has failed */
+	bool rate_limited;  /* the server has responded with the HTTP status 429 */
 };
 
 /* Return whether the replica has @value. After a failure, nothing is read and it has none. */
@@ -92,6 +93,7 @@ static bool has(struct replica_reader *r, int64_t value)
 	resp = store__execute(r->store, &rq, r->read_ns + r->load->cfg.w.timeout_ns);
 	r->latency_ns = clock__now() - r->read_ns;
 	r->failed = resp.outcome != OUTCOME_OK;
+	r->rate_limited |= resp.status == 429;
 	return !r->failed && resp.found;
 }
 
@@ -434,6 +436,7 @@ static bool sample(struct replica_reader *r, bool all)
 bool replica__can_sample(const struct load *l)
 {
 	return l->journal && l->ledger && l->object == OBJECT_SET && !l->ops->no_reads &&
+	       !l->cfg.w.no_sampling &&
 	       (!l->cfg.custom || custom__find(l->cfg.custom, "set", "read"));
 }
 
@@ -460,7 +463,8 @@ void *replica__sample(void *worker)
 	for (size_t i = 0; i < n; i++)
 		positions[i].newest = positions[i].missing.value = NO_VALUE;
 	r.store = store__open(l->ops, &spec);
-	while (!halt__wait_until(&p->worker.halt, due)) {
+	/* Under a rate limit, each further read would take the place of a request of the clients. */
+	while (!r.rate_limited && !halt__wait_until(&p->worker.halt, due)) {
 		responded = sample(&r, !responded);
 		due = cadence__next(due, responded ? every : BACKOFF * every, clock__now());
 	}

@@ -184,6 +184,7 @@ struct workload {
 	unsigned int poisson; /* LOAD_OPEN: 1 for Poisson arrivals, 0 for constant intervals */
 	int64_t think_ns;     /* LOAD_CLOSED: mean, exponential; default 1 s */
 	double reads; /* fraction of operations that read, [0,1), default 0.1; register, cas: 0.5 */
+	bool no_sampling;   /* set: no further reads measure the staleness */
 	int64_t timeout_ns; /* per attempt; default 1 s */
 	struct retry retry;
 	int64_t lease_ns; /* lock; 0: the default of the system */

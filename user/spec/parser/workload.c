@@ -425,12 +425,12 @@ static void workload_password(struct reader *r, const struct yaml_node *n, void 
 	parse_secret(r, n, &l->password, &l->password_ref);
 }
 
-static void read_health_checks(struct reader *r, const struct yaml_node *n, void *no_health_checks)
+static void read_negated(struct reader *r, const struct yaml_node *n, void *off)
 {
 	bool on;
 
 	if (reader__bool(r, n, &on))
-		*(bool *)no_health_checks = !on;
+		*(bool *)off = !on;
 }
 
 static void read_heartbeat(struct reader *r, const struct yaml_node *n, void *heartbeat_ns)
@@ -855,6 +855,7 @@ static void check_options(struct reader *r, const struct yaml_node *n, struct wo
 	reader__reject_key(r, n, "commit_interval", "only applies to a workload with `consumes`");
 	only_with(r, n, "reads", !is_check(w, "log"),
 		  "does not apply to check log, which a workload with `consumes` reads");
+	only_with(r, n, "sample_replicas", is_check(w, "set"), "only applies to check set");
 	only_with(r, n, "ordered", is_check(w, "queue"),
 		  "only applies to check queue, and to a workload with `consumes`");
 	only_with(r, n, "rate", w->mode == LOAD_OPEN,
@@ -952,7 +953,7 @@ static const struct option_def workload_options[] = {
 	      .help = "With lock: how long a client keeps the lock. Meanwhile each of its operations renews the lease."),
 	FIELD("lock_delay", DURATION, workload, login.lock_delay_ns, .lo = NS_PER_MS, .hi = 60 * NS_PER_S,
 	      .help = "With a lock of consul: how long nobody can acquire it after the session of its holder has ended. Defaults to that of the server."),
-	FIELD("health_checks", CUSTOM, workload, login.no_health_checks, .parse = read_health_checks,
+	FIELD("health_checks", CUSTOM, workload, login.no_health_checks, .parse = read_negated,
 	      .value_type = OPTION_BOOL, .def = "true",
 	      .help = "With a lock of consul: a session has the server's default health checks, and ends when one fails. With false, it ends with its TTL, or when its node is deregistered."),
 	FIELD("accounts", UINT, workload, accounts, .lo = 2, .hi = 1000, .def = "5",
@@ -1024,6 +1025,9 @@ static const struct option_def workload_options[] = {
 	FIELD("think", DURATION, workload, think_ns, .lo = 0, .hi = 3600 * NS_PER_S, .def = "1s",
 	      .help = "With mode closed: mean think time after a response."),
 	FIELD("reads", FRACTION, workload, reads, .help = "Fraction of operations that are reads."),
+	FIELD("sample_replicas", CUSTOM, workload, no_sampling, .parse = read_negated,
+	      .value_type = OPTION_BOOL, .def = "true",
+	      .help = "With set: measure staleness and convergence by reads in addition to `rate`, about one for each write and server, and 20/s or more while a server lags. With false, both are only bounds."),
 	FIELD("timeout", DURATION, workload, timeout_ns, .lo = NS_PER_MS, .hi = 600 * NS_PER_S,
 	      .def = "1s",
 	      .help = "Timeout per attempt. With command: how long it may continue after the end of the run, by default 30s."),
@@ -1106,9 +1110,9 @@ static const struct cel_rule workload_policy[] = {
 	{"self.system == 'grpc' || self.method.matches(r'^[^a-z]') && self.method.matches(r'^" TOKEN_REGEX "$') && size(self.method) <= 32"
 	 " && (self.method != 'HEAD' || !" CEL_HAS("'body', 'ok'") ")",
 	 "`method` is not valid; expected e.g. GET, and no `body` or `ok` with HEAD"},
-	{"[{'accounts': 'bank', 'balance': 'bank', 'lease': 'lock', 'hold': 'lock', 'lock_delay': 'lock', 'health_checks': 'lock', 'resource': 'lock', 'keys': 'none', 'read_from': 'session bank', 'deduplicate': 'log'}]"
+	{"[{'accounts': 'bank', 'balance': 'bank', 'lease': 'lock', 'hold': 'lock', 'lock_delay': 'lock', 'health_checks': 'lock', 'resource': 'lock', 'keys': 'none', 'read_from': 'session bank', 'deduplicate': 'log', 'sample_replicas': 'set'}]"
 	 ".all(m, m.all(k, !(k in self) || " CHECK " in m[k].split(' ')))",
-	 "a key does not apply to this `check`: bank has accounts, balance and read_from; session has read_from; lock has lease, hold, lock_delay, health_checks and resource; log has deduplicate; none has keys"},
+	 "a key does not apply to this `check`: bank has accounts, balance and read_from; session has read_from; lock has lease, hold, lock_delay, health_checks and resource; log has deduplicate; set has sample_replicas; none has keys"},
 	{CEL_IF("'reads'", CHECK " != 'log'"), "`reads` does not apply to the producers of a log"},
 	{CEL_IF("'ordered'", "has(self.consumes) || " CHECK " == 'queue'"), "`ordered` only applies to check queue, and to a workload with `consumes`"},
 	{CEL_IF("'reads'", "!(" CHECK " in ['queue', 'lock']) || !string(self.reads).matches('^[0.]*[1-9]')"), "`reads` does not apply to the checks queue and lock"},

@@ -16,7 +16,7 @@
  *   - requests that failed: load that was served may come from cache misses or a failover
  *   - clients that did not merely speed up because their requests failed fast
  *   - more than one attempt for each request of the workloads, which cache misses or a failover
- *     would explain too; behind a cache, more than HERD_FAN_OUT_MAX
+ *     would explain too; behind a cache or persistent connections, more than HERD_FAN_OUT_MAX
  *
  * With only the first, the kind of herd is unknown. So it is if the attempts grew that much only
  * after those of the workloads are subtracted, because the record does not say which port they use.
@@ -138,6 +138,7 @@ static bool has_steady_baseline(const struct history *h, const struct episode *e
 struct own_load {
 	double direct, all;
 	double sampling;	      /* the reads that measure staleness, which are in addition */
+	double sampling_before;	      /* the same in the baseline */
 	double growth;		      /* the highest since the baseline, of those that ran in it */
 	double added, added_upstream; /* by those that did not; the latter through other nodes */
 	double removed;		      /* by those that have ended since */
@@ -175,6 +176,8 @@ static struct own_load find_own_load(const struct history *h, const struct herd 
 		now = attempts__per_s(&x->workloads[w->workload].attempts, &e->active);
 		own.all += now;
 		own.sampling += sampling_reads(h, w->workload, &e->active);
+		own.sampling_before +=
+			sampling_reads(h, w->workload, &(struct windows){&baseline, 1});
 		own.direct += reach == REACH_DIRECT ? now : 0;
 		if (before > 0) {
 			own.growth = fmax(own.growth, now / before);
@@ -206,7 +209,8 @@ static double expected_requests(const struct history *h, const struct herd *x,
 		base = fmax(base, service__rates(h, m->bins, end).responses -
 					  find_own_load(h, x, m, &at_end).added);
 	}
-	return fmax(base * own->growth + own->added, own->direct);
+	return fmax(base * own->growth + own->added + fmax(0, own->sampling - own->sampling_before),
+		    own->direct);
 }
 
 /*
@@ -264,12 +268,16 @@ static double least_storm(double expected, double others, double s)
 /*
  * Returns the most connections per second that cache misses or a failover explain. If a cache kept
  * most requests from the service @before the fault, it is not known how many calls one of them needs.
+ * Nor is it on persistent connections, where one segment may carry several calls.
  */
 static double most_misses(const struct own_load *own, const struct service_rates *before)
 {
 	const bool is_cached = 2 * before->requests < own->all - own->direct - own->added_upstream;
+	const bool may_pipeline =
+		own->all > own->direct && 10 * before->of[BINS_SYN] < before->requests;
 
-	return (is_cached ? HERD_FAN_OUT_MAX : RECORDED_STORM) * (own->all + own->sampling);
+	return (is_cached || may_pipeline ? HERD_FAN_OUT_MAX : RECORDED_STORM) *
+	       (own->all + own->sampling);
 }
 
 /* Returns SIGN_RETRIES, SIGN_MORE_CONNECTIONS, or HERD_SIGNS if there is neither. */

@@ -14,7 +14,8 @@ struct bounded_time {
 
 struct replication {
 	struct bounded_time staleness, convergence;
-	int stalest; /* the node with the highest staleness, or -1 */
+	int stalest;		/* the node with the highest staleness, or -1 */
+	int64_t sampling_reads; /* of the whole run */
 };
 
 /* Only the staleness during @windows counts; NULL stands for the whole run. */
