@@ -146,6 +146,19 @@ static __always_inline bool match__request(const struct chaos_match *m, const st
 	return found && *found == HTTP_MATCH;
 }
 
+/*
+ * A delay of HTTP messages spares ACKs and 100 Continue, which would hold back the message in the
+ * other direction. A FIN or RST must stay behind the data.
+ */
+static __always_inline bool match__message(const struct chaos_rule *rule, const struct packet *pkt)
+{
+	if (!(rule->match.flags & CHAOS_MATCH_REQUEST) || rule->types != CHAOS_BIT_DELAY ||
+	    rule->http.server_name || rule->match.tcp_mask || !pkt->l3_len)
+		return true;
+	return packet__payload_len(pkt) ? !(pkt->flags & PACKET_CONTINUE)
+					: pkt->tcp_flags & (TCP_FLAG_FIN | TCP_FLAG_RST);
+}
+
 static __always_inline bool match__length(const struct chaos_match *m, const struct packet *pkt)
 {
 	if (!(m->flags & CHAOS_MATCH_LENGTH))
@@ -193,6 +206,9 @@ __global_func int match__packet(__u32 rule_id, __u64 run_ns, __u32 mode)
 	    (!(pkt->flags & PACKET_TCP_FLAGS) || ((pkt->tcp_flags ^ m->tcp_flags) & tcp_mask)))
 		return false;
 	if ((m->flags & CHAOS_MATCH_DSCP) && (!pkt->version || pkt->dscp != m->dscp))
+		return false;
+	if ((constants.have_content & CHAOS_MATCH_REQUEST) && !(mode & MATCH_TRIGGER) &&
+	    !match__message(rule, pkt))
 		return false;
 	if (!gso && !match__length(m, pkt))
 		return false;

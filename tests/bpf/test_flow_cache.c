@@ -210,5 +210,7 @@ int main(void)
 		bpf_test(test_window_ends),
 	};
 
+	/* Whether a fragment is a response depends on the packets that its CPU has seen. */
+	stay_on_one_cpu(true);
 	return harness__main("flow_cache", tests, sizeof(tests) / sizeof(tests[0]));
 }

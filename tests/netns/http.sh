@@ -92,6 +92,20 @@ others_are_fast()
 check_twice "delay: not the next request on that connection" others_are_fast
 heal
 
+# These messages take five round trips or more, so delayed ACKs would exceed the timeout.
+head -c 900000 /dev/zero >"$tmp/large"
+inject delay 3s --http /large --from "netns:$A" --to "netns:$B"
+check "delay of a request: its response is not slowed" ip netns exec "$A" curl -sS -m 9 -o /dev/null http://192.0.2.2/large
+heal
+ip netns exec "$B" socat -u TCP-LISTEN:81 "CREATE:$tmp/upload" &
+bg+=($!)
+inject delay 30s --http /large --from "netns:$B" --to "netns:$A"
+{ printf 'POST /large HTTP/1.1\r\n\r\n' && cat "$tmp/large"; } >"$tmp/request"
+ip netns exec "$A" socat -u "OPEN:$tmp/request" TCP:192.0.2.2:81,retry=60 &
+bg+=($!)
+check "delay of a response: its request is not slowed" wait_until 20 cmp -s "$tmp/request" "$tmp/upload"
+heal
+
 # The server has processed the request, but the client gets no response.
 inject partition --direction from --http POST --from "netns:$A" --to "netns:$B"
 is "no response to a POST" 000 "$(limit=3 http_status -d x=1 /order)"
