@@ -66,4 +66,19 @@ experiment fails "successes: 1, failures: 3" ", for: 40s"
 is "a run whose check has failed" 3 $?
 is "has ended because of it" "aborted true" "$(jq -sr '"\(last.status) \(last.reason | test("ready"))"' "$tmp/fails/events.jsonl")"
 is "no fault has started" null "$(jq -s "$(event cut armed)" "$tmp/fails/events.jsonl")"
+
+# More faults wait for a check than one pair of endpoints has slots for, but only one is active at a time.
+cat >"$tmp/many.yaml" <<END
+apiVersion: netchaos.dev/v1alpha1
+kind: Experiment
+spec:
+  duration: 90s
+  lab: {nodes: {a: {run: "ping -q -i 0.02 \${b.ip}"}, b: {}}}
+  steps: [{name: all, run: serial}, {name: ready, in: all, run: check}, $(printf '{name: s%d, in: all, run: wait, for: 200ms}, ' {1..17})
+    {name: s18, in: all, run: wait, for: 6s}]
+  faults: [$(for i in {1..18}; do echo -n "{name: f$i, after: {step: s$i}, from: a, to: b, loss: 100%}, "; done)]
+  observe: {probes: [{name: ready, step: ready, command: "true", successes: 1, timeout: 30s}]}
+END
+"$CHAOS" run "$tmp/many.yaml" --out "$tmp/many" >"$tmp/many.out" 2>&1
+check "the last of 18 serial faults takes effect" jq -e '.faults[17].hits.dropped > 0' "$tmp/many/summary.json" || diag "$(cat "$tmp/many.out")"
 finish

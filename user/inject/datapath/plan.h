@@ -107,7 +107,8 @@ struct dp_fault {
 	 */
 	const struct windows *windows;
 	size_t next_window;
-	bool has_pulses; /* its windows are periodic, and set with dataplane__set_pulses() */
+	bool unscheduled; /* it waits for a step or another fault, so @windows have no times yet */
+	bool has_pulses;  /* its windows are periodic, and set with dataplane__set_pulses() */
 };
 
 /* Returns CHAOS_AT_SENDER if any of the rule's fault types acts there (bpf/chaos_faults.h). */

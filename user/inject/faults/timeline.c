@@ -528,6 +528,8 @@ static bool poll_trigger(struct timeline *tl, struct fault_state *fs, int64_t no
 		fs->windows->n = 0;
 	else
 		shift_windows(tl, fs, fs->decisions.start_ns - fs->f->at_ns);
+	tl->ctx->plan->dp.faults[fs->i].unscheduled = false;
+	tl->capacity_freed = true;
 	tl->n_decisions++;
 	return true;
 }
@@ -1219,7 +1221,6 @@ static void stop_waiting(struct timeline *tl, struct fault_state *fs, int64_t no
 	int64_t kernel_end_ns;
 
 	fs->waiting = false;
-	tl->capacity_freed = true;
 	if (fs->f->after.step)
 		skip_windows_before_joining(tl, fs);
 	program_windows(tl, fs);

@@ -1130,6 +1130,7 @@ static int build_fault(struct plan *p, size_t i, struct error *err)
 	df->side = dp_rule__side(&df->rule);
 	df->internal = f->internal;
 	df->windows = &p->windows[i];
+	df->unscheduled = f->after.step || f->after.fault;
 	/* Pulses need a periodic fault whose windows start without help from the controller. */
 	df->has_pulses = f->every_ns && !f->n_occurrences && !fault__is_process(f) &&
 			 !f->only_if.resource && !f->match.existing && !f->after.packets;

@@ -1304,6 +1304,8 @@ static int compiler__owners(struct compiler *c)
  */
 
 static const struct window always = {0, INT64_MAX};
+/* It is empty, so it overlaps nothing, and gets only a slot that no other needs. */
+static const struct window unscheduled = {INT64_MAX, INT64_MAX};
 
 /* Returns the windows of rule @r that have not ended, which may be none. */
 static const struct window *windows_of(const struct compiler *c, const struct rule_ref *r,
@@ -1311,6 +1313,10 @@ static const struct window *windows_of(const struct compiler *c, const struct ru
 {
 	const struct dp_fault *f = &c->plan->faults[r->fault];
 
+	if (f->unscheduled) {
+		*ret_n = 1;
+		return &unscheduled;
+	}
 	*ret_n = !f->windows ? 1 : f->windows->n - f->next_window;
 	return f->windows ? f->windows->v + f->next_window : &always;
 }
