@@ -21,7 +21,7 @@ json_t *cli__no_match_reasons(const struct plan *p, bool after_run)
 	if (!r || !scope || scope_run__parse_scope(r, scope) || snapshot__take("", &s, &err))
 		return reasons;
 	snapshot__load(&s, SNAPSHOT_TRAFFIC);
-	snapshot__load_nat(&s);
+	snapshot__load_nat(&s, false);
 	for (size_t i = 0; i < r->n_faults; i++) {
 		json_t *reason = scope_fault__explain_no_match(r, &r->faults[i], &s, after_run);
 		const char *advice = json__text(reason, "advice", NULL);

@@ -97,7 +97,7 @@ int injector__attach(struct injector *inj, const struct injector_hooks *hooks, s
 			journal__note(inj->ctx.journal, NOTE_WARNING, "%s: %s",
 				      inj->ctx.e->faults[i].name, text);
 	}
-	dnat__scan(&inj->ctx.plan->dp, &inj->next_dnat_scan_ns);
+	dnat__scan(inj->ctx.plan->selection, &inj->next_dnat_scan_ns);
 	r = dataplane__open(&inj->ctx.plan->dp, &inj->ctx.dp, err);
 	if (r)
 		return r;
@@ -310,7 +310,7 @@ int64_t injector__next_tick(const struct injector *inj, int64_t now)
 void injector__follow_changes(struct injector *inj)
 {
 	timeline__follow_pods(inj->timeline);
-	if (dnat__scan(&inj->ctx.plan->dp, &inj->next_dnat_scan_ns))
+	if (dnat__scan(inj->ctx.plan->selection, &inj->next_dnat_scan_ns))
 		inject_context__resync(&inj->ctx, true);
 }
 

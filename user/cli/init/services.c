@@ -686,7 +686,7 @@ char *app_services__guess(const char *text)
 	snapshot__load(&s, SNAPSHOT_SOCKETS);
 	app_services__find(&s, NULL, 0, &all, &ignored);
 	if (selector__is_local(host)) {
-		snapshot__load_nat(&s);
+		snapshot__load_nat(&s, false);
 		return guess_by_translation(&all, port) ?: guess_by_port(&all, port);
 	}
 	if (port)

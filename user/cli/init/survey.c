@@ -626,7 +626,7 @@ static int discover_services(struct survey *v, const struct survey *earlier,
 	if (earlier)
 		snapshot__add_closed(&v->snapshot, &earlier->snapshot);
 	snapshot__watch_closed(&v->snapshot);
-	snapshot__load_nat(&v->snapshot);
+	snapshot__load_nat(&v->snapshot, false);
 	return app_services__find(&v->snapshot, selectors, n, &v->services, err);
 }
 

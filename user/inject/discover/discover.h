@@ -243,8 +243,11 @@ void snapshot__add_closed(struct snapshot *s, const struct snapshot *watched);
 
 /* Is connection tracking loaded? Without it there is no NAT. */
 bool snapshot__has_conntrack(void);
-/* Read the DNAT entries of each namespace from conntrack. */
-void snapshot__load_nat(struct snapshot *s);
+/*
+ * Read the DNAT entries of each namespace from conntrack, or with @only_own of ours. In a cluster, the
+ * node's are those that matter, and any pod can create namespaces that are slow to read.
+ */
+void snapshot__load_nat(struct snapshot *s, bool only_own);
 
 /* Returns whether socket @i of @n is an open TCP connection. Needs SNAPSHOT_TRAFFIC. */
 bool discover__is_connection(const struct discover_netns *n, size_t i);

@@ -137,9 +137,19 @@ static void *load_all(void *arg)
 	return NULL;
 }
 
-void snapshot__load_nat(struct snapshot *s)
+static void *load_own(void *arg)
+{
+	struct snapshot *s = arg;
+
+	for (size_t i = 0; i < s->n_netns; i++)
+		if (s->netns[i].self && !s->netns[i].nat)
+			load(s, &s->netns[i]);
+	return NULL;
+}
+
+void snapshot__load_nat(struct snapshot *s, bool only_own)
 {
 	/* Without this check, our request would load the kernel's modules. */
 	if (snapshot__has_conntrack())
-		netns__visit(load_all, s);
+		netns__visit(only_own ? load_own : load_all, s);
 }

@@ -107,7 +107,7 @@ struct established *established__list(const struct inject_context *ctx, size_t f
 		snapshot__load_without_owners(&set->snapshot, SNAPSHOT_TRAFFIC);
 	/* With NAT, the two sockets of a connection have different addresses. */
 	if (ctx->e->faults[fault].types & CHAOS_BIT_RESET && ctx->plan->dp.n_dnat_addrs)
-		snapshot__load_nat(&set->snapshot);
+		snapshot__load_nat(&set->snapshot, selection__lists_pods(ctx->plan->selection));
 	return set;
 }
 

@@ -402,8 +402,9 @@ unsigned int process_faults__begin(struct process_faults *pf, size_t fault, int6
 	if (r < 0)
 		journal__impair_now(
 			pf->ctx->journal, IMPAIRMENT_FAULT_FAILED, f->name, "%s: %s", f->name,
-			r == -EPERM ? "not permitted to stop the processes; is a debugger attached?"
-				    : strerror(-r));
+			r == -EPERM
+				? "not permitted to stop the processes; is a debugger attached, or has another fault paused them?"
+				: strerror(-r));
 	if (outside.error)
 		journal__impair_now(pf->ctx->journal, IMPAIRMENT_FAULT_FAILED, f->name,
 				    "%s: not all processes were killed: %s", f->name,

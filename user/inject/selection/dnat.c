@@ -46,8 +46,9 @@ static bool depends_on_addresses(const struct dp_plan *dp)
 	return false;
 }
 
-bool dnat__scan(struct dp_plan *dp, int64_t *next_ns)
+bool dnat__scan(const struct selection *sel, int64_t *next_ns)
 {
+	struct dp_plan *dp = sel->dp;
 	_cleanup_(snapshot__reset) struct snapshot s = {0};
 	const int64_t start = clock__now();
 	struct chaos_addr *v;
@@ -63,7 +64,7 @@ bool dnat__scan(struct dp_plan *dp, int64_t *next_ns)
 	 */
 	if (snapshot__take_netns("", &s, &err))
 		return false;
-	snapshot__load_nat(&s);
+	snapshot__load_nat(&s, selection__lists_pods(sel));
 	v = list_servers(&s, &n);
 	*next_ns = start + SCAN_COST_FACTOR * (clock__now() - start);
 	if (*next_ns < start + SCAN_INTERVAL_MS * NS_PER_MS)

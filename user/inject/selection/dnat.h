@@ -7,14 +7,14 @@
 #ifndef CHAOS_INJECT_DNAT_H
 #define CHAOS_INJECT_DNAT_H
 
-#include "inject/datapath/dataplane.h"
+#include "inject/selection/selection.h"
 #include "spec/experiment/experiment.h"
 
 /*
- * Updates the translated addresses in @dp, and returns true if they have changed. To bound its
+ * Updates the translated addresses in @sel->dp, and returns true if they have changed. To bound its
  * cost, it does nothing before *@next_ns (CLOCK_MONOTONIC, initially 0), which it advances.
  */
-bool dnat__scan(struct dp_plan *dp, int64_t *next_ns);
+bool dnat__scan(const struct selection *sel, int64_t *next_ns);
 
 /*
  * Sends a SYN from this namespace to each single address and port of @f, the only fault of @e,

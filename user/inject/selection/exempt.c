@@ -413,7 +413,7 @@ static void add_ssh_hops(struct dp_plan *plan)
 		append_ssh(plan, &addr, k->accepted ? k->remote_port : k->local_port,
 			   k->accepted ? k->local_port : k->remote_port);
 	}
-	snapshot__load_nat(&s);
+	snapshot__load_nat(&s, false);
 	for (size_t i = 0; i < s.n_netns; i++)
 		add_translated_ports(plan, &s.netns[i]);
 }
