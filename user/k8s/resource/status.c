@@ -328,7 +328,8 @@ static const char *why_not_injected(const json_t *obj, const struct object_statu
 {
 	const json_t *summary = kube__status(obj, "summary");
 
-	if (!strcmp(phase, "Stopped") && !f->start_at_ns && !strcmp(stop_request(obj, f) ?: "", "Stop"))
+	if (!strcmp(phase, "Stopped") && !f->start_at_ns &&
+	    !strcmp(stop_request(obj, f) ?: "", "Stop"))
 		return "the run was stopped before its start";
 	if (strcmp(phase, "Finished") != 0)
 		return NULL;

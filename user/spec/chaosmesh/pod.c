@@ -3,6 +3,7 @@
 #include "spec/chaosmesh/emit.h"
 #include "spec/chaosmesh/fault.h"
 #include "spec/chaosmesh/value.h"
+#include "spec/experiment/experiment.h"
 #include "spec/options/reader.h"
 #include "spec/parser/admission.h"
 #include "lib/cleanup.h"
@@ -67,8 +68,11 @@ static void emit_kill(struct chaosmesh_output *out, const struct chaosmesh_fault
 	if (!t->for_ns || t->for_ns > CHAOSMESH_KILL_NS)
 		once.for_ns = CHAOSMESH_KILL_NS;
 	for (size_t i = 0; i < (whole ? 1 : names->n); i++) {
-		json_t *f = chaosmesh_output__new_fault(out, c, suffix, &once);
+		json_t *f;
 
+		if (!whole && names__contain(names->v, i, names->v[i]))
+			continue;
+		f = chaosmesh_output__new_fault(out, c, suffix, &once);
 		json_object_set_new(f, "to", json_string(n->source));
 		json_object_set_new(
 			f, "kill",
