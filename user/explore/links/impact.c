@@ -58,6 +58,7 @@ struct link_episode {
 	bool never_recovered;		       /* according to the verdict of the trial */
 	/* requests */
 	struct hist baseline, ok, failed; /* latencies */
+	struct hist healed; /* those of the successes that were sent after the fault */
 	size_t requests, failed_before, pending, ok_at_end;
 	size_t early;		      /* the requests that were sent soon enough to be pending */
 	size_t before, waited_before; /* those of the baseline that could wait long, and that did */
@@ -96,6 +97,8 @@ static void count_request(struct link_episode *x, const struct history_op *o)
 		x->degraded_at_end = !ok || latency > 2 * median(&x->baseline) + SLOWER_NS;
 	if (o->return_ns < x->fault_start_ns && ok)
 		hist__add(&x->baseline, latency);
+	if (o->invoke_ns >= x->w.end_ns && ok)
+		hist__add(&x->healed, latency);
 	x->failed_before += o->return_ns < x->fault_start_ns && !ok;
 	if (o->invoke_ns >= x->w.end_ns || o->return_ns < x->w.start_ns ||
 	    (ok && o->invoke_ns < x->w.start_ns && o->return_ns <= x->w.end_ns))
@@ -215,16 +218,16 @@ static bool is_more(double k, double n, double k0, double n0)
  * requests. Below the median, their share must exceed that of the baseline by three standard errors,
  * because a service may have a slow tail of its own.
  */
-static double slow_fraction(const struct link_episode *x)
+static double slow_fraction(const struct link_episode *x, const struct hist *times)
 {
 	const int64_t slow_ns = 2 * median(&x->baseline) + SLOWER_NS;
-	const double n = (double)x->ok.n, n_before = (double)x->baseline.n;
-	const double slow = count_above(&x->ok, slow_ns),
+	const double n = (double)times->n, n_before = (double)x->baseline.n;
+	const double slow = count_above(times, slow_ns),
 		     slow_before = count_above(&x->baseline, slow_ns);
 
 	if (!n || !n_before)
 		return 0;
-	return median(&x->ok) > slow_ns || is_more(slow, n, slow_before, n_before) ? slow / n : 0;
+	return median(times) > slow_ns || is_more(slow, n, slow_before, n_before) ? slow / n : 0;
 }
 
 /*
@@ -363,7 +366,8 @@ static enum link_impact classify(struct link_episode *x)
 		return IMPACT_HANGS;
 	if (has_errors_in_fault(x) || exceeds_usual_errors(x, errors_after_heal(x)))
 		return IMPACT_ERRORS;
-	return slow_fraction(x) ? IMPACT_SLOWER : IMPACT_NONE;
+	return slow_fraction(x, &x->ok) || slow_fraction(x, &x->healed) ? IMPACT_SLOWER
+									: IMPACT_NONE;
 }
 
 /* Replaces @x by the workload with the worst impact, if the requests of the others hide that. */
@@ -515,12 +519,15 @@ static struct amplification most_retried(const struct link_episode *x,
 
 static void describe_impact(struct link_episode *x, enum link_impact impact, struct text *t)
 {
-	const double slow = slow_fraction(x);
+	const struct hist *times = slow_fraction(x, &x->ok) ? &x->ok : &x->healed;
+	const double slow = slow_fraction(x, times);
 
 	switch (impact) {
 	case IMPACT_SLOWER:
-		text__add(t, slow > 0.5 ? "slower: " : "slower: %.0f %% took ", 100 * slow);
-		text__seconds(t, hist__quantile(&x->ok, slow > 0.5 ? 0.5 : 1 - slow / 2));
+		text__add(t, "slower%s: ", times == &x->healed ? " after the fault" : "");
+		if (slow <= 0.5)
+			text__add(t, "%.0f %% took ", 100 * slow);
+		text__seconds(t, hist__quantile(times, slow > 0.5 ? 0.5 : 1 - slow / 2));
 		text__add(t, " instead of ");
 		text__seconds(t, median(&x->baseline));
 		break;
