@@ -809,15 +809,20 @@ static void check_failing_fast(const struct compare_rows *rows, const struct com
 {
 	const json_t *at = json_object_get(rows->index, "requests.timed_out");
 	const struct comparison timeouts = at ? c[json_integer_value(at)] : (struct comparison){0};
-	const bool hangs_after = timeouts.after > timeouts.before;
 	const bool closed = has_closed_loop(before->h[0]);
-	struct failures hanging, other;
+	const struct failures a = count_failures(before), b = count_failures(after);
+	/* In a closed loop, a slow error holds back as many requests as a timeout. */
+	const bool by_weight = closed && a.failed && b.failed &&
+			       !(fmax(timeouts.before, timeouts.after) >
+				 2 * fmin(timeouts.before, timeouts.after));
+	const double x = by_weight ? a.weighted / a.failed : timeouts.before;
+	const double y = by_weight ? b.weighted / b.failed : timeouts.after;
+	const bool hangs_after = y > x;
+	const struct failures hanging = hangs_after ? b : a, other = hangs_after ? a : b;
 	double most_failures;
 
-	if (!(fmax(timeouts.before, timeouts.after) > 2 * fmin(timeouts.before, timeouts.after)))
+	if (!(fmax(x, y) > 2 * fmin(x, y)))
 		return;
-	hanging = count_failures(hangs_after ? after : before);
-	other = count_failures(hangs_after ? before : after);
 	most_failures = closed ? 2 * hanging.weighted : 1.1 * (hanging.weighted + hanging.waited);
 	for (size_t i = 0; i < rows->n; i++) {
 		const struct metric *m = rows->v[i].metric;

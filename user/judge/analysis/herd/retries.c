@@ -25,6 +25,7 @@
 #include "judge/analysis/format.h"
 #include "judge/analysis/herd/evidence.h"
 #include "judge/analysis/intervals.h"
+#include "lib/algo/binary_search.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 #include "lib/memory.h"
@@ -137,9 +138,10 @@ static bool has_steady_baseline(const struct history *h, const struct episode *e
 /* The attempts per second of the workloads that reach a service during an episode. */
 struct own_load {
 	double direct, all;
-	double sampling;	      /* the reads that measure staleness, which are in addition */
-	double sampling_before;	      /* the same in the baseline */
-	double growth;		      /* the highest since the baseline, of those that ran in it */
+	double sampling;	/* the reads that measure staleness, which are in addition */
+	double sampling_before; /* the same in the baseline */
+	double backlog;		/* those that were pending at the start, spread over the episode */
+	double growth;		/* the highest since the baseline, of those that ran in it */
 	double added, added_upstream; /* by those that did not; the latter through other nodes */
 	double removed;		      /* by those that have ended since */
 };
@@ -155,6 +157,24 @@ static double sampling_reads(const struct history *h, int workload, const struct
 		if (s->workload == workload && s->reads > 0 &&
 		    windows__overlap(in, (struct window){s->t_ns, s->t_ns + 1}))
 			n += (double)s->reads;
+	}
+	return n ? n * NS_PER_S / (double)windows__length(in) : 0;
+}
+
+/* A server may have queued these requests, and make their calls only during @in. */
+static double backlog_per_s(const struct history *h, int workload, const struct windows *in)
+{
+	double n = 0;
+
+	for (size_t i = LOWER_BOUND(h->n_ops, k, history__op(h, k).return_ns < in->v[0].start_ns);
+	     i < h->n_ops; i++) {
+		const struct history_op o = history__op(h, i);
+		const size_t k = windows__after(in, o.return_ns);
+
+		if (k == in->n)
+			break;
+		n += o.workload == workload && o.scheduled_ns < in->v[k].start_ns &&
+		     o.return_ns >= in->v[k].start_ns;
 	}
 	return n ? n * NS_PER_S / (double)windows__length(in) : 0;
 }
@@ -175,6 +195,7 @@ static struct own_load find_own_load(const struct history *h, const struct herd 
 					 &(struct windows){&baseline, 1});
 		now = attempts__per_s(&x->workloads[w->workload].attempts, &e->active);
 		own.all += now;
+		own.backlog += backlog_per_s(h, w->workload, &e->active);
 		own.sampling += sampling_reads(h, w->workload, &e->active);
 		own.sampling_before +=
 			sampling_reads(h, w->workload, &(struct windows){&baseline, 1});
@@ -277,7 +298,7 @@ static double most_misses(const struct own_load *own, const struct service_rates
 		own->all > own->direct && 10 * before->of[BINS_SYN] < before->requests;
 
 	return (is_cached || may_pipeline ? HERD_FAN_OUT_MAX : RECORDED_STORM) *
-	       (own->all + own->sampling);
+	       (own->all + own->sampling + own->backlog);
 }
 
 /* Returns SIGN_RETRIES, SIGN_MORE_CONNECTIONS, or HERD_SIGNS if there is neither. */
