@@ -211,7 +211,7 @@ def _(t):
 
 @metric('reads.sampling')
 def _(t):
-    """A server does not log the reads that a fault kept from it, and the record lacks those after the last sample."""
+    """A server does not log the reads that a fault kept from it."""
     clients = {w['name']: w['more'].get('max_clients', w['clients']) for w in t.workloads('kv')}
     if not clients:
         return one_of(0, UNKNOWN)
@@ -604,6 +604,18 @@ def a_slower_service_that_keeps_up_has_recovered(t, run):
     summary = chaos.run_virtual(s)[1].summary
     found = summary['recovery']['time_s'], summary['bounds'].get('recovery.time_s')
     if not agrees(one_of(between(0, 1.6), at_most(between(0, 1.6))), *found):
+        yield f'recovery.time is {found}'
+
+
+@prop
+def a_slower_service_hides_no_stall(t, run):
+    if t.s['family'] != 'comeback' or t.s['seed'] % 8 != 7:
+        return
+    s = one_server(t, 46, rate=10, timeout=9)
+    add_episode(s, 'slow', ['n1'], 4, 11, seconds=0.7)
+    add_episode(s, 'slow', ['n1'], 11, 14, seconds=3.7)
+    add_episode(s, 'slow', ['n1'], 14, seconds=0.7)
+    if not agrees(near(8.7, 0.5), found := chaos.run_virtual(s)[1].summary['recovery']['time_s'], None):
         yield f'recovery.time is {found}'
 
 

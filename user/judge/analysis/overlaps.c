@@ -132,8 +132,7 @@ int64_t fault_intervals__time(const struct fault_intervals *c, const struct hist
 	s = series_of(c, k, o);
 	max_in_flight_ns = s->slowest_ns + IN_FLIGHT_MARGIN_NS;
 	if (!(next->active & ~x->active) || o->return_ns <= next->w.start_ns ||
-	    next->w.start_ns - o->scheduled_ns > max_in_flight_ns ||
-	    (request__is_served(o) && o->return_ns - o->scheduled_ns <= s->slowest_ns))
+	    next->w.start_ns - o->scheduled_ns > max_in_flight_ns)
 		return t_ns;
 	if (!(x->active & ~next->active))
 		return next->switched_ns;

@@ -614,6 +614,9 @@ static void measure_series(const struct history *h, const struct timing *t, stru
 	for (size_t i = 0; i < 2 * h->n_workloads; i++) {
 		x->series[i].slowest_ns = sums[i].slowest_ns[0] ?: sums[i].slowest_ns[1];
 		x->series[i].slowest_later_ns = sums[i].slowest_ns[1];
+		x->series[i].typical_ns =
+			(int64_t)fmin((double)sums[i].slowest_ns[0],
+				      (1 + STEADY) * sums[i].response_ns / fmax(1, sums[i].n));
 	}
 	for (size_t w = 0; w < h->n_workloads; w++)
 		set_closed_loop(&h->workloads[w],
@@ -771,7 +774,7 @@ int64_t outcomes__time(const struct outcomes *x, const struct timing *t, const s
 	const int64_t start = i < t->faults.n ? t->faults.v[i].start_ns : INT64_MAX;
 
 	if (request__is_served(o) &&
-	    o->return_ns - o->scheduled_ns <= x->series[request__series(o)].slowest_ns)
+	    o->return_ns - o->scheduled_ns <= x->series[request__series(o)].typical_ns)
 		return o->scheduled_ns;
 	if (o->scheduled_ns < start && start < o->return_ns &&
 	    start - o->scheduled_ns <= outcomes__max_in_flight_at(x, o, i))

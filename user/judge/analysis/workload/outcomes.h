@@ -65,6 +65,7 @@ struct request_series {
 	int64_t slowest_later_ns; /* for later faults, as the service may be slower by then */
 	/* Like @slowest_ns, but without what the start of the service or a single request has added. */
 	int64_t usual_ns;
+	int64_t typical_ns; /* just above the mean of the baseline; 0 if there is none */
 	/* closed loop: the mean think time and response time before the first fault; else 0 */
 	double think_ns, response_ns;
 	/* command: its failures in order, and its successes per second at all other times */

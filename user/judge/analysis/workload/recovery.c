@@ -709,6 +709,15 @@ static double served_fraction(const struct trend_part *p)
 	return ns / fmax(1, ns + p[1].response_ns / p[1].n - p->response_ns / p->n);
 }
 
+/* Returns whether part @p and the next keep up with the load. Their means could hide a stall. */
+static bool is_steady(const struct trend_part *p)
+{
+	return fabs(served_fraction(p) - 1) <= 1 - RECOVERED &&
+	       (double)MAX(p[0].slowest_ns, p[1].slowest_ns) <=
+		       fmin(p[0].response_ns / p[0].n, p[1].response_ns / p[1].n) +
+			       PAUSE_S * NS_PER_S;
+}
+
 static void sum_up_trend(const struct history *h, const struct goodput_bins *b, size_t series,
 			 struct window w, struct trend_part *ret)
 {
@@ -728,6 +737,16 @@ static void sum_up_trend(const struct history *h, const struct goodput_bins *b, 
 		p->slowest_ns = MAX(p->slowest_ns, o.return_ns - o.scheduled_ns);
 		p->failed |= result != REQUEST_SUCCEEDED || b->writes->op_lost[i];
 	}
+}
+
+static bool fell_behind_before(const struct history *h, const struct goodput_bins *b, size_t i)
+{
+	const struct request_series *s = &b->outcomes->series[i];
+	struct trend_part v[TREND_PARTS] = {0};
+
+	/* The fault may have hit the requests of the later parts. */
+	sum_up_trend(h, b, i, (struct window){s->baseline_start_ns, s->baseline_end_ns}, v);
+	return served_fraction(v) < RECOVERED;
 }
 
 /*
@@ -750,9 +769,10 @@ static struct recovery_time review_trend(const struct history *h, const struct g
 		return x;
 	for (size_t k = 0; k + 1 < TREND_PARTS; k++)
 		falls_behind &= served_fraction(&v[k]) < RECOVERED;
-	if (falls_behind)
+	/* A service that was overloaded before the fault has had a growing queue all along. */
+	if (falls_behind && !fell_behind_before(h, b, i))
 		return (struct recovery_time){HISTORY_NEVER};
-	for (ns = p->slowest_ns; p > v && fabs(served_fraction(p - 1) - 1) <= 1 - RECOVERED; p--)
+	for (ns = p->slowest_ns; p > v && is_steady(p - 1); p--)
 		ns = MAX(ns, p[-1].slowest_ns);
 	ns += window__length(w) / TREND_PARTS * (p - v);
 	if (ns > window__length(w) / 2 || (is_recovered(x) && x.ns <= ns))
