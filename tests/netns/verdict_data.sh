@@ -59,6 +59,7 @@ duration=4s store within set 'until [ -s in ]; do sleep 0.1; done; sleep 14; cp 
 	'faults: [{at: 1s, for: 1s, to: a, pause: true}]
   invariants: [{name: drained, endpoints: [a], command: "test -s ${dir}/out", within: 60s}]'
 options='sample_replicas: false' store unsampled set "$outbox" "$add, $list"
+duration=25s options='sample_replicas: false' store unguarded set "$outbox" "$add, $list" 'guard: [{when: reads.max_staleness > 20s}]'
 duration=9s store batches set 'until [ -s in ]; do sleep 0.1; done; while sleep 7; do cp in next; mv next out; done' "$add, $list"
 duration=9s store refills set \
 	'until [ -s in ]; do sleep 0.1; done; while sleep 0.1; do n=$(wc -l < in); tail -n +$((n > 15 && n < 35 ? 12 : 1)) in > next; mv next out; done' \
@@ -132,6 +133,7 @@ holds batches "a store that showed its writes 7 s late gets that long again" '.w
 holds within "the time that an invariant allows is waited for" '.writes.acked > 0 and .writes.lost == 0'
 holds outbox "the reads that measure staleness are reported" '.reads.sampling > 0'
 holds unsampled "they can be turned off" '.reads.sampling == 0 and .bounds["reads.max_staleness_s"] == "at least"'
+check "unguarded: a guard that needs them then aborts the run" grep -q 'guards can no longer be evaluated' "$tmp/unguarded.out"
 holds refills "old writes that are missing for 4 s are stale" '.reads.max_staleness_s > 4'
 holds slow "settle waits longer" '.verdict == "pass" and .writes.lost == 0'
 holds late "a loss late in the settle time is no pause between batches" '.verdict == "fail" and .writes.lost == 2'

@@ -293,6 +293,7 @@ static const struct field_spec load[] = {
 	{"late", COUNT, .help = "The operations that were never sent."},
 	{"over_budget", COUNT, .help = "The operations that the retry budget ended."},
 	{"exhausted", COUNT, .help = "The operations that the limit on attempts ended."},
+	{"sampling_reads", COUNT, SINCE(2), .help = "The reads for samples of replicas that no `replica` event has counted."},
 	{"lateness_ns", OBJECT(quantiles),
 	 .help = "The delay until an attempt was sent, from when it was due and its client was free."},
 	{"lateness_counts", ARRAY(COUNT), .help = "The histogram of that delay, as bucket, count, bucket, count."},

@@ -157,6 +157,31 @@ const struct evidence need_sets = {
 	.impossible = "no workload has `check: set`",
 };
 
+/* Replicas that do not respond give no samples either, so this needs clients that are served. */
+static bool samples_are_lost(const struct history *h, const char *name)
+{
+	(void)name;
+	for (size_t i = 0; i < h->n_replica_samples; i++)
+		if (h->replica_samples[i].t_ns >= lost_since(h))
+			return false;
+	for (size_t i = h->n_ops; lost_since(h) >= 0 && i-- > 0;) {
+		const struct history_op o = history__op(h, i);
+
+		if (o.return_ns < lost_since(h) + NS_PER_S)
+			break;
+		if (h->workloads[o.workload].is_set && o.outcome == OP_OK &&
+		    o.return_ns < h->last_ns - SOURCE_LOST_S * NS_PER_S / 2)
+			return true;
+	}
+	return false;
+}
+
+const struct evidence need_replica_samples = {
+	.name = "samples of the replicas, for more than a bound",
+	.optional = true,
+	.is_lost = samples_are_lost,
+};
+
 static bool has_final_reads(const struct metric_at *at)
 {
 	return at->a->writes.has_final;

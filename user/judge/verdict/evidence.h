@@ -48,7 +48,7 @@ extern const struct evidence need_workloads, need_checked_workloads, need_sets, 
 	need_written_claimants, need_servers, need_probe_verdict, need_probes, need_probe_results,
 	need_probe_start, need_probe_response, need_vrrp, need_check_result, need_other_than_set,
 	need_queue, need_invariants, need_commands, need_own_exit, need_counters, need_recovery,
-	need_last_heal, need_exit_status, need_herd_workload, need_herd_load;
+	need_replica_samples, need_last_heal, need_exit_status, need_herd_workload, need_herd_load;
 
 extern const struct evidence need_consumers, need_consumer_start, need_ordered_consumers;
 

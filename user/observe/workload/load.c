@@ -535,6 +535,8 @@ static void record_stats(struct load *l)
 	fields__int(o, "late", (int64_t)s->late);
 	fields__int(o, "over_budget", (int64_t)s->over_budget);
 	fields__int(o, "exhausted", (int64_t)s->exhausted);
+	if (l->common->unrecorded_reads > 0)
+		fields__int(o, "sampling_reads", l->common->unrecorded_reads);
 	put_quantiles(o, "lateness_ns", &s->lateness);
 	json_object_set_new_nocheck(o, "lateness_counts", counts_of(&s->lateness));
 	put_quantiles(o, "intended_ns", &s->response);

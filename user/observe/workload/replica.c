@@ -468,6 +468,7 @@ void *replica__sample(void *worker)
 		responded = sample(&r, !responded);
 		due = cadence__next(due, responded ? every : BACKOFF * every, clock__now());
 	}
+	l->common->unrecorded_reads += r.reads;
 	store__close(r.store);
 	return NULL;
 }

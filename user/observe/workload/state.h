@@ -87,6 +87,7 @@ struct load_shared {
 	_Atomic int64_t last_acked; /* value that was acknowledged last; -1 = none yet */
 	/* the longest delay until an acknowledged write was visible on the same server */
 	_Atomic int64_t visibility_ns;
+	_Atomic int64_t unrecorded_reads; /* of replica.c, after the last sample of each instance */
 };
 
 struct load {

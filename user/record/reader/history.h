@@ -645,6 +645,7 @@ struct history {
 	size_t n_stalls;
 	struct history_replica_sample *replica_samples;
 	size_t n_replica_samples;
+	int64_t last_sampling_reads; /* those that failed after the last sample of each replica */
 	struct history_consumers *consumers;
 	size_t n_consumers;
 	struct history_consumer_event *consumer_events;

@@ -1048,6 +1048,7 @@ static void parse_load(struct event_parser *ep, struct history *h, const json_t 
 	const json_t *counts;
 
 	event__name(ep, &ep->workloads, o, "workload");
+	h->last_sampling_reads += CLAMP(event__int(ep, o, "sampling_reads"), 0, INT32_MAX);
 	counts = event__json(ep, o, "lateness_counts");
 	for (size_t i = 0; i + 1 < json_array_size(counts); i += 2) {
 		int64_t b = int_at(counts, i), n = int_at(counts, i + 1);

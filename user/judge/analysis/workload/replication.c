@@ -531,7 +531,7 @@ void replication__compute(const struct history *h, const struct timing *t, const
 			e.convergence = before;
 	}
 	*ret = (struct replication){staleness_of(&e.staleness), convergence_of(&e.convergence),
-				    e.stalest};
+				    e.stalest, h->last_sampling_reads};
 	for (size_t i = 0; i < h->n_replica_samples; i++)
 		ret->sampling_reads += CLAMP(h->replica_samples[i].reads, 0, INT32_MAX);
 }
