@@ -167,6 +167,8 @@ static void impact_is_classified(void **state)
 		 .lag_ms = 3000},
 		{"slow from the heal on", 400, "ok", 0, false, "slower", 1, .lag_ms = 3000},
 		{"errors of its own", 20, "ok", 0, false, "unaffected", 1, .flaky = true},
+		{"a few more than its own", 10, "fail", 0, false, "unknown", 1, .only = 10,
+		 .flaky = true},
 		{"errors on top of its own", 10, "fail", 0, false, "errors", 1, .flaky = true},
 		{"one error", 300, "fail", 0, false, "unaffected", 1, .only = 1},
 		{"a slow tail of its own", 20, "ok", 0, false, "unaffected", 1, .tail = true},

@@ -326,31 +326,61 @@ static double fisher_test(struct error_count a, struct error_count b)
 	return p;
 }
 
+static struct error_count usual_errors(const struct link_episode *x)
+{
+	struct error_count usual = count_errors(x->control_history, x->workload, 0);
+
+	usual.n += (double)(x->baseline.n + x->failed_before);
+	usual.failed += (double)x->failed_before;
+	return usual;
+}
+
+static struct error_count errors_in_fault(const struct link_episode *x)
+{
+	return (struct error_count){(double)x->requests, (double)x->failed.n};
+}
+
+/* Returns whether the errors are too many to call the users unaffected, even if they prove nothing. */
+static bool may_have_errors(const struct link_episode *x)
+{
+	return x->failed.n > 1 && fisher_test(errors_in_fault(x), usual_errors(x)) < 0.05;
+}
+
 /*
  * Returns whether @c has more errors than the baseline and the control run explain. A sweep makes
  * dozens of these tests, so a service with errors of its own needs a low p-value.
  */
 static bool exceeds_usual_errors(const struct link_episode *x, struct error_count c)
 {
-	struct error_count usual = count_errors(x->control_history, x->workload, 0);
+	const struct error_count usual = usual_errors(x);
 
-	usual.n += (double)(x->baseline.n + x->failed_before);
-	usual.failed += (double)x->failed_before;
 	if (usual.failed)
 		return fisher_test(c, usual) < 0.001;
 	return (c.failed > 1 && c.failed > 0.02 * c.n) || fisher_test(c, usual) < 0.01;
-}
-
-static bool has_errors_in_fault(const struct link_episode *x)
-{
-	return exceeds_usual_errors(x,
-				    (struct error_count){(double)x->requests, (double)x->failed.n});
 }
 
 /* A fault can take effect late, as when a lease expires that could not be renewed. */
 static struct error_count errors_after_heal(const struct link_episode *x)
 {
 	return count_errors(x->h, x->workload, x->w.end_ns);
+}
+
+/* The baseline is too short to show a periodic job, but the control run does. */
+static bool is_slower_after_heal(const struct link_episode *x)
+{
+	const struct history *h = x->control_history;
+	const int64_t slow_ns = 2 * median(&x->baseline) + SLOWER_NS;
+	const double n = (double)x->healed.n;
+	struct history_op o;
+	double slow = 0;
+
+	if (!slow_fraction(x, &x->healed))
+		return false;
+	for (size_t i = 0; h && i < h->n_attempts; i++)
+		slow += history__attempt(h, i, &o) &&
+			(x->workload < 0 || o.workload == x->workload) &&
+			o.return_ns - o.invoke_ns > slow_ns;
+	return is_more(count_above(&x->healed, slow_ns), n, fmin(slow, n), n);
 }
 
 static enum link_impact classify(struct link_episode *x)
@@ -364,10 +394,10 @@ static enum link_impact classify(struct link_episode *x)
 		return IMPACT_NO_RECOVERY;
 	if (hangs(x))
 		return IMPACT_HANGS;
-	if (has_errors_in_fault(x) || exceeds_usual_errors(x, errors_after_heal(x)))
+	if (exceeds_usual_errors(x, errors_in_fault(x)) ||
+	    exceeds_usual_errors(x, errors_after_heal(x)))
 		return IMPACT_ERRORS;
-	return slow_fraction(x, &x->ok) || slow_fraction(x, &x->healed) ? IMPACT_SLOWER
-									: IMPACT_NONE;
+	return slow_fraction(x, &x->ok) || is_slower_after_heal(x) ? IMPACT_SLOWER : IMPACT_NONE;
 }
 
 /* Replaces @x by the workload with the worst impact, if the requests of the others hide that. */
@@ -385,7 +415,9 @@ static void narrow_to_worst(struct link_episode *x)
 
 		read_requests(&own);
 		impact = classify(&own);
-		if (impact != IMPACT_UNKNOWN && impact > classify(x))
+		if (impact != IMPACT_UNKNOWN &&
+		    (impact > classify(x) ||
+		     (classify(x) < IMPACT_ERRORS && may_have_errors(&own))))
 			*x = own;
 	}
 }
@@ -532,7 +564,7 @@ static void describe_impact(struct link_episode *x, enum link_impact impact, str
 		text__seconds(t, median(&x->baseline));
 		break;
 	case IMPACT_ERRORS:
-		if (!has_errors_in_fault(x)) {
+		if (!exceeds_usual_errors(x, errors_in_fault(x))) {
 			text__add(t, "%.0f errors after the fault had ended",
 				  errors_after_heal(x).failed);
 			break;
@@ -550,7 +582,11 @@ static void describe_impact(struct link_episode *x, enum link_impact impact, str
 		text__add(t, " after it");
 		break;
 	case IMPACT_UNKNOWN:
-		if (x->outlasting_ns)
+		if (may_have_errors(x) && !may_hang(x))
+			text__add(
+				t,
+				"too few requests to tell its errors from the usual ones; raise `rate` or --fault-duration");
+		else if (x->outlasting_ns)
 			text__add(
 				t,
 				"too few calls to tell whether they would time out; raise `rate` or --fault-duration");
@@ -595,7 +631,8 @@ static json_t *describe(struct link_episode *x, size_t fault)
 
 	narrow_to_worst(x);
 	impact = hit ? classify(x) : IMPACT_UNKNOWN;
-	if (impact < IMPACT_HANGS && may_hang(x))
+	if ((impact < IMPACT_HANGS && may_hang(x)) ||
+	    (impact < IMPACT_ERRORS && may_have_errors(x)))
 		impact = IMPACT_UNKNOWN;
 	if (hit && x->workload >= 0)
 		text__add(&phrase, "%s: ", x->h->workloads[x->workload].name);

@@ -832,7 +832,8 @@ static void check_failing_fast(const struct compare_rows *rows, const struct com
 				: m->failures && other.weighted <= most_failures &&
 					  (closed || other.weighted >= hanging.weighted);
 
-		if (!explained ||
+		/* Within one phase, the speed of errors does not change their rate. */
+		if (!explained || (by_weight && m->failures && rows->v[i].phases[0]) ||
 		    strcmp(c[i].call, hangs_after ? "improvement" : "regression") != 0)
 			continue;
 		c[i].call = "unknown";

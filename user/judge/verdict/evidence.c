@@ -160,16 +160,22 @@ const struct evidence need_sets = {
 /* Replicas that do not respond give no samples either, so this needs clients that are served. */
 static bool samples_are_lost(const struct history *h, const char *name)
 {
+	_cleanup_free_ bool *sampled = xcalloc(h->n_workloads * h->nodes.n + 1, sizeof(*sampled));
+
 	(void)name;
-	for (size_t i = 0; i < h->n_replica_samples; i++)
-		if (h->replica_samples[i].t_ns >= lost_since(h))
-			return false;
+	for (size_t i = 0; i < h->n_replica_samples; i++) {
+		const struct history_replica_sample *s = &h->replica_samples[i];
+
+		sampled[(size_t)s->workload * h->nodes.n + (size_t)s->node] |=
+			s->t_ns >= lost_since(h);
+	}
 	for (size_t i = h->n_ops; lost_since(h) >= 0 && i-- > 0;) {
 		const struct history_op o = history__op(h, i);
 
 		if (o.return_ns < lost_since(h) + NS_PER_S)
 			break;
 		if (h->workloads[o.workload].is_set && o.outcome == OP_OK &&
+		    !sampled[(size_t)o.workload * h->nodes.n + (size_t)o.node] &&
 		    o.return_ns < h->last_ns - SOURCE_LOST_S * NS_PER_S / 2)
 			return true;
 	}

@@ -32,6 +32,7 @@
 #define INSTANCES_AT_FULL_RATE 5
 /* A server that does not respond is sampled less often, so as not to add to a reconnect flood. */
 #define BACKOFF 3
+#define RATE_LIMIT_BACKOFF 8
 #define SAMPLES_PER_OLDEST 5
 #define AUDIT_READS_PER_SAMPLE 10
 /* The audit may wait for the server for one part in this many of the time, and save up a burst. */
@@ -456,6 +457,7 @@ void *replica__sample(void *worker)
 				   .positions = positions,
 				   .audit.credited_ns = l->pacing.start_ns};
 	int64_t every = SAMPLE_EVERY_NS, due = l->pacing.start_ns;
+	int64_t pause_ns = NS_PER_S;
 	bool responded = false;
 
 	if (n > INSTANCES_AT_FULL_RATE)
@@ -463,10 +465,15 @@ void *replica__sample(void *worker)
 	for (size_t i = 0; i < n; i++)
 		positions[i].newest = positions[i].missing.value = NO_VALUE;
 	r.store = store__open(l->ops, &spec);
-	/* Under a rate limit, each further read would take the place of a request of the clients. */
-	while (!r.rate_limited && !halt__wait_until(&p->worker.halt, due)) {
+	while (!halt__wait_until(&p->worker.halt, due)) {
 		responded = sample(&r, !responded);
 		due = cadence__next(due, responded ? every : BACKOFF * every, clock__now());
+		/* Under a rate limit, each read takes the place of a request of the clients. */
+		if (r.rate_limited) {
+			due = clock__now() + pause_ns;
+			pause_ns *= RATE_LIMIT_BACKOFF;
+			r.rate_limited = false;
+		}
 	}
 	l->common->unrecorded_reads += r.reads;
 	store__close(r.store);

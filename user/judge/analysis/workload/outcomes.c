@@ -578,6 +578,23 @@ static int64_t baseline_start(const struct history *h, size_t workload, int64_t 
 	return all.start_ns;
 }
 
+/* This is decided for all requests of a series, since a choice by outcome would bias both phases. */
+static void find_hits_in_flight(const struct history *h, const struct timing *t,
+				const struct series_sums *sums, struct outcomes *x)
+{
+	for (size_t i = 0; i < h->n_ops; i++) {
+		const struct history_op o = history__op(h, i);
+		const struct series_sums *s = &sums[request__series(&o)];
+		const size_t k = windows__after(&t->faults, o.scheduled_ns);
+
+		if (overlaps_fault(t, &o) && o.scheduled_ns < t->faults.v[k].start_ns)
+			x->series[request__series(&o)].hit_in_flight |=
+				!request__is_served(&o) ||
+				(double)(o.return_ns - o.scheduled_ns) * s->n >=
+					(1 + STEADY) * s->response_ns;
+	}
+}
+
 static void measure_series(const struct history *h, const struct timing *t, struct outcomes *x)
 {
 	_cleanup_free_ struct series_sums *sums = xcalloc(2 * h->n_workloads + 1, sizeof(*sums));
@@ -614,10 +631,8 @@ static void measure_series(const struct history *h, const struct timing *t, stru
 	for (size_t i = 0; i < 2 * h->n_workloads; i++) {
 		x->series[i].slowest_ns = sums[i].slowest_ns[0] ?: sums[i].slowest_ns[1];
 		x->series[i].slowest_later_ns = sums[i].slowest_ns[1];
-		x->series[i].typical_ns =
-			(int64_t)fmin((double)sums[i].slowest_ns[0],
-				      (1 + STEADY) * sums[i].response_ns / fmax(1, sums[i].n));
 	}
+	find_hits_in_flight(h, t, sums, x);
 	for (size_t w = 0; w < h->n_workloads; w++)
 		set_closed_loop(&h->workloads[w],
 				window__length(window__intersect(
@@ -773,8 +788,7 @@ int64_t outcomes__time(const struct outcomes *x, const struct timing *t, const s
 	const size_t i = windows__after(&t->faults, o->scheduled_ns);
 	const int64_t start = i < t->faults.n ? t->faults.v[i].start_ns : INT64_MAX;
 
-	if (request__is_served(o) &&
-	    o->return_ns - o->scheduled_ns <= x->series[request__series(o)].typical_ns)
+	if (!x->series[request__series(o)].hit_in_flight)
 		return o->scheduled_ns;
 	if (o->scheduled_ns < start && start < o->return_ns &&
 	    start - o->scheduled_ns <= outcomes__max_in_flight_at(x, o, i))

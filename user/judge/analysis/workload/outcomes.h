@@ -65,7 +65,8 @@ struct request_series {
 	int64_t slowest_later_ns; /* for later faults, as the service may be slower by then */
 	/* Like @slowest_ns, but without what the start of the service or a single request has added. */
 	int64_t usual_ns;
-	int64_t typical_ns; /* just above the mean of the baseline; 0 if there is none */
+	/* A request that was in flight at the start of a fault failed, or was slower than the mean. */
+	bool hit_in_flight;
 	/* closed loop: the mean think time and response time before the first fault; else 0 */
 	double think_ns, response_ns;
 	/* command: its failures in order, and its successes per second at all other times */
@@ -116,7 +117,7 @@ int64_t outcomes__max_in_flight_at(const struct outcomes *x, const struct histor
 bool outcomes__may_be_hit(const struct outcomes *x, const struct history_op *o, int64_t start_ns);
 /*
  * Returns the time that decides in which window @o is: when it was due or, if it was in flight at
- * the start of a fault and then failed or was slower than the baseline, that start.
+ * the start of a fault and its series has hit_in_flight, that start.
  */
 int64_t outcomes__time(const struct outcomes *x, const struct timing *t,
 		       const struct history_op *o);
