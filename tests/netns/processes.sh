@@ -65,6 +65,16 @@ fi
 # The states of all its threads.
 state() { sed -n 's/^State:\t\(.\).*/\1/p' "/proc/$own/task/"*/status | sort -u | xargs; }
 is_in() { [ "$(state)" = "$1" ]; }
+python3 -c 'import ctypes, threading, time; threading.Thread(target=time.sleep, args=(1000,)).start(); ctypes.CDLL(None).pthread_exit(0)' &
+own=$!
+wait_until 60 is_in "S Z"
+"$CHAOS" inject pause --to "pid:$own" --for 10m >"$tmp/out" 2>&1 </dev/null &
+run=$!
+check "a process whose main thread has exited is paused" wait_until 60 eval 'is_in "Z t" || is_in "t Z"' || diag "$(cat "$tmp/out")"
+kill -INT $run
+wait $run
+kill -KILL $own
+wait $own 2>/dev/null
 python3 -c 'import threading, time; threading.Thread(target=time.sleep, args=(1000,)).start()' &
 own=$!
 "$CHAOS" inject pause --to "pid:$own" --for 10m >"$tmp/out" 2>&1 </dev/null &

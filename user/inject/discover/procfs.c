@@ -30,17 +30,18 @@ int procfs__parse_stat(const char *stat, struct discover_process *p)
 	const char *end = strrchr(stat, ')');
 	unsigned long long start;
 	unsigned int flags;
-	int ppid;
+	int ppid, threads;
 	char state;
 
 	if (!end ||
 	    sscanf(end + 1,
-		   " %c %d %*d %*d %*d %*d %u %*u %*u %*u %*u %*u %*u %*d %*d %*d %*d %*d %*d %llu",
-		   &state, &ppid, &flags, &start) != 4)
+		   " %c %d %*d %*d %*d %*d %u %*u %*u %*u %*u %*u %*u %*d %*d %*d %*d %d %*d %llu",
+		   &state, &ppid, &flags, &threads, &start) != 5)
 		return -EBADMSG;
-	/* A zombie has no namespace and no files any more. */
-	if (state == 'Z' || state == 'X' || state == 'x')
+	/* A zombie has no namespace and no files any more, unless only its main thread has exited. */
+	if ((state == 'Z' && threads <= 1) || state == 'X' || state == 'x')
 		return -ESRCH;
+	p->main_exited = state == 'Z';
 	p->ppid = ppid;
 	p->kernel = flags & PF_KTHREAD;
 	p->start = start;
@@ -265,9 +266,29 @@ static bool add_worker(struct snapshot *s, const struct discover_process *p)
 	return true;
 }
 
+/* Returns the directory of a thread of the process @dir that has not exited, or -ESRCH. */
+static int open_live_thread(int dir)
+{
+	const int fd = openat(dir, "task", O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	_cleanup_closedir_ DIR *d = fd < 0 ? NULL : fdopendir(fd);
+	char link[64];
+
+	if (!d)
+		safe_close(fd);
+	for (const struct dirent *e; d && (e = readdir(d));) {
+		_cleanup_close_ int thread =
+			openat(fd, e->d_name, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+
+		if (thread >= 0 && file__read_link(thread, "ns/net", link, sizeof(link)) >= 0)
+			return TAKE_FD(thread);
+	}
+	return -ESRCH;
+}
+
 /* If stat, comm or status cannot be read, the process has exited. Other files may be missing. */
 static int read_process(struct snapshot_builder *builder, int dir, struct discover_process *p)
 {
+	_cleanup_close_ int thread = -1;
 	int argv, exe, netns, cgroup, r = read_stat(dir, "stat", p);
 
 	if (r)
@@ -280,6 +301,10 @@ static int read_process(struct snapshot_builder *builder, int dir, struct discov
 		return r;
 	if (add_worker(builder->s, p))
 		return -ECHILD;
+	if (p->main_exited)
+		dir = thread = open_live_thread(dir);
+	if (dir < 0)
+		return dir;
 	p->user = user_name(builder, p->uid);
 	argv = read_argv(builder, dir, p);
 	exe = read_exe(builder, dir, p);
