@@ -116,6 +116,9 @@ is "a pod with a liveness probe is stable" 0 "$(sleep 4; live_status restartCoun
 apply PodChaos "action: pod-failure, mode: all, selector: {labelSelectors: {app: live}}"
 check "pod-failure: a container that the kubelet has restarted is paused again" wait_until 60 is_paused_again
 is "and is not Ready" false "$(live_status ready)"
+{ pod late1 n1 app=live && pod late2 n2 app=live; } | kn apply -f - >/dev/null
+check "pod-failure: pods that start later are reported as injected" wait_until 60 \
+	eval '[ "$(status podchaos/row "[.nodes[].pods[] | select(.phase == \"Injected\")] | length")" = 3 ]'
 kn delete podchaos row >/dev/null
 kn delete pod live --wait=false >/dev/null
 

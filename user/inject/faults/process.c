@@ -228,7 +228,7 @@ static int pause_processes(struct process_fault_state *fs, const struct process_
 	return n;
 }
 
-static void pause_new_containers(struct process_faults *pf, struct process_fault_state *fs)
+static unsigned int pause_new_containers(struct process_faults *pf, struct process_fault_state *fs)
 {
 	struct process_list found = {.known = fs->containers};
 	json_auto_t *all = list_containers(pf, fs->f);
@@ -236,7 +236,7 @@ static void pause_new_containers(struct process_faults *pf, struct process_fault
 
 	json_object_update(all, fs->containers);
 	if (json_object_size(all) == json_object_size(fs->containers))
-		return;
+		return 0;
 	r = find_outside_lab(pf, fs->f, &found);
 	if (!r && found.n)
 		r = pause_processes(fs, &found);
@@ -246,13 +246,12 @@ static void pause_new_containers(struct process_faults *pf, struct process_fault
 		journal__impair_now(pf->ctx->journal, IMPAIRMENT_FAULT_FAILED, fs->f->name,
 				    "%s: a new container was not paused: %s", fs->f->name,
 				    strerror(-r));
+	return r > 0 ? (unsigned int)r : 0;
 }
 
-void process_faults__follow_pods(struct process_faults *pf)
+unsigned int process_faults__follow_pods(struct process_faults *pf, size_t fault)
 {
-	for (struct process_fault_state *fs = pf->faults; fs->f; fs++)
-		if (fs->containers)
-			pause_new_containers(pf, fs);
+	return pf->faults[fault].containers ? pause_new_containers(pf, &pf->faults[fault]) : 0;
 }
 
 /* Returns true if @f selects pods of a cluster, and no node has one. */
@@ -414,7 +413,8 @@ unsigned int process_faults__begin(struct process_faults *pf, size_t fault, int6
 		journal__impair_now(pf->ctx->journal, IMPAIRMENT_FAULT_FAILED, f->name,
 				    "%s: reached no process of %s at +%.1f s", f->name,
 				    outside.missed, (double)t_ns / NS_PER_S);
-	fs->failed |= r < 0 || outside.error;
+	fs->failed |= r < 0 || outside.error ||
+		      (outside.missed && selection__lists_pods(pf->ctx->plan->selection));
 	n += outside.n_pods + (r > 0 ? r : 0);
 	if (!n && pf->ctx->e->has_ssh) /* the processes may be on another machine */
 		return 0;

@@ -22,8 +22,11 @@ void process_faults__free(struct process_faults *pf);
  * pods.
  */
 unsigned int process_faults__begin(struct process_faults *pf, size_t fault, int64_t t_ns);
-/* Extends the active pauses to the containers that their pods have got since the last call. */
-void process_faults__follow_pods(struct process_faults *pf);
+/*
+ * Extends an active pause to the containers that its pods have got since the last call. Returns the
+ * number of their processes.
+ */
+unsigned int process_faults__follow_pods(struct process_faults *pf, size_t fault);
 /* Reverts the fault, and restarts the commands of lab nodes that it terminated. */
 void process_faults__end(struct process_faults *pf, size_t fault);
 

@@ -89,11 +89,6 @@ const struct fault_state *timeline__faults(const struct timeline *tl)
 	return tl->faults;
 }
 
-void timeline__follow_pods(struct timeline *tl)
-{
-	process_faults__follow_pods(tl->processes);
-}
-
 json_t *timeline__pods_to_delete(const struct timeline *tl)
 {
 	return process_faults__pods_to_delete(tl->processes);
@@ -910,6 +905,17 @@ static void begin_process_fault(struct timeline *tl, struct fault_state *fs, int
 	fs->failed = process_faults__has_failed(tl->processes, fs->i);
 	if (n && !process_fault__detects_hits(fs->f))
 		record_hit(tl, fs, t_ns);
+}
+
+void timeline__follow_pods(struct timeline *tl)
+{
+	for (struct fault_state *fs = tl->faults; fs->f; fs++) {
+		const unsigned int n = process_faults__follow_pods(tl->processes, fs->i);
+
+		fs->processes += n;
+		if (n && !fs->hit)
+			record_hit(tl, fs, current_time(tl));
+	}
 }
 
 static void check_process_hit(struct timeline *tl, struct fault_state *fs, int64_t now)
