@@ -19,7 +19,7 @@ spec:
     roles:
       - {resource: etcd, system: etcd, endpoints: [etcd-0, etcd-1, etcd-2], every: 20ms}
     workloads:
-      - {name: set, system: etcd, check: set, endpoints: [etcd-0, etcd-1, etcd-2], clients: 3, rate: 100/s}
+      - {name: set, system: etcd, check: set, endpoints: [etcd-0, etcd-1, etcd-2], clients: 3, max_clients: 30, rate: 100/s}
   expect:
     - writes.lost == 0
     - split_brain.level <= L1
