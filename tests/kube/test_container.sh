@@ -119,4 +119,15 @@ save_counts
 check "b is not affected" wait_until 60 eval 'has_new_responses app b && has_new_responses proxy b'
 is "packets from the process httpd in c are lost" "${saved[appc]} ${saved[proxyc]}" "$(count_responses app c) $(count_responses proxy c)"
 check "packets from the kernel in c are not" test "$(rtt b c)" -lt 1000
+kn delete experiment process >/dev/null
+
+{
+	experiment probed 12s
+	echo "  endpoints: {server: {pods: {names: [$ns/b, $ns/c], container: c}}}"
+	echo "  faults: [{name: slow, at: 2s, for: 5s, from: server, delay: 50ms}]"
+	echo '  observe: {probes: [{name: up, endpoints: [server], timeout: 4s, http: "http://${ip}:8080/etc/passwd"}]}'
+} | kn apply -f - >/dev/null
+check "a run on a container of several pods ends" kn wait experiment/probed --for=condition=Complete --timeout=90s
+is "the status has found both pods" Recovered,Recovered "$(status experiment/probed '[.nodes[].pods[].phase] | join(",")')"
+is "a probe of the container's own server is under the fault" pass "$(status experiment/probed .verdict)"
 finish

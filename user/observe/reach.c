@@ -39,7 +39,7 @@ static const struct discover_netns *find_netns(struct reach_search *x, const str
 	struct error ignored = {0};
 
 	if (!s->n_processes && !snapshot__take("", s, &ignored))
-		snapshot__load(s, SNAPSHOT_SOCKETS);
+		selection__load_sockets(x->sel, s, SNAPSHOT_SOCKETS);
 	for (size_t i = 0; i < s->n_netns; i++)
 		if (netns_id__equal(&s->netns[i].id, id))
 			return &s->netns[i];
@@ -134,7 +134,7 @@ static bool has_port(const struct port_list *ports, unsigned long port)
 }
 
 /* Returns whether a process of @m listens on @port of @n, and on @addr unless that is NULL. */
-static bool listens(const struct reach_search *x, const struct discover_match *m,
+static bool listens(const struct reach_search *x, const struct dp_member *m,
 		    const struct discover_netns *n, const struct chaos_addr *addr,
 		    unsigned long port)
 {
@@ -150,8 +150,7 @@ static bool listens(const struct reach_search *x, const struct discover_match *m
 		    (addr && !addr__equal(&bound, &any) && !addr__equal(&bound, addr)))
 			continue;
 		for (size_t j = 0; j < m->n_processes; j++)
-			if (x->sel->snapshot.processes[m->processes[j]].pid ==
-			    snapshot->processes[o->process].pid)
+			if (m->processes[j].pid == snapshot->processes[o->process].pid)
 				return true;
 	}
 	return false;
@@ -202,7 +201,8 @@ static bool is_own_server(struct reach_search *x, const struct instance *p,
 		const struct dp_instance *part = part_at(sel, m, p);
 
 		if (part && has_port(&m->selector->ports, d->port) &&
-		    (!part->by_socket || listens(x, &m->match, n, numeric ? &addr : NULL, d->port)))
+		    (!part->by_socket ||
+		     listens(x, &sel->dp->members[m->member], n, numeric ? &addr : NULL, d->port)))
 			return true;
 	}
 	return false;

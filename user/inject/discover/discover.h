@@ -31,9 +31,10 @@
 struct discover_process {
 	pid_t pid;
 	pid_t ppid;
-	uint64_t start; /* clock ticks since boot; identifies the process together with the pid */
-	uid_t uid;	/* effective, as this namespace sees it */
-	bool kernel;	/* a kernel thread */
+	uint64_t start;	  /* clock ticks since boot; identifies the process together with the pid */
+	uid_t uid;	  /* effective, as this namespace sees it */
+	bool kernel;	  /* a kernel thread */
+	bool main_exited; /* its main thread has exited, but others have not */
 	char comm[DISCOVER_COMM];
 	const char *user; /* from /etc/passwd, else the number */
 	const char *exe;  /* path without " (deleted)", or "" */
@@ -131,6 +132,8 @@ struct discover_netns {
 	uint32_t n_processes;
 	bool host; /* the host's, which the kernel threads are in */
 	bool self; /* chaos runs in it */
+	/* If the caller sets this, snapshot__load() does not read the descriptors of its processes. */
+	bool skip_owners;
 
 	/* The following members are set by snapshot__load(). */
 	bool loaded;

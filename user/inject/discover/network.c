@@ -347,9 +347,12 @@ static void find_owners(struct snapshot *s)
 				ARRAY_ADD(last, n);
 			last[k] = (struct discover_owner){DISCOVER_NONE, i, j};
 		}
-	for (uint32_t i = 0; i < s->n_processes && n; i++)
-		if (!s->processes[i].kernel)
+	for (uint32_t i = 0; i < s->n_processes && n; i++) {
+		const struct discover_process *p = &s->processes[i];
+
+		if (!p->kernel && (p->netns == DISCOVER_NONE || !s->netns[p->netns].skip_owners))
 			find_sockets(s, i, &inodes, last);
+	}
 }
 
 struct load_request {

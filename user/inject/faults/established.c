@@ -102,7 +102,7 @@ struct established *established__list(const struct inject_context *ctx, size_t f
 	if (snapshot__take("", &set->snapshot, &set->err))
 		return set;
 	if (ctx->e->faults[fault].types & CHAOS_BIT_RESET && selects_sockets(&ctx->plan->dp))
-		snapshot__load(&set->snapshot, SNAPSHOT_TRAFFIC);
+		selection__load_sockets(ctx->plan->selection, &set->snapshot, SNAPSHOT_TRAFFIC);
 	else
 		snapshot__load_without_owners(&set->snapshot, SNAPSHOT_TRAFFIC);
 	/* With NAT, the two sockets of a connection have different addresses. */

@@ -1102,6 +1102,19 @@ int selection__snapshot(const struct selection *sel, const char *root, struct sn
 			      : snapshot__take(root, ret, err);
 }
 
+void selection__load_sockets(const struct selection *sel, struct snapshot *s,
+			     enum snapshot_detail detail)
+{
+	for (size_t i = 0; i < s->n_netns && selection__lists_pods(sel); i++) {
+		struct discover_netns *n = &s->netns[i];
+
+		n->skip_owners = true;
+		for (size_t k = 0; k < sel->n_netns; k++)
+			n->skip_owners &= !netns_id__equal(&sel->netns[k].id, &n->id);
+	}
+	snapshot__load(s, detail);
+}
+
 static bool has_dns_fault(const struct experiment *e)
 {
 	for (size_t i = 0; i < e->n_faults; i++)

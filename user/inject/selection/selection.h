@@ -91,6 +91,13 @@ static inline bool selection__lists_pods(const struct selection *sel)
 	return sel->members && !sel->e->has_ssh;
 }
 
+/*
+ * Calls snapshot__load() on @s. In a cluster, only the sockets of the selected pods get owners: any
+ * other tenant can open millions of descriptors, and reading them would delay the faults.
+ */
+void selection__load_sockets(const struct selection *sel, struct snapshot *s,
+			     enum snapshot_detail detail);
+
 /* A process, namespace or address has joined or left an endpoint. */
 struct member_change {
 	size_t endpoint;

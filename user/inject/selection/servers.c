@@ -19,13 +19,13 @@ static bool selects_processes(const struct selection *sel, const struct selectio
 	return false;
 }
 
-static bool load_sockets(struct snapshot *s)
+static bool load_sockets(const struct selection *sel, struct snapshot *s)
 {
 	if (s->n_processes)
 		return true;
 	if (snapshot__take("", s, NULL))
 		return false;
-	snapshot__load(s, SNAPSHOT_SOCKETS);
+	selection__load_sockets(sel, s, SNAPSHOT_SOCKETS);
 	return true;
 }
 
@@ -55,13 +55,13 @@ struct listen_addresses selection__server_addresses(const struct selection *sel,
 		return (struct listen_addresses){0};
 	for (const struct selection_member *x = sel->v; x < sel->v + sel->n; x++) {
 		if (x->endpoint != endpoint || !selects_processes(sel, x, netns_fd) ||
-		    !load_sockets(sockets))
+		    !load_sockets(sel, sockets))
 			continue;
 		f.processes = processes =
 			processes ?: xcalloc(sockets->n_processes + 1, sizeof(bool));
 		mark_processes(sel, x, sockets, processes);
 	}
-	if (processes || (ports && load_sockets(sockets)))
+	if (processes || (ports && load_sockets(sel, sockets)))
 		for (f.netns = 0; f.netns < sockets->n_netns; f.netns++)
 			if (netns_id__equal(&sockets->netns[f.netns].id, &id))
 				return listen_addresses__find(sockets, &f, inside);

@@ -94,9 +94,12 @@ static const char *endpoint_of(const struct hooks *hooks, const struct compiled_
 {
 	if (h->hook.ident.endpoint != CHAOS_ENDPOINT_OTHER)
 		return hooks->cfg.tables->endpoints[h->hook.ident.endpoint];
-	for (size_t i = 0; i < hooks->cfg.netns->n_instances; i++)
-		if (hooks->cfg.netns->instances[i].netns == h->netns)
-			return hooks->cfg.plan->members[hooks->cfg.netns->instances[i].member].name;
+	for (size_t i = 0; i < hooks->cfg.netns->n_instances; i++) {
+		const struct compile_instance *p = &hooks->cfg.netns->instances[i];
+
+		if (p->netns == h->netns)
+			return p->label ?: hooks->cfg.plan->members[p->member].name;
+	}
 	return "?";
 }
 
