@@ -16,7 +16,7 @@ rm -rf "$tmp"
 mkdir -p "$tmp" || exit 1
 
 # Findings that do not report a problem.
-benign='^(No acknowledged write was lost: |No split brain|Replicas refused |Check [a-z-]+ passed: |[0-9,]+ writes? took effect)'
+benign='^(To measure staleness, |No acknowledged write was lost: |No split brain|Replicas refused |Check [a-z-]+ passed: |[0-9,]+ writes? took effect)'
 # The IDs of the findings that a stall causes.
 stall_findings='^(availability|requests|leader\.(none|unresponsive|failover)|split_brain\.claims|reads\.staleness|run\.(inconclusive|before_start))'
 
