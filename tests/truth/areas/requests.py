@@ -637,7 +637,7 @@ def requests_that_a_fault_has_missed_do_not_dilute_it(t, run):
         return
     s = one_server(t, 12, rate=20, timeout=5)
     add_episode(s, 'slow', ['n1'], seconds=1.5)
-    if (due := chaos.run_virtual(s)[1].summary['phases'][1]['requests']) > 42:
+    if abs((due := chaos.run_virtual(s)[1].summary['phases'][1]['requests']) - 40) > 2:
         yield f'{due} requests count for a fault in which 40 were due'
 
 
