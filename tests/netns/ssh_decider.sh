@@ -126,9 +126,10 @@ move_role_unnoticed()
 		faults: [{name: cut, at: 2500ms, for: 1s, partition: {isolate: {role: leader}}}]
 		guard: [{when: requests.failed > 1000}]
 	END
-	# The decider waits for a server of which it has no report at all, and then decides correctly. Reports and the record
-	# share the connection, so the first report is here once a sample of 0.3 s is.
-	wait_until 60 jq -se 'any(.type == "role" and .t_ns > 3e8)' "$d/stale/machines/1.jsonl" >/dev/null
+	# The decider waits for a server that has not responded yet, and on a busy host the first probes time out. Reports and
+	# the record share the connection, so the report of the first response is here once a response of 0.3 s later is.
+	wait_until 60 jq -se 'map(select(.type == "role" and .role == "follower").t_ns | [., 0] | max) | length > 0 and max - min > 3e8' \
+		"$d/stale/machines/1.jsonl" >/dev/null
 	set_delay 3
 	lead m2 2
 	wait_until 60 grep -q '"type":"end"' "$d"/m1/chaos-record-*/run/events.jsonl
