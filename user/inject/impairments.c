@@ -17,8 +17,6 @@
 #define POLL_COST_FACTOR 50
 #define POLL_MAX_NS (10 * NS_PER_S)
 
-#define SECONDS(ns) ((double)(ns) / NS_PER_S)
-
 struct failed_update {
 	char *message; /* NULL: the last update succeeded */
 	int64_t since_ns;

@@ -12,6 +12,7 @@
 #define NS_PER_US 1000LL
 #define NS_PER_MS 1000000LL
 #define NS_PER_S 1000000000LL
+#define SECONDS(ns) ((double)(ns) / NS_PER_S)
 
 static inline int64_t timespec_ns(const struct timespec *ts)
 {

@@ -28,8 +28,6 @@ enum {
 /* How long a superseded decision is still published, for nodes that are slow to apply it. */
 #define DECISION_KEPT_NS (LEASE_S * NS_PER_S)
 
-#define SECONDS(ns) ((double)(ns) / NS_PER_S)
-
 /* The time in which a fault should have been active but was not, over consecutive windows. */
 struct missed_time {
 	struct impairment event;

@@ -914,8 +914,6 @@ static int emit_line(struct merge *m, struct merge_segment *seg)
 	}
 }
 
-#define SECONDS(ns) ((double)(ns) / NS_PER_S)
-
 static int finish_segment(struct merge *m, struct merge_segment *seg)
 {
 	const char *status = json__text(seg->end, "status", NULL);
