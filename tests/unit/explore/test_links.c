@@ -39,14 +39,20 @@ struct scenario {
 	bool prompt;	     /* a pending request ends 10 ms after the fault */
 	int lag_ms;	     /* the fault takes effect, and ceases to, so much later */
 	bool flaky;	     /* one request in ten fails, with or without a fault */
+	bool route; /* only every fifth request needs db, and the one after it takes @route_ms */
+	int route_ms;
+	double retries_at_most;
+	bool control; /* the fault has no effect */
 };
 
 static void write_request(FILE *f, const struct scenario *x, int at_ms, int i)
 {
-	const bool affected = at_ms >= BEGIN_MS + x->lag_ms &&
+	const bool affected = !x->control && (!x->route || i % 5 == 0) &&
+			      at_ms >= BEGIN_MS + x->lag_ms &&
 			      (at_ms < END_MS + x->lag_ms || x->never_recovers) &&
 			      (!x->only || i < BEGIN_MS / 100 + x->only);
 	const int end_ms = x->tail && i % 8 == 1	      ? at_ms + 3500
+			   : x->route_ms && i % 5 == 1	      ? at_ms + x->route_ms
 			   : !affected			      ? at_ms + (x->work_ms ?: 20)
 			   : x->one_ends && at_ms == BEGIN_MS ? END_MS - 100
 			   : x->latency_ms		      ? at_ms + x->latency_ms
@@ -104,7 +110,7 @@ static struct history *record(const struct scenario *x)
 		write_request(f, x, i * 100, i);
 	if (x->rare_latency_ms) {
 		write_rare_request(f, 100, 20);
-		write_rare_request(f, BEGIN_MS + 100, x->rare_latency_ms);
+		write_rare_request(f, BEGIN_MS + 100, x->control ? 20 : x->rare_latency_ms);
 		/* With these, one request is less than 2 % of all. */
 		for (int i = 0; i < 40; i++)
 			write_request(f, x, BEGIN_MS + 50 * i, 100 + i);
@@ -118,16 +124,28 @@ static struct history *record(const struct scenario *x)
 	fprintf(f,
 		"{\"t_ns\":9000000000,\"type\":\"bins\",\"client\":\"web\",\"server\":\"db\","
 		"\"proto\":\"tcp\","
-		"\"port\":1,\"start_ns\":0,\"bin_ns\":1000000000,\"n\":5,\"%s\":[%d,%d,%d,%d,%d]}"
-		"\n",
-		x->keepalive ? "data_packets" : "syn", x->cached ? 2 : 9, x->cached ? 2 : 10,
-		10 * x->calls, 10 * x->calls, 10 * x->calls);
+		"\"port\":1,\"start_ns\":0,\"bin_ns\":1000000000,\"n\":9,\"%s\":[",
+		x->keepalive ? "data_packets" : "syn");
+	for (int ms = 0; ms < DURATION_MS; ms += 1000) {
+		const bool in_fault = !x->control && ms >= BEGIN_MS && ms < END_MS;
+		const int usual = x->cached || x->route ? 2 : 10 - !ms;
+
+		fprintf(f, "%s%d", ms ? "," : "",
+			in_fault ? (x->route ? 2 : 10) * x->calls : usual);
+	}
+	fputs("]}\n", f);
 	fclose(f);
 	f = fmemopen(text, len, "r");
 	if (history__read(f, "record", &h, &err))
 		fail_msg("%s: %s", x->name, err.msg);
 	fclose(f);
 	return h;
+}
+
+static struct history *record_control(struct scenario x)
+{
+	x.control = true;
+	return record(&x);
 }
 
 static void impact_is_classified(void **state)
@@ -158,7 +176,8 @@ static void impact_is_classified(void **state)
 		 .prompt = true},
 		{"a rare call whose timeout ends after the fault", 2900, "ok", 0, false, "unknown",
 		 1, .every = 2, .only = 4},
-		{"one late response", 0, "ok", 0, false, "unknown", 1, .only = 1},
+		{"one response that waits for all of the fault", 0, "ok", 0, false, "hangs", 1,
+		 .only = 1},
 		{"slow work after a timeout of 2 s", 3100, "ok", 1, false, "slower", 1,
 		 .work_ms = 1100},
 		{"slow work and no timeout", 0, "ok", 1, false, "hangs", 1, .work_ms = 1100},
@@ -167,10 +186,16 @@ static void impact_is_classified(void **state)
 		 .lag_ms = 3000},
 		{"slow from the heal on", 400, "ok", 0, false, "slower", 1, .lag_ms = 3000},
 		{"errors of its own", 20, "ok", 0, false, "unaffected", 1, .flaky = true},
-		{"a few more than its own", 10, "fail", 0, false, "unknown", 1, .only = 10,
+		{"a few more than its own", 10, "fail", 0, false, "unknown", 1, .only = 8,
 		 .flaky = true},
 		{"errors on top of its own", 10, "fail", 0, false, "errors", 1, .flaky = true},
 		{"one error", 300, "fail", 0, false, "unaffected", 1, .only = 1},
+		{"retries on one route", 10, "fail", 5, false, "errors", 4.9, .route = true},
+		{"the same with a fallback", 20, "ok", 5, false, "unaffected", 1, .route = true,
+		 .retries_at_most = 4.9},
+		{"retries of slow requests", 1200, "fail", 6, false, "errors", 6, .work_ms = 1200},
+		{"no timeout beside a slow route", 0, "ok", 1, false, "unknown", 1, .route = true,
+		 .route_ms = 2200},
 		{"a slow tail of its own", 20, "ok", 0, false, "unaffected", 1, .tail = true},
 		{"a slow tail and no timeout", 0, "ok", 0, false, "hangs", 1, .tail = true},
 	};
@@ -178,11 +203,13 @@ static void impact_is_classified(void **state)
 	(void)state;
 	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
 		const struct scenario *x = &cases[i];
-		_cleanup_(cleanup_history) struct history *h = record(x);
-		json_auto_t *f = link__judge(h, NULL, NULL, NULL);
+		_cleanup_(cleanup_history) struct history *h = record(x),
+							  *control = record_control(*x);
+		json_auto_t *f = link__judge(h, NULL, control, NULL);
 
 		if (strcmp(json__text(f, "user", ""), x->user) != 0 ||
-		    json__number(f, "retries", 0) != x->retries)
+		    json__number(f, "retries", 0) != x->retries ||
+		    json__number(f, "retries_at_most", 0) != x->retries_at_most)
 			fail_msg("%s: %s, %g", x->name, json__text(f, "user", ""),
 				 json__number(f, "retries", 0));
 	}
@@ -194,10 +221,9 @@ static json_t *sweep(const char *trial, const char *control, bool last_tested)
 	static const struct scenario usual = {"usual", 20, "ok", 1, false, "", 1};
 	_cleanup_(cleanup_history) struct history *h = record(&usual);
 	json_auto_t *t = json_loads(trial, 0, NULL), *c = json_loads(control, 0, NULL);
-	json_t *link = json_pack("{s:s,s:s,s:[o,o]}", "from", "web", "to", "db", "faults",
-				 link__judge(h, t, NULL, c),
-				 last_tested ? link__judge(h, t, NULL, c)
-					     : link__not_tested("reset", "why"));
+	json_t *link = json_pack(
+		"{s:s,s:s,s:[o,o]}", "from", "web", "to", "db", "faults", link__judge(h, t, h, c),
+		last_tested ? link__judge(h, t, h, c) : link__not_tested("reset", "why"));
 	json_t *summary = json_pack("{s:[o]}", "links", link);
 
 	link__aggregate(link);

@@ -7,6 +7,7 @@
 #include "judge/analysis/workload/outcomes.h"
 #include "judge/verdict/verdict.h"
 #include "record/reader/history.h"
+#include "lib/array.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 #include "lib/algo/binary_search.h"
@@ -46,6 +47,45 @@ static int64_t median(const struct hist *h)
 	return hist__quantile(h, 0.5);
 }
 
+/* A run, and the requests of its users. */
+struct link_run {
+	const struct history *h;
+	struct history_op *v;
+	size_t n;
+};
+
+static void cleanup_run(struct link_run *run)
+{
+	free(run->v);
+}
+
+/*
+ * Each attempt counts as a request, because the retries of a client are not those of the service. As
+ * in the verdict of a run, one that a replica has refused does not count.
+ */
+static struct link_run read_run(const struct history *h)
+{
+	_cleanup_(outcomes__free) struct outcomes x = {0};
+	struct link_run run = {h};
+	struct timing t = {0};
+	struct history_op o;
+
+	timing__compute(h, &t);
+	outcomes__compute(h, &t, &x);
+	timing__free(&t);
+	for (size_t i = 0; i < h->n_attempts; i++) {
+		size_t op;
+
+		if (!history__attempt(h, i, &o))
+			continue;
+		op = LOWER_BOUND(h->n_ops, k, history__op(h, k).return_ns < o.return_ns);
+		if (op == h->n_ops || history__op(h, op).return_ns != o.return_ns ||
+		    x.result[op] != REQUEST_REPLICA_REFUSED)
+			*ARRAY_ADD(run.v, run.n) = o;
+	}
+	return run;
+}
+
 /* The fault of a trial, and its recovery period up to @end_ns. */
 struct link_episode {
 	const struct history *h;
@@ -53,9 +93,8 @@ struct link_episode {
 	struct window w;
 	int64_t fault_start_ns;
 	int64_t end_ns;
-	const json_t *control;		       /* the summary of the run without faults */
-	const struct history *control_history; /* may be NULL */
-	bool never_recovered;		       /* according to the verdict of the trial */
+	const struct link_run *trial, *control; /* the latter is the run without faults */
+	bool never_recovered;			/* according to the verdict of the trial */
 	/* requests */
 	struct hist baseline, ok, failed; /* latencies */
 	struct hist healed; /* those of the successes that were sent after the fault */
@@ -66,8 +105,9 @@ struct link_episode {
 	int64_t timeout_ns;   /* the longest wait that the service itself ended during the fault */
 	int64_t until_ns;     /* when the last pending request completed */
 	int64_t longest_pending_ns;
-	int64_t outlasting_ns;	 /* the longest latency beyond the heal that no timeout explains */
-	int64_t last_pending_ns; /* when the last pending request was sent */
+	int64_t slowest_usual_ns; /* the longest latency in the control run */
+	int64_t outlasting_ns;	  /* the longest latency beyond the heal that no timeout explains */
+	int64_t last_pending_ns;  /* when the last pending request was sent */
 };
 
 static bool is_delay(const struct history_fault *f)
@@ -79,6 +119,14 @@ static bool is_delay(const struct history_fault *f)
 static int64_t long_wait(const struct link_episode *x)
 {
 	return MIN(window__length(x->w) * 2 / 3, x->fault_start_ns / 2);
+}
+
+/* A wait that the control run has too may be that of a slow route, which does not use the link. */
+static int64_t proven_timeout(const struct link_episode *x)
+{
+	return x->slowest_usual_ns > SLOWER_NS && x->timeout_ns <= x->slowest_usual_ns + SLOWER_NS
+		       ? 0
+		       : x->timeout_ns;
 }
 
 static void count_request(struct link_episode *x, const struct history_op *o)
@@ -106,7 +154,7 @@ static void count_request(struct link_episode *x, const struct history_op *o)
 	x->requests++;
 	x->early += early;
 	if (!is_delay(x->h->faults) && o->return_ns > x->w.end_ns &&
-	    x->w.end_ns - o->invoke_ns > x->timeout_ns + SLOWER_NS)
+	    x->w.end_ns - o->invoke_ns > proven_timeout(x) + SLOWER_NS)
 		x->outlasting_ns = MAX(x->outlasting_ns, latency);
 	/*
 	 * Only requests from the first third of the fault count as pending. For a later one, the
@@ -126,10 +174,12 @@ static void count_request(struct link_episode *x, const struct history_op *o)
 	}
 }
 
-/* Each attempt counts as a request, because the retries of a client are not those of the service. */
-static bool get_request(const struct link_episode *x, size_t i, struct history_op *ret)
+/* Returns whether request @i of @run counts for @x. */
+static bool get_request(const struct link_episode *x, const struct link_run *run, size_t i,
+			struct history_op *ret)
 {
-	return history__attempt(x->h, i, ret) && (x->workload < 0 || ret->workload == x->workload);
+	*ret = run->v[i];
+	return x->workload < 0 || ret->workload == x->workload;
 }
 
 /*
@@ -140,11 +190,11 @@ static int64_t find_timeout(const struct link_episode *x)
 {
 	int64_t longest_ns = 0, second_ns = 0, outlasting_ns = 0;
 
-	for (size_t i = 0; i < x->h->n_attempts; i++) {
+	for (size_t i = 0; i < x->trial->n; i++) {
 		struct history_op o;
 		int64_t ns;
 
-		if (!get_request(x, i, &o) || o.invoke_ns < x->w.start_ns ||
+		if (!get_request(x, x->trial, i, &o) || o.invoke_ns < x->w.start_ns ||
 		    o.invoke_ns >= x->w.end_ns)
 			continue;
 		ns = o.return_ns - o.invoke_ns;
@@ -166,8 +216,11 @@ static void count_requests(struct link_episode *x, int64_t timeout_ns)
 	struct history_op o;
 
 	x->timeout_ns = timeout_ns;
-	for (size_t i = 0; i < x->h->n_attempts; i++)
-		if (get_request(x, i, &o))
+	for (size_t i = 0; i < x->control->n; i++)
+		if (get_request(x, x->control, i, &o))
+			x->slowest_usual_ns = MAX(x->slowest_usual_ns, o.return_ns - o.invoke_ns);
+	for (size_t i = 0; i < x->trial->n; i++)
+		if (get_request(x, x->trial, i, &o))
 			count_request(x, &o);
 }
 
@@ -236,26 +289,16 @@ static double slow_fraction(const struct link_episode *x, const struct hist *tim
  */
 static bool is_beyond_chance(const struct link_episode *x, size_t k, size_t n)
 {
-	const double others = (double)x->baseline.n +
-			      json__number(json_object_get(x->control, "requests"), "due", 0);
+	const double others = (double)x->baseline.n + (double)x->control->n;
 
 	return k && pow((double)n / ((double)n + others), (double)k) < 0.01;
-}
-
-static double slowest_in_control(const struct link_episode *x)
-{
-	const json_t *times = json_object_get(json_object_get(x->control, "latency"), "service_ms");
-
-	return json__number(times, "max", 0) * NS_PER_MS;
 }
 
 /* Returns whether a request has waited until the heal, and no timeout or slow tail explains that. */
 static bool may_hang(const struct link_episode *x)
 {
-	const double usual_ns =
-		fmax(slowest_in_control(x), (double)hist__quantile(&x->baseline, 1));
-
-	return !x->waited_before && (double)x->outlasting_ns > 2 * usual_ns + LONG_WAIT_MIN_NS;
+	return x->outlasting_ns >
+	       MAX(x->slowest_usual_ns, hist__quantile(&x->baseline, 1)) + LONG_WAIT_MIN_NS;
 }
 
 /* Without a read timeout, only the first requests hang: they get the connections of the pool. */
@@ -264,8 +307,8 @@ static size_t count_until_last_pending(const struct link_episode *x)
 	struct history_op o;
 	size_t n = 0;
 
-	for (size_t i = 0; i < x->h->n_attempts; i++)
-		n += get_request(x, i, &o) && o.invoke_ns >= x->w.start_ns &&
+	for (size_t i = 0; i < x->trial->n; i++)
+		n += get_request(x, x->trial, i, &o) && o.invoke_ns >= x->w.start_ns &&
 		     o.invoke_ns <= x->last_pending_ns;
 	return MAX(n, x->pending);
 }
@@ -285,7 +328,7 @@ static bool hangs(const struct link_episode *x)
 			       (double)x->before);
 	if (x->pending > 1 && x->pending * 10 > x->early)
 		return true;
-	return slowest_in_control(x) < (double)long_wait(x) &&
+	return x->slowest_usual_ns < long_wait(x) &&
 	       is_beyond_chance(x, x->pending, count_until_last_pending(x));
 }
 
@@ -293,15 +336,16 @@ struct error_count {
 	double n, failed;
 };
 
-/* Counts the requests of @workload, or of all if it is -1, that were sent from @from_ns on. */
-static struct error_count count_errors(const struct history *h, int workload, int64_t from_ns)
+/* Counts the requests of @run that were sent from @from_ns on. */
+static struct error_count count_errors(const struct link_episode *x, const struct link_run *run,
+				       int64_t from_ns)
 {
 	struct error_count c = {0};
 	struct history_op o;
 
-	for (size_t i = 0; h && i < h->n_attempts; i++) {
-		if (!history__attempt(h, i, &o) || (workload >= 0 && o.workload != workload) ||
-		    o.invoke_ns < from_ns || o.cause == CAUSE_STALLED)
+	for (size_t i = 0; i < run->n; i++) {
+		if (!get_request(x, run, i, &o) || o.invoke_ns < from_ns ||
+		    o.cause == CAUSE_STALLED)
 			continue;
 		c.n++;
 		c.failed += !request__is_served(&o);
@@ -328,7 +372,7 @@ static double fisher_test(struct error_count a, struct error_count b)
 
 static struct error_count usual_errors(const struct link_episode *x)
 {
-	struct error_count usual = count_errors(x->control_history, x->workload, 0);
+	struct error_count usual = count_errors(x, x->control, 0);
 
 	usual.n += (double)(x->baseline.n + x->failed_before);
 	usual.failed += (double)x->failed_before;
@@ -362,13 +406,12 @@ static bool exceeds_usual_errors(const struct link_episode *x, struct error_coun
 /* A fault can take effect late, as when a lease expires that could not be renewed. */
 static struct error_count errors_after_heal(const struct link_episode *x)
 {
-	return count_errors(x->h, x->workload, x->w.end_ns);
+	return count_errors(x, x->trial, x->w.end_ns);
 }
 
 /* The baseline is too short to show a periodic job, but the control run does. */
 static bool is_slower_after_heal(const struct link_episode *x)
 {
-	const struct history *h = x->control_history;
 	const int64_t slow_ns = 2 * median(&x->baseline) + SLOWER_NS;
 	const double n = (double)x->healed.n;
 	struct history_op o;
@@ -376,10 +419,8 @@ static bool is_slower_after_heal(const struct link_episode *x)
 
 	if (!slow_fraction(x, &x->healed))
 		return false;
-	for (size_t i = 0; h && i < h->n_attempts; i++)
-		slow += history__attempt(h, i, &o) &&
-			(x->workload < 0 || o.workload == x->workload) &&
-			o.return_ns - o.invoke_ns > slow_ns;
+	for (size_t i = 0; i < x->control->n; i++)
+		slow += get_request(x, x->control, i, &o) && o.return_ns - o.invoke_ns > slow_ns;
 	return is_more(count_above(&x->healed, slow_ns), n, fmin(slow, n), n);
 }
 
@@ -404,36 +445,35 @@ static enum link_impact classify(struct link_episode *x)
 static void narrow_to_worst(struct link_episode *x)
 {
 	for (size_t i = 0; x->h->n_workloads > 1 && i < x->h->n_workloads; i++) {
-		struct link_episode own = {x->h,
-					   (int)i,
-					   x->w,
-					   x->fault_start_ns,
-					   x->end_ns,
-					   x->control,
-					   x->control_history};
+		struct link_episode own = {x->h,      (int)i,	x->w,	   x->fault_start_ns,
+					   x->end_ns, x->trial, x->control};
 		enum link_impact impact;
 
 		read_requests(&own);
 		impact = classify(&own);
 		if (impact != IMPACT_UNKNOWN &&
 		    (impact > classify(x) ||
-		     (classify(x) < IMPACT_ERRORS && may_have_errors(&own))))
+		     (classify(x) < IMPACT_ERRORS && (may_have_errors(&own) || may_hang(&own)))))
 			*x = own;
 	}
 }
 
 /* ---- calls between services ---- */
 
+/* The traffic of one link in a period, and the requests that users sent in it. */
 struct link_calls {
-	double connections, in_fault;
-	double responses; /* segments with payload that the server sent in the baseline */
-	double segments, segments_in_fault; /* with payload, and not retransmitted */
+	double seconds, requests;
+	double connections;
+	double segments, responses; /* those with payload of each side, without retransmissions */
+	double idle_seconds, idle_connections; /* while no request was in flight */
 };
 
-static bool same_link(const struct history_bins *a, const struct history_bins *b)
+static bool same_link(const struct history *ha, const struct history_bins *a,
+		      const struct history *hb, const struct history_bins *b)
 {
-	return a->client == b->client && a->server == b->server && a->port == b->port &&
-	       a->proto == b->proto;
+	return a->port == b->port && a->proto == b->proto &&
+	       !strcmp(history__node(ha, a->client), history__node(hb, b->client)) &&
+	       !strcmp(history__node(ha, a->server), history__node(hb, b->server));
 }
 
 static double bin_of(const struct history_bins *b, size_t field, size_t i)
@@ -441,73 +481,138 @@ static double bin_of(const struct history_bins *b, size_t field, size_t i)
 	return b->counts[field] ? (double)b->counts[field][i] : 0;
 }
 
-static void count(const struct link_episode *x, const struct history_bins *b, struct link_calls *c)
+static void add_bins(const struct history_bins *b, struct window w, const struct windows *busy,
+		     struct link_calls *c)
 {
 	for (size_t i = 0; i < b->n; i++) {
-		const int64_t middle = b->start_ns + (int64_t)i * b->bin_ns + b->bin_ns / 2;
-		const double syn = bin_of(b, BINS_SYN, i);
-		const double segments =
-			b->proto != IPPROTO_TCP
-				? bin_of(b, BINS_PACKETS, i)
-				: bin_of(b, BINS_DATA_PACKETS, i) - bin_of(b, BINS_RETRANSMITS, i);
+		const int64_t start = b->start_ns + (int64_t)i * b->bin_ns;
+		const size_t k = windows__after(busy, start);
 
-		if (middle < x->fault_start_ns) {
-			c->connections += syn;
-			c->segments += segments;
-			c->responses += bin_of(b, BINS_REPLY_DATA_PACKETS, i) -
-					bin_of(b, BINS_REPLY_RETRANSMITS, i);
-		} else if (middle >= x->w.start_ns && middle < x->w.end_ns) {
-			c->in_fault += syn;
-			c->segments_in_fault += segments;
+		if (start + b->bin_ns / 2 < w.start_ns || start + b->bin_ns / 2 >= w.end_ns)
+			continue;
+		c->connections += bin_of(b, BINS_SYN, i);
+		c->segments += b->proto != IPPROTO_TCP ? bin_of(b, BINS_PACKETS, i)
+						       : bin_of(b, BINS_DATA_PACKETS, i) -
+								 bin_of(b, BINS_RETRANSMITS, i);
+		c->responses += bin_of(b, BINS_REPLY_DATA_PACKETS, i) -
+				bin_of(b, BINS_REPLY_RETRANSMITS, i);
+		if (k == busy->n || busy->v[k].start_ns >= start + b->bin_ns) {
+			c->idle_seconds += SECONDS(b->bin_ns);
+			c->idle_connections += bin_of(b, BINS_SYN, i);
 		}
 	}
 }
 
-/*
- * Return the calls per user request, @in_fault relative to @baseline. One call per request is never
- * amplification: a cache may just have stopped hiding them.
- */
-static double calls_per_request(const struct link_episode *x, double baseline, double in_fault)
+/* Counts @link, which is one of the trial, in the period @w of the run @h. */
+static struct link_calls count_calls(const struct link_episode *x, const struct history_bins *link,
+				     const struct history *h, struct window w)
 {
-	const double baseline_requests = (double)(x->baseline.n + x->failed_before);
-	const double scale = (double)window__length(x->w) / (double)x->fault_start_ns;
-	double calls;
+	_cleanup_(cleanup_windows) struct windows busy = {0};
+	struct link_calls c = {.seconds = SECONDS(window__length(w))};
+	struct history_op o;
 
-	if (baseline <= 0 || in_fault < CALLS_MIN || !x->requests)
-		return 0;
-	calls = in_fault / fmax(1, baseline / baseline_requests);
-	/* If the users have slowed down, calls that the service makes by itself weigh more. */
-	if (2 * (double)x->requests < baseline_requests * scale)
-		calls = fmin(calls, in_fault - (baseline - baseline_requests) * scale);
-	return calls / (double)x->requests;
+	for (size_t i = 0; i < h->n_attempts; i++) {
+		if (!history__attempt(h, i, &o))
+			continue;
+		c.requests += o.invoke_ns >= w.start_ns && o.invoke_ns < w.end_ns;
+		*ARRAY_ADD(busy.v, busy.n) = (struct window){o.invoke_ns, o.return_ns};
+	}
+	windows__merge(&busy);
+	for (size_t i = 0; i < h->n_bins; i++)
+		if (same_link(h, &h->bins[i], x->h, link))
+			add_bins(&h->bins[i], w, &busy, &c);
+	return c;
 }
 
-/* The calls per request in the fault, relative to the baseline. */
+/*
+ * In the short baseline of a trial, many slow requests have not made their calls yet. So the control
+ * run is preferred, but it lacks the links of processes.
+ */
+static struct link_calls usual_calls(const struct link_episode *x, const struct history_bins *link)
+{
+	const struct history *h = x->control->h;
+	const struct link_calls c = count_calls(x, link, h, (struct window){0, h->duration_ns});
+
+	return c.connections || c.segments
+		       ? c
+		       : count_calls(x, link, x->h, (struct window){0, x->fault_start_ns});
+}
+
+static bool is_faulted(const struct history *h, const struct history_bins *link)
+{
+	for (size_t i = 0; i < h->faults->n_edges; i++)
+		if (h->faults->edges[i].from == link->client &&
+		    h->faults->edges[i].to == link->server)
+			return true;
+	return false;
+}
+
+struct link_load {
+	struct link_calls usual, fault;
+	/* The share of the requests in the fault that may need the link, at the least and at the most. */
+	double min_share, max_share;
+};
+
+/*
+ * Returns the calls per user request, @in_fault relative to @usual. One call for each of the @share of
+ * the requests that need the link is never amplification: a cache may just have stopped hiding them.
+ */
+static double calls_per_request(const struct link_load *l, double usual, double in_fault,
+				double share)
+{
+	const double scale = l->fault.seconds / l->usual.seconds;
+	double factor;
+
+	if (usual <= 0 || in_fault < CALLS_MIN || !l->fault.requests || !l->usual.requests)
+		return 0;
+	factor = in_fault / fmax(share, usual / l->usual.requests) / l->fault.requests;
+	/* If the users have slowed down, calls that the service makes by itself weigh more. */
+	if (2 * l->fault.requests < l->usual.requests * scale)
+		factor = fmin(factor,
+			      (in_fault - (usual - l->usual.requests) * scale) / l->fault.requests);
+	return factor;
+}
+
+/* The calls per request in the fault, relative to the usual ones. */
 struct amplification {
 	double least, most;
 };
 
 /*
- * During the fault, each new connection is a call. On the keep-alive connections of the baseline, a
- * call takes one segment in each direction or several, so the factor is known only as a range. A call
- * that gets an error response needs no new connection, so segments are compared too. That needs
- * few handshakes among them, and gives only an upper bound unless the baseline shows how many a request
- * takes. A datagram counts as a segment.
+ * During the fault, each new connection is a call. On keep-alive connections, a call takes one segment
+ * in each direction or several, and a timer may reconnect without a call, so the factor is known only
+ * as a range. A call that gets an error response needs no new connection, so segments are compared too.
+ * That needs few handshakes among them, and gives only an upper bound unless the baseline shows how
+ * many a request takes. A datagram counts as a segment.
  */
-static struct amplification amplification(const struct link_episode *x, const struct link_calls *c)
+static struct amplification amplification(const struct link_episode *x,
+					  const struct history_bins *link)
 {
-	const double exchanges = c->responses > 0 ? fmin(c->segments, c->responses) : c->segments;
-	const double keepalive =
-		exchanges > SEGMENTS_PER_CONNECTION * c->connections ? exchanges : 0;
-	struct amplification a = {
-		calls_per_request(x, fmax(c->connections, keepalive), c->in_fault),
-		calls_per_request(x, fmax(c->connections, fmin(1, keepalive)), c->in_fault)};
+	struct link_load l = {usual_calls(x, link), count_calls(x, link, x->h, x->w), 1, 1};
+	const struct link_calls *u = &l.usual, *f = &l.fault;
+	const double exchanges = u->responses > 0 ? fmin(u->segments, u->responses) : u->segments;
+	const bool keepalive = exchanges > SEGMENTS_PER_CONNECTION * u->connections;
+	const double calls = keepalive ? exchanges : u->connections;
+	const double by_timer = keepalive && f->idle_seconds
+					? f->idle_connections / f->idle_seconds * f->seconds
+					: 0;
+	struct amplification a;
 
-	if (2 * c->in_fault <= (double)x->requests) {
-		const double by_segments = calls_per_request(x, c->segments, c->segments_in_fault);
+	/* If the calls that fail make their requests fail, those are the requests that need the link. */
+	if (is_faulted(x->h, link) && x->requests && u->requests) {
+		l.min_share = (double)x->failed.n / (double)x->requests;
+		if (2 * l.min_share >= calls / u->requests && x->failed.n > 1 &&
+		    !usual_errors(x).failed)
+			l.max_share = l.min_share;
+	}
+	a.least = calls_per_request(&l, calls, f->connections - by_timer, l.max_share);
+	a.most = calls_per_request(&l, fmax(u->connections, fmin(calls, u->requests)),
+				   f->connections, l.min_share);
+	if (2 * f->connections <= f->requests) {
+		const double by_segments = calls_per_request(&l, u->segments, f->segments, 1);
 
 		a.most = fmax(a.most, by_segments);
-		if (c->segments >= 0.9 * (double)(x->baseline.n + x->failed_before))
+		if (u->segments >= 0.9 * u->requests)
 			a.least = fmax(a.least, by_segments);
 	}
 	a.most = fmax(a.most, a.least);
@@ -523,17 +628,13 @@ static struct amplification most_retried(const struct link_episode *x,
 	for (size_t i = 0; i < x->h->n_bins; i++) {
 		const struct history_bins *first = &x->h->bins[i];
 		bool duplicate = first->client == HISTORY_OTHER || first->server == HISTORY_OTHER;
-		struct link_calls c = {0};
 		struct amplification f;
 
 		for (size_t k = 0; k < i && !duplicate; k++)
-			duplicate = same_link(&x->h->bins[k], first);
+			duplicate = same_link(x->h, &x->h->bins[k], x->h, first);
 		if (duplicate)
 			continue;
-		for (size_t k = i; k < x->h->n_bins; k++)
-			if (same_link(&x->h->bins[k], first))
-				count(x, &x->h->bins[k], &c);
-		f = amplification(x, &c);
+		f = amplification(x, first);
 		/*
 		 * On a tie the later link wins: the calls of a process also count for the users'
 		 * namespace, which is listed first.
@@ -569,7 +670,7 @@ static void describe_impact(struct link_episode *x, enum link_impact impact, str
 				  errors_after_heal(x).failed);
 			break;
 		}
-		if (median(&x->failed) <= 2 * median(&x->baseline) + SLOWER_NS) {
+		if (median(&x->failed) <= median(&x->baseline) + SLOWER_NS) {
 			text__add(t, "immediate errors");
 			break;
 		}
@@ -752,12 +853,14 @@ bool link__fails_without_fault(const json_t *summary, const json_t *control)
 json_t *link__judge(const struct history *h, const json_t *summary,
 		    const struct history *control_history, const json_t *control)
 {
+	_cleanup_(cleanup_run) struct link_run trial = read_run(h),
+					       usual = read_run(control_history);
 	const struct history_fault *f = &h->faults[0];
 	struct link_episode x = {.h = h,
 				 .workload = -1,
 				 .end_ns = h->duration_ns,
-				 .control = control,
-				 .control_history = control_history};
+				 .trial = &trial,
+				 .control = &usual};
 	json_t *o, *killed;
 
 	if (!f->actual.n)

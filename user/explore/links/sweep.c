@@ -5,6 +5,7 @@
 #include "explore/links/probe.h"
 #include "explore/runner/pool.h"
 #include "explore/variant.h"
+#include "judge/analysis/workload/clients.h"
 #include "judge/verdict/verdict.h"
 #include "lib/array.h"
 #include "lib/cleanup.h"
@@ -108,6 +109,15 @@ static bool may_be_overload(const struct pool_result *res)
 	trial_result__from_summary(res->summary, res->status, true, &result);
 	return result.verdict != RESULT_PASS &&
 	       (result.verdict != RESULT_FAIL || result.availability_only);
+}
+
+/* The verdict excuses slow responses just after a fault, so only a longer run tells if they last. */
+static bool needs_longer_run(const struct pool_result *res)
+{
+	struct trial_result result;
+
+	trial_result__from_summary(res->summary, res->status, true, &result);
+	return result.verdict != RESULT_FAIL && result.unrecovered;
 }
 
 /* ---- link discovery ---- */
@@ -263,6 +273,15 @@ static json_t *judge_trial(struct sweep *s, const struct link_trial *t,
 	return link__not_tested(link__fault_name(t->link, t->fault), err.msg);
 }
 
+/* Outside a lab, the attempt @o has the servers that @earlier has left behind. */
+static bool is_slow_since(const json_t *o, const json_t *earlier)
+{
+	const double before_ms = json__number(earlier, "usual_ms", 0);
+
+	return before_ms && clients__is_slow((int64_t)(json__number(o, "usual_ms", 0) * NS_PER_MS),
+					     (int64_t)(before_ms * NS_PER_MS));
+}
+
 /* Store the result of a trial. Returns whether the trial is to be repeated. */
 static bool process_trial(struct sweep *s, const struct pool_result *res)
 {
@@ -273,14 +292,23 @@ static bool process_trial(struct sweep *s, const struct pool_result *res)
 	size_t i;
 
 	t->users_served = link__has_served_users(o);
+	if (!s->e->has_lab && summary__verdict(o) == VERDICT_PASS &&
+	    is_slow_since(o, json_array_get(faults, t->fault)))
+		json_object_update_new(
+			o, link__not_tested(link__fault_name(t->link, t->fault),
+					    "the service was still slow after the first attempt"));
 	/* A service that an earlier attempt has broken for good must not erase that result. */
 	if (summary__verdict(o) != VERDICT_UNKNOWN || json_array_size(killed) ||
 	    summary__verdict(json_array_get(faults, t->fault)) != VERDICT_FAIL)
 		json_array_set(faults, t->fault, o);
 	json_array_foreach(killed, i, x)
 		json_object_set(s->killed, json__text(x, "node", ""), json_true());
-	t->done = json_array_size(killed) || !may_be_overload(res) || t->attempts == REPEATS ||
+	t->done = json_array_size(killed) || !may_be_overload(res) || t->attempts >= REPEATS ||
 		  (t->extended && !t->users_served);
+	if (!t->extended && !json_array_size(killed) && needs_longer_run(res)) {
+		t->extended = true;
+		t->done = false;
+	}
 	t->extended |= json_object_get(o, "asked") && !t->users_served;
 	t->attempts += !t->done;
 	return !t->done;
