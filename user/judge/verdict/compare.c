@@ -328,6 +328,17 @@ static bool has_random_arrivals(const struct history *h)
 }
 
 /*
+ * The standard error of a count. That of an error rate is binomial, with two more successes as in the
+ * Agresti-Coull interval, so that it does not vanish at 100 %. Others are Poisson counts.
+ */
+static double count_error(const struct blocks *b, const struct statistic *w)
+{
+	const double k = (double)b->counted;
+
+	return to_unit(b, w, sqrt(w->per_request ? k * (1 - k / ((double)b->requests + 2)) : k));
+}
+
+/*
  * Returns the half-width of the confidence interval for the difference of metric @m between the
  * two runs, in its unit. It is negative if single runs cannot provide one. @phases has the phase of
  * each run to which the metric is limited, or NULL, and likewise @workload.
@@ -358,10 +369,9 @@ static double noise_within(const struct history *a, const struct history *b, con
 	/* A count is uncertain by one operation, which may fall on either side of a boundary. */
 	if (w.stat == STAT_COUNT && !has_random_arrivals(a))
 		least = to_unit(&x, &w, 1);
-	/* A short phase has too few blocks to vary, but failures and random arrivals are Poisson counts. */
+	/* A short phase has too few blocks to vary, but failures and random arrivals do vary. */
 	else if (!is_latency(&w))
-		least = Z_SCORE * hypot(to_unit(&x, &w, sqrt((double)x.counted)),
-					to_unit(&y, &w, sqrt((double)y.counted)));
+		least = Z_SCORE * hypot(count_error(&x, &w), count_error(&y, &w));
 	return fmax(d[(size_t)(CONFIDENCE * RESAMPLES)], least);
 }
 
@@ -605,7 +615,7 @@ static size_t index_of(const double *v, double x)
 }
 
 /*
- * If the latencies of the groups do not overlap, compares their two closest runs as single runs.
+ * If the values of the groups do not overlap, compares their two closest runs as single runs.
  * Otherwise further runs that are even worse would hide a change, by widening the spread.
  */
 static void compare_closest(const struct compare_row *row, const struct compare_side *before,
@@ -618,7 +628,7 @@ static void compare_closest(const struct compare_row *row, const struct compare_
 				  .call = "unknown"};
 	const char *call = direction(row->metric, c->after - c->before);
 
-	if (!row->metric->quantile || !strcmp(c->call, call) || (pair.after > pair.before) != up)
+	if (!strcmp(c->call, call) || pair.after == pair.before || (pair.after > pair.before) != up)
 		return;
 	compare_single(row, before->h[index_of(row->v, pair.before)],
 		       after->h[index_of(row->v + before->n, pair.after)], &pair);
@@ -810,11 +820,14 @@ static void check_failing_fast(const struct compare_rows *rows, const struct com
 	const json_t *at = json_object_get(rows->index, "requests.timed_out");
 	const struct comparison timeouts = at ? c[json_integer_value(at)] : (struct comparison){0};
 	const bool closed = has_closed_loop(before->h[0]);
-	const struct failures a = count_failures(before), b = count_failures(after);
+	const bool timeouts_differ =
+		fmax(timeouts.before, timeouts.after) > 2 * fmin(timeouts.before, timeouts.after);
+	const struct failures a =
+		closed || timeouts_differ ? count_failures(before) : (struct failures){0};
+	const struct failures b =
+		closed || timeouts_differ ? count_failures(after) : (struct failures){0};
 	/* In a closed loop, a slow error holds back as many requests as a timeout. */
-	const bool by_weight = closed && a.failed && b.failed &&
-			       !(fmax(timeouts.before, timeouts.after) >
-				 2 * fmin(timeouts.before, timeouts.after));
+	const bool by_weight = closed && a.failed && b.failed && !timeouts_differ;
 	const double x = by_weight ? a.weighted / a.failed : timeouts.before;
 	const double y = by_weight ? b.weighted / b.failed : timeouts.after;
 	const bool hangs_after = y > x;

@@ -174,8 +174,8 @@ static void rise_in_one_phase(void **state)
 	assert_number(worse, "regressions", 1);
 }
 
-/* Of 100 requests per second, those fail that are due in the second from @from_ms, and after 20 s. */
-static void add_failing_second(struct compared_runs *r, int from_ms)
+/* Of 100 requests per second, the first @n in a fault of 1 s fail, and all after 20 s. */
+static void add_failing_second(struct compared_runs *r, int n)
 {
 	struct ev_record e;
 
@@ -184,7 +184,7 @@ static void add_failing_second(struct compared_runs *r, int from_ms)
 	ev__cleared(&e, "cut", 11000, 5);
 	for (int ms = 1; ms < 30000; ms += 10)
 		ev__add(&e, "n1", ms, ms, ms + 2,
-			ms / 1000 == from_ms / 1000 || ms > 20000 ? "fail" : "ok");
+			(ms > 10000 && ms < 10000 + 10 * n) || ms > 20000 ? "fail" : "ok");
 	ev__end(&e, 30000, "complete", 0);
 	r->h[r->n] = ev__history(&e);
 	r->s[r->n] = judge__summary_with_phases(r->h[r->n]);
@@ -197,10 +197,16 @@ static void errors_in_one_phase(void **state)
 	_cleanup_json_ json_t *c = NULL;
 
 	(void)state;
-	add_failing_second(&a, 25000);
-	add_failing_second(&b, 10000);
+	add_failing_second(&a, 75);
+	add_failing_second(&b, 100);
 	c = compare(&a, &b);
 	assert_outcome(c, "requests.error_rate", "noise", NULL);
+	assert_outcome(c, "requests.error_rate in fault cut", "regression", NULL);
+	/* Two runs are too few for the rank test, but show no less than one. */
+	add_failing_second(&a, 0);
+	add_failing_second(&b, 99);
+	json_decref(c);
+	c = compare(&a, &b);
 	assert_outcome(c, "requests.error_rate in fault cut", "regression", NULL);
 }
 
