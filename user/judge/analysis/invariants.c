@@ -116,17 +116,28 @@ static void check_result(struct invariant *inv, const struct history_probe_resul
 					   x->error));
 }
 
+static bool is_near_fault(const struct windows *faults, const struct history_probe_result *x)
+{
+	const size_t k = windows__after(faults, x->send_ns - NS_PER_S);
+
+	return k < faults->n && faults->v[k].start_ns <= x->t_ns;
+}
+
 static void judge_always(const struct windows *faults, struct invariant *inv, struct evaluations e)
 {
 	bool saw_fault = !faults->n;
 	int64_t missing = 0;
 
 	for (const struct history_probe_result *x = e.v; x < e.v + e.n; x++) {
-		const size_t k = windows__after(faults, x->send_ns - NS_PER_S);
-
-		saw_fault |= (!x->error || is_wrong(x)) && k < faults->n &&
-			     faults->v[k].start_ns <= x->t_ns;
-		if (is_wrong(x))
+		saw_fault |= (!x->error || is_wrong(x)) && is_near_fault(faults, x);
+		/* That is also how a handler fails when the fault keeps it from its database. */
+		if (is_wrong(x) && x->status == 500 && is_near_fault(faults, x))
+			set_unknown(
+				inv,
+				xasprintf(
+					"invariant `%s` got the status 500 during a fault, which may be a violation or an outage; report a violation with another status, or use `ok`",
+					inv->probe->name));
+		else if (is_wrong(x))
 			add_violation(inv, x);
 		check_result(inv, x, &missing);
 	}

@@ -93,6 +93,24 @@ static bool last_command_has_died(const struct history *h)
 	return died;
 }
 
+/* A command that buffers its results, or has none, shows nothing of what a fault does. */
+static bool commands_are_silent(const struct history *h)
+{
+	bool silent = false;
+
+	if (h->n_ops || !h->n_fault_events || h->fault_events[0].t_ns > h->last_ns - NS_PER_S)
+		return false;
+	for (size_t i = 0; i < h->n_workloads; i++) {
+		const struct history_workload *w = &h->workloads[i];
+
+		if (!w->command.exists)
+			return false;
+		silent |= w->command.status == HISTORY_NONE && lost_since(h) >= 0 &&
+			  w->active.start_ns <= lost_since(h);
+	}
+	return silent;
+}
+
 /* Slow clients may send nothing for long, so only those that could not run count as lost. */
 static bool clients_are_lost(const struct history *h, const char *name)
 {
@@ -112,7 +130,7 @@ static bool clients_are_lost(const struct history *h, const char *name)
 	for (size_t w = 0; w < h->n_workloads; w++)
 		if (recent[w].stalled && !recent[w].ran)
 			return true;
-	return last_command_has_died(h);
+	return last_command_has_died(h) || commands_are_silent(h);
 }
 
 const struct evidence need_workloads = {

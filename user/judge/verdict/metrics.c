@@ -1314,7 +1314,7 @@ const struct metric metric_table[] = {
 	 .performance = true,
 	 .unit = UNIT_SECONDS,
 	 .field = OF(clients.slow_ns),
-	 .at_least = OF(clients.still_slow),
+	 .at_least = OF(clients.slow_at_least),
 	 .help = "Longest slowdown: a time in which the median service time was ten times its baseline, and at least 100 ms above it. "
 		 "Faults and the 5 s after each are excluded. "
 		 "A median needs ten responses; three in a row are enough if they span 2 s and each is 1 s above the baseline.",

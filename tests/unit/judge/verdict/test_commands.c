@@ -473,6 +473,48 @@ static void an_invariant_without_results_is_a_lost_source(void **state)
 	assert_false(is_lost_source("invariants[other].violations > 5", "connection", 23000));
 }
 
+static void a_command_without_results_is_a_lost_source(void **state)
+{
+	(void)state;
+	for (int results = 0; results < 2; results++) {
+		_cleanup_(cleanup_history) struct history *h = NULL;
+		struct ev_record e;
+
+		start(&e, COMMAND(""), "", 15000);
+		operations(&e, 0, results, 1, NULL);
+		h = ev__history(&e);
+		assert_int_equal(expect__has_lost_source("requests.failed > 10", h), !results);
+	}
+}
+
+/* An invariant is always true, except that it gets @status at @at_ms. */
+static json_t *fails_once(int at_ms, int status)
+{
+	struct ev_record e;
+
+	start(&e, "",
+	      ",\"probes\":[{\"name\":\"p\",\"nodes\":[\"n1\"],\"failures\":3,\"successes\":0,"
+	      "\"purpose\":\"always\",\"until_ns\":30000000000}]",
+	      20000);
+	for (long long ms = 500; ms <= 30500; ms += 500)
+		ev__line(&e,
+			 "{\"t_ns\":%lld,\"type\":\"probe\",\"probe\":\"p\",\"node\":\"n1\","
+			 "\"send_ns\":%lld,\"status\":%d,\"good\":%s}",
+			 ms * 1000000 + 1000, ms * 1000000, ms == at_ms ? status : 200,
+			 ms == at_ms ? "false,\"cause\":\"wrong_response\",\"error\":\"x\""
+				     : "true");
+	ev__phase(&e, 30000, "final");
+	return ev__complete(&e, 31000);
+}
+
+static void status_500_in_a_fault_proves_no_violation(void **state)
+{
+	(void)state;
+	assert_verdict(fails_once(15000, 500), "unknown", "a violation or an outage");
+	assert_verdict(fails_once(15000, 409), "fail", "violated");
+	assert_verdict(fails_once(25000, 500), "fail", "violated");
+}
+
 static void a_dead_command_is_a_lost_source(void **state)
 {
 	(void)state;
@@ -843,6 +885,8 @@ int main(void)
 		cmocka_unit_test(junit_has_no_phases),
 		cmocka_unit_test(an_invariant_that_alternates),
 		cmocka_unit_test(an_invariant_without_results_is_a_lost_source),
+		cmocka_unit_test(a_command_without_results_is_a_lost_source),
+		cmocka_unit_test(status_500_in_a_fault_proves_no_violation),
 		cmocka_unit_test(a_dead_command_is_a_lost_source),
 		cmocka_unit_test(within_must_settle_too),
 		cmocka_unit_test(a_background_fault_may_explain_an_outage),

@@ -221,7 +221,8 @@ static void responses_that_become_slow(void **state)
 		{8, 400, 0, "pass", false},
 		{12, 90, 0, "pass", false}, /* as on a busy host */
 		{12, 400, 12, "pass", false},
-		{13, 400, 1, "pass", false}, /* the first 5 s after the fault are its effect */
+		{25, 400, 20, "unknown", false}, /* the run ends before it would count */
+		{13, 400, 1, "pass", false},	 /* the first 5 s after the fault are its effect */
 	};
 
 	(void)state;

@@ -480,6 +480,23 @@ static void keep_slowdown(struct clients *s, int workload, struct window w, int6
 	s->baseline_ns = baseline_ns;
 }
 
+/*
+ * Returns whether the last two buckets are slow, without improving, although their requests were sent
+ * after the last fault. The run may have ended within the time that is excused after it.
+ */
+static bool ends_slow(const struct slow_series *c, const struct windows *faults)
+{
+	const struct slow_bucket *p;
+
+	if (c->n < 2 || !faults->n)
+		return false;
+	p = &c->v[c->n - 2];
+	return p->from_ns - p->median_ns >= faults->v[faults->n - 1].end_ns &&
+	       clients__is_slow(p[0].median_ns, c->baseline_ns) &&
+	       clients__is_slow(p[1].median_ns, c->baseline_ns) &&
+	       4 * p[1].median_ns >= 3 * p[0].median_ns;
+}
+
 static void find_slow(struct slow_series *c, int workload, const struct windows *faults,
 		      int64_t end_ns, struct clients *s)
 {
@@ -505,6 +522,7 @@ static void find_slow(struct slow_series *c, int workload, const struct windows 
 	if (baseline == INT64_MAX)
 		return;
 	s->slow_ns = s->slow_ns < 0 ? 0 : s->slow_ns;
+	s->slow_at_least |= ends_slow(c, faults);
 	for (size_t i = 0; i < c->n; i++) {
 		const struct slow_bucket *p = &c->v[i];
 		bool slow = clients__is_slow(p->median_ns, baseline) &&
@@ -622,6 +640,7 @@ static void find_slowdowns(const struct history *h, const struct timing *t, stru
 		find_slow(&c[w], (int)(w / 2), faults, timing__active(h, t, w / 2).end_ns, ret);
 	}
 	find_streaks(h, t, c, ret);
+	ret->slow_at_least |= ret->still_slow;
 }
 
 void clients__compute(const struct history *h, const struct timing *t,
