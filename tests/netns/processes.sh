@@ -75,6 +75,19 @@ kill -INT $run
 wait $run
 kill -KILL $own
 wait $own 2>/dev/null
+# A child that is forked between the scan and the stop of its parent must not keep running.
+python3 -c 'import os, signal, time
+signal.signal(signal.SIGCHLD, signal.SIG_IGN)
+while os.fork():
+    time.sleep(0.01)
+time.sleep(0.5)
+os.write(1, b".")
+os._exit(0)' >"$tmp/dots" &
+own=$!
+"$CHAOS" inject pause --to "tree:$own" --for 10m -- sh -c "wc -c <$tmp/dots; sleep 1; wc -c <$tmp/dots" >"$tmp/out" 2>"$tmp/err" </dev/null
+is "no child of a process that forks keeps running" 2 "$(grep -cx "$(grep -xm1 '[0-9]\+' "$tmp/out")" "$tmp/out")" || diag "$(cat "$tmp/out" "$tmp/err")"
+kill -KILL $own
+wait $own 2>/dev/null
 python3 -c 'import threading, time; threading.Thread(target=time.sleep, args=(1000,)).start()' &
 own=$!
 "$CHAOS" inject pause --to "pid:$own" --for 10m >"$tmp/out" 2>&1 </dev/null &

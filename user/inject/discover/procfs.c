@@ -16,6 +16,7 @@
 #include <fcntl.h>
 #include <limits.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <sys/pidfd.h>
 #include <sys/stat.h>
 
@@ -112,12 +113,24 @@ int procfs__parse_tgid(const char *status, pid_t *ret)
 	return at && sscanf(at + 7, "%d", ret) == 1 ? 0 : -EBADMSG;
 }
 
-static int read_uid(int dir, struct discover_process *p)
+/*
+ * The effective user owns the directory, but not a copy of it. The file `status` is avoided because
+ * it lists all groups of the process, which may be 65,536.
+ */
+static int read_uid(const struct snapshot_builder *builder, int dir, struct discover_process *p)
 {
 	_cleanup_free_ char *buf = NULL;
+	struct stat st;
 	size_t n;
-	int r = file__read_at(dir, "status", MAX_STATUS, true, &buf, &n);
+	int r;
 
+	if (!*builder->s->root) {
+		if (fstat(dir, &st))
+			return -errno;
+		p->uid = st.st_uid;
+		return 0;
+	}
+	r = file__read_at(dir, "status", MAX_STATUS, true, &buf, &n);
 	if (r)
 		return r;
 	return procfs__parse_uid(buf, &p->uid);
@@ -296,7 +309,7 @@ static int read_process(struct snapshot_builder *builder, int dir, struct discov
 	r = read_comm(dir, p);
 	if (r)
 		return r;
-	r = read_uid(dir, p);
+	r = read_uid(builder, dir, p);
 	if (r)
 		return r;
 	if (add_worker(builder->s, p))

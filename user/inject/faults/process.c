@@ -6,10 +6,16 @@
 #include "lib/array.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
+#include "lib/compare.h"
 
 #include <signal.h>
 #include <string.h>
 #include <sys/pidfd.h>
+
+/* Processes that are not paused may keep starting ones that match. */
+enum { RESCANS_MAX = 4 };
+
+#define TRACED_HINT "is a debugger attached, or has another fault paused them?"
 
 struct process_fault_state {
 	const struct fault *f;
@@ -217,14 +223,58 @@ static json_t *list_containers(const struct process_faults *pf, const struct fau
 	return ids;
 }
 
-/* Returns how many of the processes @v were paused, or -errno if none was. */
-static int pause_processes(struct process_fault_state *fs, const struct process_list *v)
+static int add_stop(struct process_fault_state *fs, const pid_t *pids, size_t n)
 {
 	struct ptrace_stop *stop;
-	const int n = ptrace_stop__begin(v->v, v->n, &stop);
+	const int r = ptrace_stop__begin(pids, n, &stop);
 
-	if (n > 0)
+	if (r > 0)
 		*ARRAY_ADD(fs->stops, fs->n_stops) = stop;
+	return r;
+}
+
+ORDER_VALUES(by_pid, pid_t);
+
+/*
+ * Pauses the processes @v, and those that they have forked since they were found, which are added to
+ * @v. Returns their number, or -errno if none was paused.
+ */
+static int pause_processes(struct process_faults *pf, struct process_fault_state *fs,
+			   struct process_list *v)
+{
+	size_t distinct = 1;
+	int n;
+
+	/* Several selectors may match a process. */
+	qsort(v->v, v->n, sizeof(*v->v), by_pid);
+	for (size_t i = 1; i < v->n; i++)
+		if (v->v[i] != v->v[distinct - 1])
+			v->v[distinct++] = v->v[i];
+	v->n = distinct;
+	n = add_stop(fs, v->v, v->n);
+	if (n > 0 && ptrace_stop__is_partial(fs->stops[fs->n_stops - 1])) {
+		fs->failed = true;
+		journal__impair_now(pf->ctx->journal, IMPAIRMENT_FAULT_FAILED, fs->f->name,
+				    "%s: not all processes were stopped; " TRACED_HINT,
+				    fs->f->name);
+	}
+	for (int scan = 0; n > 0 && scan < RESCANS_MAX; scan++) {
+		struct process_list now = {.known = v->known, .spares_ssh = v->spares_ssh};
+		const size_t seen = v->n;
+		int r;
+
+		qsort(v->v, seen, sizeof(*v->v), by_pid);
+		find_outside_lab(pf, fs->f, &now);
+		for (size_t i = 0; i < now.n; i++)
+			if (!bsearch(&now.v[i], v->v, seen, sizeof(*v->v), by_pid))
+				*ARRAY_ADD(v->v, v->n) = now.v[i];
+		free(now.v);
+		if (v->n == seen)
+			break;
+		/* This fails for the child of a traced process, which is stopped from its start. */
+		r = add_stop(fs, v->v + seen, v->n - seen);
+		n += r > 0 ? r : 0;
+	}
 	return n;
 }
 
@@ -239,7 +289,7 @@ static unsigned int pause_new_containers(struct process_faults *pf, struct proce
 		return 0;
 	r = find_outside_lab(pf, fs->f, &found);
 	if (!r && found.n)
-		r = pause_processes(fs, &found);
+		r = pause_processes(pf, fs, &found);
 	free(found.v);
 	json_object_update(fs->containers, all);
 	if (r < 0 && r != -ESRCH)
@@ -382,6 +432,7 @@ unsigned int process_faults__begin(struct process_faults *pf, size_t fault, int6
 	const struct fault *f = fs->f;
 	struct process_list outside = {.spares_ssh = pf->ctx->e->has_ssh};
 	char description[256];
+	int64_t scan_ns;
 	int n, r;
 
 	fs->active = true;
@@ -392,18 +443,28 @@ unsigned int process_faults__begin(struct process_faults *pf, size_t fault, int6
 	n = for_each_node(pf, fs, apply_to_node);
 	if (has_type(f, FAULT_PAUSE) && selection__lists_pods(pf->ctx->plan->selection))
 		fs->containers = list_containers(pf, f);
+	scan_ns = clock__now();
 	r = find_outside_lab(pf, f, &outside);
+	scan_ns = clock__now() - scan_ns;
+	if (outside.n && scan_ns > TOLERANCE_MAX_NS)
+		journal__impair(
+			pf->ctx->journal,
+			&(struct impairment){.kind = IMPAIRMENT_WINDOW_MISSED,
+					     .fault = f->name,
+					     .from_ns = t_ns,
+					     .to_ns = t_ns + scan_ns},
+			"%s: it began %.1f s late: chaos was stalled while it listed the processes of the host",
+			f->name, SECONDS(scan_ns));
 	if (!r && outside.n)
-		r = has_type(f, FAULT_PAUSE) ? pause_processes(fs, &outside) : (int)outside.n;
+		r = has_type(f, FAULT_PAUSE) ? pause_processes(pf, fs, &outside) : (int)outside.n;
 	for (size_t i = 0; i < outside.n && has_type(f, FAULT_KILL); i++)
 		server_exits__attribute(pf->ctx->exits, outside.v[i], f->name);
 	free(outside.v);
 	if (r < 0)
 		journal__impair_now(
 			pf->ctx->journal, IMPAIRMENT_FAULT_FAILED, f->name, "%s: %s", f->name,
-			r == -EPERM
-				? "not permitted to stop the processes; is a debugger attached, or has another fault paused them?"
-				: strerror(-r));
+			r == -EPERM ? "not permitted to stop the processes; " TRACED_HINT
+				    : strerror(-r));
 	if (outside.error)
 		journal__impair_now(pf->ctx->journal, IMPAIRMENT_FAULT_FAILED, f->name,
 				    "%s: not all processes were killed: %s", f->name,

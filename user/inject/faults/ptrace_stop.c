@@ -3,6 +3,7 @@
 #include "lib/array.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
+#include "lib/file.h"
 
 #include <fcntl.h>
 #include <pthread.h>
@@ -29,6 +30,7 @@ struct tracer {
 	int locks;     /* that of its stop */
 	bool borrowed; /* a predecessor has the thread */
 	bool running;
+	bool denied; /* one of the processes has another tracer */
 	int n_stopped, error;
 	sem_t ready, end;
 };
@@ -171,6 +173,8 @@ static void *tracer_main(void *arg)
 		const int r = stop_threads(t, t->pids[i]);
 
 		t->n_stopped += !r;
+		/* A process that has just exited gives the same error. */
+		t->denied |= r == -EPERM && file__process_status(t->pids[i], "\nTracerPid:") > 0;
 		if (r)
 			t->error = r;
 	}
@@ -252,6 +256,14 @@ int ptrace_stop__begin(const pid_t *pids, size_t n, struct ptrace_stop **ret)
 	}
 	*ret = s;
 	return n_stopped;
+}
+
+bool ptrace_stop__is_partial(const struct ptrace_stop *s)
+{
+	for (size_t i = 0; i < s->n_tracers; i++)
+		if (s->tracers[i].denied)
+			return true;
+	return false;
 }
 
 static void ptrace_stop__free(struct ptrace_stop *s)

@@ -19,6 +19,8 @@ struct ptrace_stop;
  * errno if none could be stopped.
  */
 int ptrace_stop__begin(const pid_t *pids, size_t n, struct ptrace_stop **ret);
+/* Returns whether a process was left out because it has another tracer. */
+bool ptrace_stop__is_partial(const struct ptrace_stop *s);
 /* Resumes the processes. Accepts NULL. */
 void ptrace_stop__end(struct ptrace_stop *s);
 
