@@ -10,6 +10,10 @@ static __always_inline bool reject__decide(struct fault_ctx *f)
 {
 	const struct chaos_reject *r = &f->rule->reject;
 
+	/* The reset of the same rule is for TCP, and its RSTs must arrive. */
+	if (run__has_faults(CHAOS_BIT_RESET) && (f->rule->types & CHAOS_BIT_RESET) &&
+	    (f->pkt->flags & PACKET_TCP_FLAGS))
+		return false;
 	if (!fault__happens(f, &r->probability, CHAOS_BIT_REJECT))
 		return false;
 	if (icmp_error__allowed(f->pkt)) {

@@ -173,6 +173,9 @@ __global_func int pattern__matches(__u32 rule_id, __u32 is_duplicate, __u32 from
 	t = &rule->text;
 	len = p->text_len - from;
 	n = t->prefix_len + t->suffix_len;
+	/* A DNS name ends with the dot of the root, so `a.b.*` matches a.b too. */
+	if (len + 1 == n && !t->exact && !t->suffix_len && (rule->match.flags & CHAOS_MATCH_DNS))
+		p->text[len++ & (CHAOS_PATTERN_MAX - 1)] = '.';
 	if (len < n || (t->exact && len != n))
 		return 0;
 	/*

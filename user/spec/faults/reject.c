@@ -14,15 +14,16 @@ static void check_combination(struct reader *r, const struct yaml_node *fault,
 			      const struct fault *f)
 {
 	(void)fault;
-	if (f->types & CHAOS_BIT_RESET)
+	if (f->types & CHAOS_BIT_RESET && f->match.proto)
 		reader__error(
 			r, f->type_pos[CHAOS_FAULT_REJECT],
-			"`reject` cannot be combined with `reset`: a packet gets only one response; expected one of them");
+			"`reject` cannot be combined with `reset` for one protocol: a packet gets only one response; expected one of them");
 }
 
 static bool drops_all(const struct fault *f)
 {
-	return ramp__is_constant(&f->reject.probability.p, 1);
+	return ramp__is_constant(&f->reject.probability.p, 1) &&
+	       (!(f->types & CHAOS_BIT_RESET) || ramp__is_constant(&f->reset.probability.p, 1));
 }
 
 static void describe(const struct fault *f, struct text *t)

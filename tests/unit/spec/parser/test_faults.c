@@ -173,7 +173,7 @@ static const struct {
 	{"reset: false", 8, "`false` is not a valid probability; expected e.g. 1% or 0.01, or 1%..5% in a ramp"},
 	{"reset: {ends: sendr}", 15, "`sendr` is not a valid connection end; expected both, sender or receiver; did you mean `sender`?"},
 	{"reset: true, match: {proto: udp}", 8, "`reset` only applies to TCP; expected proto tcp in `match`"},
-	{"reset: true, reject: true", 22, "`reject` cannot be combined with `reset`: a packet gets only one response; expected one of them"},
+	{"reset: true, reject: true, match: {proto: tcp}", 22, "`reject` cannot be combined with `reset` for one protocol: a packet gets only one response; expected one of them"},
 	{"reject: {with: hosts}", 16, "`hosts` is not a valid ICMP code; expected port, host, net or prohibited; did you mean `host`?"},
 	{"mtu: 67", 6, "`67` is out of range; expected 68 to 65535"},
 	{"mtu: 65536", 6, "`65536` is out of range; expected 68 to 65535"},
