@@ -207,16 +207,31 @@ def mode_row(mode, value, counts):
         "NetworkChaos", {"action": "partition", "mode": mode, "value": value, "selector": g.selector()}, True, measure)
 
 
-def reject_row(g):
-    def measure(g):
-        try:
-            in_pod(g.pod("a1"), lambda: socket.create_connection((g.address("t"), HTTP_PORT), 20)).close()
-        except OSError as e:
-            return type(e).__name__
-        return "connected"
+def error_of(function):
+    try:
+        function()
+    except OSError as e:
+        return type(e).__name__
+    return "no error"
 
-    spec = {"action": "partition", "partitionBehavior": "reject", "mode": "all", "selector": g.selector(role="a1")}
-    return "NetworkChaos", spec, "ConnectionRefusedError", measure
+
+def reject_row(direction, has_target):
+    """New and open connections fail at once, whether or not the peer is on the same node."""
+
+    def build(g):
+        def connect(role):
+            return in_pod(g.pod(role), lambda: socket.create_connection((g.address("t"), HTTP_PORT), 20))
+
+        def measure(g):
+            return [(error_of(lambda: connect(role).close()), error_of(lambda: s.send(b"G") and s.recv(1))) for role, s in opened.items()]
+
+        opened = {role: connect(role) for role in ("a1", "a2")}
+        spec = {"action": "partition", "partitionBehavior": "reject", "direction": direction, "mode": "all", "selector": g.selector(app="a")}
+        if has_target:
+            spec["target"] = {"mode": "all", "selector": g.selector(role="t")}
+        return "NetworkChaos", spec, [("ConnectionRefusedError", "ConnectionResetError")] * 2, measure
+
+    return f"partitionBehavior reject, {direction}, {'with' if has_target else 'without'} a target", build
 
 
 def shared_rate_row(g, **target):
@@ -279,7 +294,7 @@ ROWS = [http_row(*r) for r in itertools.product(("Request", "Response"), ("abort
     from_a1("device", lambda g: {"device": "eth0"}, [p for p in PAIRS if p[0] == "a1"]),
     from_a1("targetDevice", lambda g: {"direction": "from", "targetDevice": "eth0", "target": {"mode": "all", "selector": g.selector(role="o")}},
             [("o", "a1")]),
-    ("partitionBehavior reject", reject_row),
+    *(reject_row(direction, has_target) for direction in ("to", "both") for has_target in (False, True)),
     ("bandwidth is shared by all receivers", shared_rate_row),
     ("bandwidth is shared by all targets", lambda g: shared_rate_row(g, target={"mode": "all", "selector": g.selector()})),
 ] + [matrix_row(*r) for r in itertools.product(ACTIONS, ("to", "from", "both"), (False, True), (("a1",), ("a1", "a2")))]

@@ -108,7 +108,7 @@ static const char *find_perl_escape(const char *s)
 	return NULL;
 }
 
-int pattern__compile(const char *text, struct pattern **ret, struct error *err)
+static int compile(const char *text, int flags, struct pattern **ret, struct error *err)
 {
 	_cleanup_free_ struct pattern *p = xcalloc(1, sizeof(*p));
 	wchar_t chars[PATTERN_MAX];
@@ -128,7 +128,7 @@ int pattern__compile(const char *text, struct pattern **ret, struct error *err)
 	p->binary = strstr(text, "\\x");
 	for (size_t i = 0; i < n;)
 		i += decode(p, text + i, n - i, &chars[n_chars++]);
-	r = tre_regwncomp(&p->re, chars, n_chars, REG_EXTENDED | REG_NEWLINE);
+	r = tre_regwncomp(&p->re, chars, n_chars, REG_EXTENDED | flags);
 	if (r) {
 		tre_regerror(r, &p->re, why, sizeof(why));
 		return err__set(err, -EINVAL, "is not a pattern: %s%s", why,
@@ -141,6 +141,19 @@ int pattern__compile(const char *text, struct pattern **ret, struct error *err)
 	}
 	*ret = TAKE_PTR(p);
 	return 0;
+}
+
+int pattern__compile(const char *text, struct pattern **ret, struct error *err)
+{
+	return compile(text, REG_NEWLINE, ret, err);
+}
+
+int pattern__compile_whole(const char *text, struct pattern **ret, struct error *err)
+{
+	/* Within a pattern, the flag keeps a dot from matching a newline, but does not affect anchors. */
+	_cleanup_free_ char *flagged = xasprintf("(?n)%s", text);
+
+	return compile(flagged, 0, ret, err);
 }
 
 void pattern__free(struct pattern *p)

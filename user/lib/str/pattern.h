@@ -26,6 +26,8 @@ struct pattern_span {
 
 /* Returns -EINVAL with a message that is meant to follow the pattern, such as "is too big". */
 int pattern__compile(const char *text, struct pattern **ret, struct error *err);
+/* The same, but ^ and $ match only at the ends of the whole text, as in Go. */
+int pattern__compile_whole(const char *text, struct pattern **ret, struct error *err);
 void pattern__free(struct pattern *p); /* accepts NULL */
 size_t pattern__groups(const struct pattern *p);
 

@@ -33,6 +33,8 @@ const char *chaosmesh__unsupported_kind_at(size_t i);
 
 /* The endpoint of the pod that sends the StatusChecks of a Workflow. */
 #define CHAOSMESH_CHECK_ENDPOINT "checks"
+/* The names of the endpoints for the `target` of a fault begin with this. */
+#define CHAOSMESH_TARGET_ENDPOINT "target"
 
 /* How deeply the templates of a Workflow may be nested below its entry. */
 enum { CHAOSMESH_DEPTH_MAX = 32 };

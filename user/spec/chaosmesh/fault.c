@@ -118,7 +118,7 @@ static struct chaosmesh_endpoint_names name_endpoints(size_t n)
 	if (n)
 		snprintf(suffix, sizeof(suffix), "-%u", (unsigned int)n + 1);
 	snprintf(names.source, sizeof(names.source), "selected%s", suffix);
-	snprintf(names.target, sizeof(names.target), "target%s", suffix);
+	snprintf(names.target, sizeof(names.target), CHAOSMESH_TARGET_ENDPOINT "%s", suffix);
 	snprintf(names.external, sizeof(names.external), "external%s", suffix);
 	return names;
 }

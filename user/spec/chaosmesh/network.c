@@ -555,7 +555,7 @@ static void put_partition(json_t *f, const struct chaosmesh_fault *c,
 		if (c->behavior == PARTITION_DROPS)
 			json_object_set_new(f, "loss", json_pack("{s:s}", "probability", "100%"));
 		else
-			json_object_set_new(f, "reject", json_pack("{s:s}", "with", "port"));
+			chaosmesh__put_refusal(f);
 		return;
 	}
 	own = json_pack("[s]", n->source);
@@ -602,6 +602,8 @@ static void put_delay(struct yaml *y, struct yaml_node *f, const struct chaosmes
 
 /* A smaller queue cannot hold a full packet: all large packets would be dropped. */
 #define QUEUE_MIN_BYTES 1514
+/* `rate` has no `limit`, so it gets the default of netem, which is 1,000 packets. */
+#define NETEM_QUEUE_BYTES (1000 * QUEUE_MIN_BYTES)
 
 static json_t *bytes(unsigned int n, unsigned int min)
 {
@@ -624,7 +626,7 @@ static void put_rate(struct yaml *y, struct yaml_node *f, const struct chaosmesh
 		yaml__put_json(y, f, "rate", rate->at->pos,
 			       json_pack("{s:s,s:s,s:o*,s:o*}", "bandwidth", rate->rate, "per",
 					 rate_scope(c), "burst", bytes(rate->buffer, 0), "queue",
-					 bytes(rate->limit, QUEUE_MIN_BYTES)));
+					 bytes(rate->limit ?: NETEM_QUEUE_BYTES, QUEUE_MIN_BYTES)));
 }
 
 /* The peak rate is a second token bucket after the first, which is smaller and refills faster. */
@@ -638,9 +640,10 @@ static void add_peak(struct chaosmesh_output *out, const struct chaosmesh_fault 
 	put_sides(sides, c, n);
 	f = yaml__from_json(out->y, c->pos, sides);
 	yaml__put_json(out->y, f, "rate", rate->at->pos,
-		       json_pack("{s:o,s:s,s:o*}", "bandwidth",
+		       json_pack("{s:o,s:s,s:o*,s:o*}", "bandwidth",
 				 json_sprintf("%" PRIu64 "bit", rate->peak_bits), "per",
-				 rate_scope(c), "burst", bytes(rate->min_burst, 0)));
+				 rate_scope(c), "burst", bytes(rate->min_burst, 0), "queue",
+				 bytes(rate->limit, QUEUE_MIN_BYTES)));
 	yaml__add(out->faults, f);
 }
 
@@ -672,7 +675,8 @@ static void emit(struct chaosmesh_output *out, const struct chaosmesh_fault *c,
 	if (c->n_externals)
 		add_externals(out, c, n->external);
 	add_fault(out, c, n, t);
-	if (c->bandwidth.peak_bits)
+	/* Chaos Mesh ignores one without the other. */
+	if (c->bandwidth.peak_bits && c->bandwidth.min_burst)
 		add_peak(out, c, n, t);
 }
 

@@ -91,17 +91,14 @@ static void emit_kill(struct chaosmesh_output *out, const struct chaosmesh_fault
 static void emit_failure(struct chaosmesh_output *out, const struct chaosmesh_fault *c,
 			 const struct chaosmesh_endpoint_names *n, const struct chaosmesh_timing *t)
 {
-	static const char *const parts[][2] = {{"", "pause"}, {"-refused", "reject"}};
+	json_t *f = chaosmesh_output__new_fault(out, c, "", t);
 
-	for (size_t i = 0; i < ARRAY_SIZE(parts); i++) {
-		json_t *f = chaosmesh_output__new_fault(out, c, parts[i][0], t);
-
-		json_object_set_new(f, "to", json_string(n->source));
-		json_object_set_new(f, parts[i][1], json_true());
-		if (!strcmp(parts[i][1], "reject"))
-			json_object_set_new(f, "internal", json_true());
-		chaosmesh_output__add_fault(out, c, f);
-	}
+	json_object_update_new(f, json_pack("{s:s,s:b}", "to", n->source, "pause", true));
+	chaosmesh_output__add_fault(out, c, f);
+	f = chaosmesh_output__new_fault(out, c, "-refused", t);
+	json_object_update_new(f, json_pack("{s:s,s:b}", "to", n->source, "internal", true));
+	chaosmesh__put_refusal(f);
+	chaosmesh_output__add_fault(out, c, f);
 }
 
 static void emit_pod(struct chaosmesh_output *out, const struct chaosmesh_fault *c,

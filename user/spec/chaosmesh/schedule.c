@@ -12,6 +12,7 @@
 #include "lib/units.h"
 
 #include <string.h>
+#include <sys/param.h>
 
 /* A Schedule has no end, so its run is bounded by the maximum duration or number of occurrences. */
 #define UNBOUNDED_NS (30 * 24 * 3600 * NS_PER_S)
@@ -192,15 +193,20 @@ static void emit_schedule(struct chaosmesh_output *out, const struct yaml_node *
 		every = duration;
 	t.every_ns = every;
 	if (step_timing->for_ns) {
+		/* The window of a kill only gives it time to start, so it may be shortened. */
+		const int64_t needed =
+			chaosmesh_fault__is_kill(c) ? MIN(duration, NS_PER_S) : duration;
+
 		end = step_timing->at_ns + step_timing->for_ns;
 		/* Only occurrences that end before the Schedule does are kept. */
-		if (end - t.at_ns < duration) {
+		if (end - t.at_ns < needed) {
 			reader__error(
 				out->r, n->pos,
 				"no fault fits into this step: the first starts after one interval, and must end by the deadline; expected a later deadline, or a shorter interval or duration");
 			return;
 		}
-		t.times = (unsigned int)((end - t.at_ns - duration) / every + 1);
+		t.times = (unsigned int)((end - t.at_ns - needed) / every + 1);
+		t.for_ns = MIN(duration, end - t.at_ns - (t.times - 1) * every);
 	} else {
 		end = every > UNBOUNDED_NS / OCCURRENCES_MAX ? UNBOUNDED_NS
 							     : every * (OCCURRENCES_MAX - 1);

@@ -56,13 +56,24 @@ static bool consume(struct condition_parser *p, const char *token)
 
 static int read_string(struct condition_parser *p, struct condition_value *ret)
 {
+	static const char escapes[] = "abfnrtv\\'\"", meanings[] = "\a\b\f\n\r\t\v\\'\"";
 	const char quote = *p->at, *s = p->at + 1;
 	char *out = ret->text = xmalloc(strlen(s) + 1);
 
 	for (; *s && *s != quote; s++) {
-		if (*s == '\\' && s[1])
-			s++;
-		*out++ = *s == 'n' && s[-1] == '\\' ? '\n' : *s;
+		const char *escape;
+
+		if (*s != '\\' || !s[1]) {
+			*out++ = *s;
+			continue;
+		}
+		escape = strchr(escapes, *++s);
+		if (!escape)
+			return err__set(
+				p->err, -EINVAL,
+				"unknown escape at `%.40s`; expected e.g. \\n, \\t, or \\\\ for a backslash",
+				s - 1);
+		*out++ = meanings[escape - escapes];
 	}
 	*out = '\0';
 	if (!*s)
@@ -111,7 +122,7 @@ static int matches(struct condition_parser *p, const char *text, const char *pat
 	struct error why = {0};
 	int r;
 
-	if (pattern__compile(pattern, &compiled, &why))
+	if (pattern__compile_whole(pattern, &compiled, &why))
 		return err__set(p->err, -EINVAL, "the pattern `%.40s` %s", pattern, why.msg);
 	r = pattern__find(compiled, text, strlen(text), 0, NULL);
 	pattern__free(compiled);

@@ -61,6 +61,16 @@ static void skip_step(const struct step_timing *x, size_t i, int64_t at)
 		x->ret[k] = (struct step_time){at, at, at, true};
 }
 
+/* True if a check below step @i has begun and must pass, but has not. */
+static bool is_gated(const struct step_timing *x, size_t i)
+{
+	for (size_t k = i + 1; k < i + x->v[i].size; k++)
+		if (x->v[k].must_pass && x->ret[k].start_ns != STEP_TIME_UNKNOWN &&
+		    x->ret[k].end_ns == STEP_TIME_UNKNOWN)
+			return true;
+	return false;
+}
+
 /* Sets the times of step @i and its descendants. Returns its end. */
 static int64_t time_step(const struct step_timing *x, size_t i, int64_t start, int64_t limit)
 {
@@ -77,7 +87,9 @@ static int64_t time_step(const struct step_timing *x, size_t i, int64_t start, i
 		end = result_at(x, i, start, limit);
 	else if (s->kind == STEP_TASK)
 		end = result_at(x, i, start, earlier(limit, start + step__task_timeout(s)));
-	x->ret[i] = (struct step_time){start, end, limit, false};
+	/* The deadline of a parent may cut a step off, but a check that must pass then fails. */
+	x->ret[i] = (struct step_time){
+		start, end, limit, start != STEP_TIME_UNKNOWN && start >= limit && !s->must_pass};
 	start = end;
 	for (size_t k = i + 1; k < i + s->size; k += x->v[k].size) {
 		if (s->kind == STEP_TASK && start != STEP_TIME_UNKNOWN && !is_branch_taken(x, i, k))
@@ -87,8 +99,8 @@ static int64_t time_step(const struct step_timing *x, size_t i, int64_t start, i
 		else
 			end = later(end, time_step(x, k, start, limit));
 	}
-	/* The step has timed out, even if its children are still waiting. */
-	if (end != STEP_TIME_UNKNOWN || (s->size > 1 && limit <= x->now))
+	/* The step has timed out, even if its children are still waiting, but none may follow a gate. */
+	if (end != STEP_TIME_UNKNOWN || (s->size > 1 && limit <= x->now && !(i && is_gated(x, i))))
 		end = earlier(end, limit);
 	return x->ret[i].end_ns = end;
 }

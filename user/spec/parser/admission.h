@@ -87,7 +87,7 @@ json_t *admission__for_chaosmesh(void);
 	 "`" key "` is not valid; expected a name in metadata.name, metadata.namespace or spec.nodeName, a phase in status.phase, or an address in status.podIP"}
 /* The words of condition.c, but not its grammar. */
 #define CONDITION_RULE(key) \
-	{CEL_MATCH("'" key "'", "^(\\s|[()!]|==|!=|[<>]=?|&&|[|][|]|-?[0-9][0-9a-fA-FxXpP.+-]*|\"([^\"\\\\]|\\\\.)*\"|\\x27([^\\x27\\\\]|\\\\.)*\\x27" \
+	{CEL_MATCH("'" key "'", "^(\\s|[()!]|==|!=|[<>]=?|&&|[|][|]|-?[0-9][0-9a-fA-FxXpP.+-]*|\"([^\"\\\\]|\\\\[abfnrtv\\\\\\x27\"])*\"|\\x27([^\\x27\\\\]|\\\\[abfnrtv\\\\\\x27\"])*\\x27" \
 		   "|exitCode|stdout|true|false|not|and|or|contains|startsWith|endsWith|matches)*$") \
 	 " && " CEL_EACH("'" key "'", "!v.matches(r'[=<>!&|(]\\s*$')"), \
 	 "`" key "` is not a valid condition; expected e.g. `exitCode == 0` or `stdout contains \"ok\"`"}

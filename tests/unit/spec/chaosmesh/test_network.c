@@ -25,7 +25,7 @@ static void test_kinds(void **state)
 		{KIND("PodChaos") "action: container-kill, containerNames: [app, proxy]}",
 		 "kill container app on selected\nkill container proxy on selected\n"},
 		{KIND("PodChaos") "action: pod-failure, duration: 30s}",
-		 "pause on selected\nreject 100% with port unreachable\n"},
+		 "pause on selected\nreset 100% to the sender, reject 100% with port unreachable\n"},
 		{KIND("DNSChaos") "action: error, patterns: [example.com, 'shop.*'], duration: 1m}",
 		 "dns example.com servfail\ndns shop.* servfail\n"},
 		{KIND("DNSChaos") "action: random}", "dns * 192.0.2.1\n"},
@@ -67,7 +67,7 @@ static void test_peak(void **state)
 	assert_string_equal(e->faults[1].name, "x-peak");
 	assert_string_equal(e->faults[1].from.names[0], "selected");
 	assert_string_equal(fault__describe(&e->faults[1], described_as, sizeof(described_as)),
-			    "rate 16 Mbit/s burst 1600 B queue 1s per sender");
+			    "rate 16 Mbit/s burst 1600 B queue 19.53 KiB per sender");
 	experiment__free(e);
 }
 
@@ -92,10 +92,10 @@ static void test_actions(void **state)
 		{"action: duplicate, duplicate: {duplicate: '40', correlation: '0'}",
 		 "duplicate 40%"},
 		{"action: corrupt, corrupt: {corrupt: '0.001'}", "corrupt 0.001%"},
-		{"action: netem, rate: {rate: 1mbps}", "rate 8 Mbit/s queue 1s per sender"},
+		{"action: netem, rate: {rate: 1mbps}", "rate 8 Mbit/s queue 1.444 MiB per sender"},
 		{"action: netem, rate: {rate: 1mbps}, direction: both, target: {mode: all, selector: {namespaces: [b]}}",
-		 "rate 8 Mbit/s queue 1s per sender"},
-		{"action: netem, rate: {rate: 1Mbps}", "rate 8 Mbit/s queue 1s per sender"},
+		 "rate 8 Mbit/s queue 1.444 MiB per sender"},
+		{"action: netem, rate: {rate: 1Mbps}", "rate 8 Mbit/s queue 1.444 MiB per sender"},
 		{"action: netem, loss: {loss: '1'}, delay: {latency: 1ms}, duplicate: {duplicate: "
 		 "'0'}",
 		 "loss 1%, delay 1ms"},
@@ -111,7 +111,7 @@ static void test_actions(void **state)
 		{"action: partition, externalTargets: null", "loss 100%"},
 		{"action: partition, direction: both, partitionBehavior: drop", "loss 100%"},
 		{"action: partition, partitionBehavior: reject",
-		 "reject 100% with port unreachable"},
+		 "reset 100% to the sender, reject 100% with port unreachable"},
 		{"action: partition, externalTargets: [10.0.0.1]",
 		 "partition: one way selected -> external"},
 		{"action: partition, direction: from, target: {mode: all, selector: {}}",

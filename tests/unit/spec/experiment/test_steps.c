@@ -154,12 +154,42 @@ static void test_bad(void **state)
 	assert_int_equal(failed, 0);
 }
 
+static void test_cut_off(void **state)
+{
+	(void)state;
+	assert_false(times("{" PASSED ", \"verify\": {\"atMs\": 84000, \"next\": [\"good\"]}}",
+			   86 * S)[CUT]
+			     .skipped);
+	assert_true(times("{" PASSED ", \"verify\": {\"atMs\": 85000, \"next\": [\"good\"]}}",
+			  86 * S)[CUT]
+			    .skipped);
+}
+
+static void test_deadline_opens_no_gate(void **state)
+{
+	const struct experiment_step v[] = {
+		{.kind = STEP_SERIAL, .size = 4},
+		{.kind = STEP_SERIAL, .size = 2, .for_ns = 10 * S},
+		{.kind = STEP_CHECK, .size = 1, .must_pass = true},
+		{.kind = STEP_WAIT, .size = 1, .for_ns = S},
+	};
+	struct step_time t[4];
+
+	(void)state;
+	steps__times(v, 4, NULL, 11 * S, t);
+	assert_true(t[3].start_ns == STEP_TIME_UNKNOWN);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(test_waits),  cmocka_unit_test(test_continues),
-		cmocka_unit_test(test_latest), cmocka_unit_test(test_hostile),
+		cmocka_unit_test(test_waits),
+		cmocka_unit_test(test_continues),
+		cmocka_unit_test(test_latest),
+		cmocka_unit_test(test_hostile),
 		cmocka_unit_test(test_bad),
+		cmocka_unit_test(test_cut_off),
+		cmocka_unit_test(test_deadline_opens_no_gate),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
