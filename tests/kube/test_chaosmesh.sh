@@ -94,6 +94,12 @@ row "some HTTP requests are aborted" HTTPChaos "target: Request, port: 8080, pat
 	'[ "$(http_status /api/x)" = 000 ] && [ "$(http_status /x)" = 404 ]'
 row "DNS lookups of matching names fail" DNSChaos "action: error, patterns: ['kubernetes.*'], mode: all, $web" \
 	'[ "$(dns_rcode kubernetes.default.svc.cluster.local)" = SERVFAIL ] && [ "$(dns_rcode db.example.org)" != SERVFAIL ]'
+row "a pattern for the search domains matches the name itself too" DNSChaos "action: error, patterns: ['db.example.org.*'], mode: all, $web" \
+	'[ "$(dns_rcode db.example.org)" = SERVFAIL ] && [ "$(dns_rcode db.example.or)" != SERVFAIL ] && [ "$(dns_rcode db.example.orgs)" != SERVFAIL ]'
+
+apply NetworkChaos "action: partition, duration: 5s, mode: all, selector: {labelSelectors: {app: future}}"
+check "a fault that finds no pod for its whole duration will never start" wait_phase networkchaos/row Refused
+kn delete networkchaos row >/dev/null
 
 pod live n1 app=live | sed '$a\      livenessProbe: {httpGet: {port: 8080, path: /bin/sh}, periodSeconds: 1, failureThreshold: 2}\
       readinessProbe: {tcpSocket: {port: 8080}, periodSeconds: 1, failureThreshold: 1}' | kn apply -f - >/dev/null

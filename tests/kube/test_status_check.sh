@@ -71,6 +71,9 @@ workflow holds "target: {mode: all, selector: {namespaces: [$ns], labelSelectors
 check "a fault between only b and a is active" wait_until 40 path_is_blocked b a
 check "c, which no fault selects, gets responses, so the Workflow finishes" wait_phase workflow/holds Finished
 
+workflow last "" 60 | sed 's/deadline: 60s/deadline: 2300ms/; s/statusCode: "404"/statusCode: "200"/; s/loss: "100"/loss: "0.001"/' | kn apply -f - >/dev/null
+check "a check that fails just before the end still aborts" wait_phase workflow/last Stopped
+
 workflow never "" 60 200 | kn apply -f - >/dev/null
 check "a failing Synchronous check aborts the Workflow" wait_until 60 eval '[ -n "$(status workflow/never ".message // empty")" ]'
 is "its status names the Synchronous check" "node n1: guard: probes[before].verdict == fail" "$(status workflow/never .message | head -n 1)"

@@ -70,7 +70,14 @@ check "a reaches b again" path_is_open a b
 check "the Workflow finishes" wait_phase workflow/flow Finished
 check "the branch that was not taken does not make the verdict unknown" wait_until 30 verdict_is workflow/flow pass
 is "the result is in the status" '3 cut' "$(status workflow/flow '.steps.verify | "\(.exitCode) \(.next[0])"')"
-check "the Task's pod is deleted" wait_until 30 eval '[ -z "$(tasks)" ]'
+check "the Task's pod stays, for its log" eval 'sleep 3; [ -n "$(tasks)" ]'
+kn delete workflow flow >/dev/null
+check "until the Workflow is deleted" wait_until 90 eval '[ -z "$(tasks)" ]'
+workflow stopped | kn create --dry-run=client -o json -f - |
+	jq '(.spec.templates[].task | values).container |= (.command = ["/bin/sh", "-c", "trap exit TERM; sleep 600 & wait"])' | kn create -f - >/dev/null
+check "another Task starts" wait_until 60 eval '[ -n "$(tasks)" ]'
+kn annotate workflow stopped netchaos.dev/stop=true >/dev/null
+check "its pod is deleted if the Workflow ends first" wait_until 60 eval '[ -z "$(tasks)" ]'
 
 kn label namespace "$ns" pod-security.kubernetes.io/enforce=restricted >/dev/null
 workflow forbidden | kn apply -f - >/dev/null

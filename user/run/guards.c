@@ -184,3 +184,14 @@ bool guards__tick(struct guards *g, const struct injector *injector, int64_t now
 	r = now >= g->next_ns ? request_evaluation(g, injector, now) : 0;
 	return r && abort_unguarded(g, strerror(-r), now);
 }
+
+bool guards__finish(struct guards *g, const struct injector *injector, int64_t end_ns)
+{
+	while (g->e->n_guards && g->checked_ns < end_ns) {
+		g->next_ns = g->requested_ns < end_ns ? 0 : INT64_MAX;
+		if (guards__tick(g, injector, journal__now(g->journal)))
+			return true;
+		clock__sleep_until(clock__now() + 5 * NS_PER_MS);
+	}
+	return false;
+}

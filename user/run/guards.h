@@ -31,6 +31,8 @@ void guards__end_when_steady(struct guards *g);
  * returns true if a guard has fired, or if the guards can no longer be evaluated.
  */
 bool guards__tick(struct guards *g, const struct injector *injector, int64_t now);
+/* The same for a run that has reached @end_ns: waits for an evaluation of all until then. */
+bool guards__finish(struct guards *g, const struct injector *injector, int64_t end_ns);
 /* The run time at which the next evaluation is due. */
 int64_t guards__next(const struct guards *g);
 

@@ -604,6 +604,15 @@ static void event_loop(struct run *run)
 			       observer__next_sample(run->observer));
 		wait_for_events(run, now, earlier(next, next_tick));
 	}
+	/*
+	 * A StatusCheck that fails in the last second must still abort its Workflow. With clients, that
+	 * would only cost the final reads.
+	 */
+	if (run->guards && run->e->n_guards && members_file(run) && !run->e->n_workloads) {
+		injector__tick(run->injector, now);
+		if (guards__finish(run->guards, run->injector, now))
+			return;
+	}
 	journal__end(run->journal, RUN_COMPLETE, "%s", "");
 }
 

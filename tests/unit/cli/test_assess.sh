@@ -71,8 +71,8 @@ assess
 says old '^no: .*netchaos-tasks'
 says old-schedule '^no: .*netchaos-tasks'
 says unbound '^no: .*create rolebinding chaos-tasks'
-says new ^same
-says new-schedule ^same
+says new ^differently
+says new-schedule ^differently
 for name in cut abort nightly; do
 	says "$name" '^differently: .*NodePort'
 done

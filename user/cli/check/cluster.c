@@ -108,6 +108,7 @@ int check_cluster__objects(const struct cluster_check *check)
 		cli__print_json(list);
 	else
 		printf("Objects of Chaos Mesh: %zu run the same, %zu differently, %zu not at all. Nothing was touched.\n"
+		       "Unlike in Chaos Mesh, `mode: all` includes pods that start later, and a `target` includes its Services; see chaos-mesh.md.\n"
 		       "One that is older than the installation of chaos starts only with the annotation netchaos.dev/adopt=true.\n",
 		       same, json_array_size(list) - same - refused, refused);
 	return refused ? EXIT_USAGE : 0;

@@ -50,9 +50,9 @@ static const char *const skip_texts[SKIP_REASONS] = {
 struct pod_candidate {
 	const struct pod *pod;
 	struct pod_info info;
-	size_t at;	/* index in the cache */
-	bool selected;	/* by an earlier selector */
-	bool disrupted; /* see struct resolver; only for the sender of StatusChecks */
+	size_t at;    /* index in the cache */
+	bool avoided; /* it is picked only if no others are left */
+	bool unfit;   /* to send StatusChecks; only for their endpoint */
 	uint64_t rank;
 };
 
@@ -84,11 +84,11 @@ struct resolver {
 	struct access access;
 	const struct cluster_object *o;
 	const char *node;
-	const json_t *picked; /* NULL for the initial selection */
-	bool *selected;	      /* for each pod of @p: whether a selector has selected it */
-	bool *disrupted;      /* and whether a fault acts on its processes or DNS queries */
-	bool *local;	      /* and whether it is counted in ret.n_local */
-	bool deletes;	      /* the current selector is that of a pod-kill of Chaos Mesh */
+	const json_t *picked;		  /* NULL for the initial selection */
+	const struct endpoint **selected; /* for each pod of @p: the last to select it, or NULL */
+	bool *disrupted; /* and whether a fault acts on its processes or DNS queries */
+	bool *local;	 /* and whether it is counted in ret.n_local */
+	bool deletes;	 /* the current selector is that of a pod-kill of Chaos Mesh */
 	struct resolution ret;
 	struct text left_out; /* becomes ret.left_out */
 	struct error *err;
@@ -114,12 +114,12 @@ static int by_name(const void *a, const void *b)
 	return strcmp(x->info.ns, y->info.ns) ?: strcmp(x->info.name, y->info.name);
 }
 
-/* Pods that no selector has selected come first, then by rank, which depends on the seed. */
+/* The rank depends on the seed. */
 static int by_rank(const void *a, const void *b)
 {
 	const struct pod_candidate *x = a, *y = b;
 
-	return COMPARE_3(disrupted, selected, rank) ?: by_name(a, b);
+	return COMPARE_3(unfit, avoided, rank) ?: by_name(a, b);
 }
 
 /*
@@ -277,13 +277,14 @@ static int check_container(struct resolver *r, const char *path, const struct po
 	return err__set(r->err, -ENOENT, "%s", w.v);
 }
 
-/* Calls @fn for each container that the selector or a fault on @ep names, until one fails. */
+/* Calls @fn for each container that the selector or a fault on @ep names. All must succeed, but for Chaos Mesh one suffices. */
 static int for_each_container(struct resolver *r, const struct endpoint *ep,
 			      const struct selector *s, const struct pod_candidates *c,
 			      int (*fn)(struct resolver *r, const char *path,
 					const struct pod_candidates *c, const char *name))
 {
 	const char *path = resolve__path(ep, s);
+	bool any = false;
 	int e = s->query->container ? fn(r, path, c, s->query->container) : 0;
 
 	if (e)
@@ -296,11 +297,12 @@ static int for_each_container(struct resolver *r, const struct endpoint *ep,
 			if (strcmp(f->to.names[k], ep->name) != 0)
 				continue;
 			e = fn(r, path, c, f->process.container);
-			if (e)
+			if (e && r->o->kind == &run_kinds[RUN_EXPERIMENT])
 				return e;
+			any |= !e;
 		}
 	}
-	return 0;
+	return any ? 0 : e;
 }
 
 static int check_initial(struct resolver *r, const struct endpoint *ep, const struct selector *s,
@@ -367,16 +369,44 @@ static bool affects_only_selected_pods(const struct experiment *e)
 	return true;
 }
 
+/* The proxy of a service mesh sends a request on from a port of its own, which is not exempt. */
+static bool has_sidecar_proxy(const struct pods *p, const struct pod *pod)
+{
+	static const char *const names[] = {"istio-proxy",  "linkerd-proxy", "consul-dataplane",
+					    "kuma-sidecar", "envoy-sidecar", "envoy"};
+
+	for (size_t i = 0; i < ARRAY_SIZE(names); i++)
+		if (has_container(p, pod, names[i]))
+			return true;
+	return false;
+}
+
 /* True if the faults would affect the StatusChecks that @x sends. */
 static bool is_unfit_sender(const struct resolver *r, const struct pod_candidate *x)
 {
-	return r->selected[x->at] && (r->disrupted[x->at] || !affects_only_selected_pods(r->o->e));
+	return r->selected[x->at] && (r->disrupted[x->at] || has_sidecar_proxy(r->p, x->pod) ||
+				      !affects_only_selected_pods(r->o->e));
+}
+
+/*
+ * True if @ep picks the pod only if it must. The steps of a Workflow pick independently, except that
+ * a pod may not be back in time for a second kill or pause.
+ */
+static bool avoids(const struct resolver *r, const struct endpoint *ep, bool disrupts, size_t pod)
+{
+	if (r->o->kind != &run_kinds[RUN_WORKFLOW] || sends_checks(r->o, ep->name))
+		return r->selected[pod];
+	/* The target of a step follows its source. */
+	if (!strncmp(ep->name, CHAOSMESH_TARGET_ENDPOINT, strlen(CHAOSMESH_TARGET_ENDPOINT)))
+		return r->selected[pod] && r->selected[pod] + 1 == ep;
+	return disrupts && r->disrupted[pod];
 }
 
 /* Keep the pods that the seed picks. */
 static int pick_now(struct resolver *r, const struct endpoint *ep, const struct selector *s,
 		    const char *key, struct pod_candidates *c)
 {
+	const bool disrupts = is_disrupted(r->o->e, ep);
 	uint64_t seed = r->o->e->seed;
 	const size_t n = c->n;
 	json_t *list;
@@ -384,11 +414,11 @@ static int pick_now(struct resolver *r, const struct endpoint *ep, const struct 
 	for (size_t i = 0; i < n; i++) {
 		_cleanup_free_ char *name = xasprintf("%s/%s", c->v[i].info.ns, c->v[i].info.name);
 		c->v[i].rank = pod_pick__rank(seed, key, name);
-		c->v[i].selected = r->selected[c->v[i].at];
-		c->v[i].disrupted = sends_checks(r->o, ep->name) && r->disrupted[c->v[i].at];
+		c->v[i].avoided = avoids(r, ep, disrupts, c->v[i].at);
+		c->v[i].unfit = sends_checks(r->o, ep->name) && is_unfit_sender(r, &c->v[i]);
 	}
 	qsort(c->v, n, sizeof(*c->v), by_rank);
-	if (sends_checks(r->o, ep->name) && is_unfit_sender(r, c->v))
+	if (c->v->unfit)
 		return err__set(
 			r->err, -EINVAL,
 			"spec.templates: a StatusCheck needs a pod to send it, but the faults would affect the check in all pods of their namespaces; expected one more running pod there, without hostNetwork");
@@ -453,7 +483,7 @@ static void find_replacements(struct resolver *r, const char *key, struct pod_ca
 			continue;
 		x.rank = pod_pick__rank(r->o->e->seed, key, json_string_value(name) ?: "");
 		/* A fault takes the sender only if it must, and the checks then move on. */
-		x.selected = is_listed(sender, &x.info);
+		x.avoided = is_listed(sender, &x.info);
 		if (is_listed(list, &x.info))
 			json_array_append(next, name);
 		else if (list != sender || !is_taken(r, &x))
@@ -729,7 +759,7 @@ static void add_members(struct resolver *r, const struct endpoint *ep, size_t in
 		r->ret.n_all += !r->selected[x->at];
 		r->ret.n_local += here && !r->local[x->at];
 		r->local[x->at] |= here;
-		r->selected[x->at] = true;
+		r->selected[x->at] = ep;
 		r->disrupted[x->at] |= disrupted;
 	}
 	json_array_append_new(json_object_get(r->ret.members, "endpoints"),
@@ -829,7 +859,8 @@ bool resolve__is_withdrawn(const struct pods *p, const struct cluster_object *o,
 int resolve__pods(const struct pods *p, const struct cluster_object *o, const char *node,
 		  const json_t *picked, struct resolution *ret, struct error *err)
 {
-	_cleanup_free_ bool *selected = xcalloc(pods__count(p) + 1, sizeof(*selected));
+	_cleanup_free_ const struct endpoint **selected =
+		xcalloc(pods__count(p) + 1, sizeof(*selected));
 	_cleanup_free_ bool *disrupted = xcalloc(pods__count(p) + 1, sizeof(*disrupted));
 	_cleanup_free_ bool *local = xcalloc(pods__count(p) + 1, sizeof(*local));
 	_cleanup_(access_scan__reset) struct access_scan scan = {0};

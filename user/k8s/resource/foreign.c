@@ -65,11 +65,16 @@ static bool is_handled_by_mesh(const json_t *obj)
 	       kube__status(obj, "entryNode") || kube__status(obj, "active");
 }
 
+bool foreign__is_adopted(const json_t *obj)
+{
+	return !strcmp(kube__annotation(obj, ADOPT) ?: "", "true");
+}
+
 const char *foreign__reason(const json_t *obj, int64_t installed_ns)
 {
 	const bool selected = coordinate__is_selected(obj);
 
-	if (!strcmp(kube__annotation(obj, ADOPT) ?: "", "true"))
+	if (foreign__is_adopted(obj))
 		return NULL;
 	/* A run that an uninstallation has ended still has the status of an active one. */
 	if (selected && (status__is_over(obj) || timestamp__get(json_object_get(obj, "status"),

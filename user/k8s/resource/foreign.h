@@ -16,6 +16,8 @@
  * @installed_ns is the time of the installation (CLOCK_REALTIME), or 0 if there is none.
  */
 const char *foreign__reason(const json_t *obj, int64_t installed_ns);
+/* Returns whether the user has asked to run @obj nevertheless. */
+bool foreign__is_adopted(const json_t *obj);
 
 /* True if the managedFields of @obj show a write to the subresource `status`. */
 bool foreign__has_status_manager(const json_t *obj);

@@ -6,6 +6,7 @@
 #include "k8s/resource/coordinate.h"
 #include "k8s/resource/timestamp.h"
 #include "lib/cleanup.h"
+#include "lib/clock.h"
 #include "lib/json.h"
 #include "lib/str/utf8.h"
 
@@ -510,7 +511,8 @@ static json_t *own_part(const json_t *status)
 
 /*
  * Scripts for Chaos Mesh wait for the endTime of a Workflow and then read its result. So that is when
- * the condition Complete became true, which waits for the verdict. Both times are written once.
+ * the condition Complete became true, which waits for the verdict. An adopted Workflow still has the
+ * times of its earlier run.
  */
 static void add_workflow_times(json_t *want, const json_t *obj, const struct object_status_input *f)
 {
@@ -518,7 +520,11 @@ static void add_workflow_times(json_t *want, const json_t *obj, const struct obj
 	char at[40];
 	size_t i;
 
-	if (!kube__status(obj, "startTime") && f->start_at_ns && f->now_ns >= f->start_at_ns)
+	if (!status__is_over(obj) && kube__status(obj, "endTime"))
+		json_object_set_new(want, "endTime", json_null());
+	if (f->start_at_ns && f->now_ns >= f->start_at_ns &&
+	    timestamp__get(json_object_get(obj, "status"), "startTime") <=
+		    f->start_at_ns - NS_PER_S)
 		json_object_set_new(
 			want, "startTime",
 			json_string(timestamp__format_seconds(f->start_at_ns, at, sizeof(at))));

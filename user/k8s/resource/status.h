@@ -64,7 +64,7 @@ struct node_status_input {
 /* True if @key is true for @instance in the child's state file @live. */
 bool status__instance_flag(const json_t *live, const char *instance, const char *key);
 
-/* True if the state file @live has faults, and all have affected processes without an error. */
+/* True if the state file @live has a fault that has affected processes, and none that has failed. */
 bool status__has_hit_processes(const json_t *live);
 
 /* status.nodes[NODE] */

@@ -74,12 +74,16 @@ static bool has_hit_processes(const json_t *fault)
 bool status__has_hit_processes(const json_t *live)
 {
 	const json_t *faults = json_object_get(live, "faults"), *fault;
+	bool any = false;
 	size_t i;
 
-	json_array_foreach(faults, i, fault)
-		if (!has_hit_processes(fault))
+	/* The pods of this node need not have each of the containers that a kill names. */
+	json_array_foreach(faults, i, fault) {
+		if (json_object_get(fault, "failed"))
 			return false;
-	return json_array_size(faults) > 0;
+		any |= has_hit_processes(fault);
+	}
+	return any;
 }
 
 static void add_fault(struct pod_effect *x, const json_t *fault, const char *instance)

@@ -19,11 +19,42 @@ static void add(json_t *set, const char *text)
 	json_object_set_new(set, text, json_true());
 }
 
+/* For a percentage or a duration. */
+static bool is_positive(const json_t *o, const char *key)
+{
+	return json__number(o, key, 0) > 0 || strpbrk(json__text(o, key, ""), "123456789");
+}
+
+static bool is_correlated(const json_t *parent, const char *key)
+{
+	return is_positive(json_object_get(parent, key), "correlation");
+}
+
+static bool has_host_name(const json_t *targets)
+{
+	const json_t *x;
+	size_t i;
+
+	json_array_foreach(targets, i, x) {
+		const char *s = json_string_value(x) ?: "";
+
+		/* An IPv6 address has several colons. */
+		if (s[strspn(s, "0123456789./:")] && strchr(s, ':') == strrchr(s, ':'))
+			return true;
+	}
+	return false;
+}
+
 static void add_differences(json_t *set, const char *kind, const json_t *spec)
 {
 	const char *action = json__text(spec, "action", "");
 	const char *direction = json__text(spec, "direction", "");
+	const json_t *delay = json_object_get(spec, "delay");
 
+	if (is_correlated(spec, "loss") || is_correlated(spec, "duplicate") ||
+	    is_correlated(spec, "corrupt") || is_correlated(delay, "reorder"))
+		add(set,
+		    "with a correlation, the stated percentage of packets is hit; netem hits far fewer of them if it is low, and more if it is above 50");
 	if (!strcmp(action, "pod-failure"))
 		add(set,
 		    "pod-failure pauses the processes and refuses connections; only the kubelet restarts the containers, if a liveness probe fails");
@@ -42,7 +73,23 @@ static void add_differences(json_t *set, const char *kind, const json_t *spec)
 		    "an HTTP delay applies to each packet, so a message that needs several round trips is delayed several times");
 	if (!strcmp(kind, "StatusCheck"))
 		add(set,
-		    "a StatusCheck is sent from a pod in the namespaces of the selected pods, not from a controller");
+		    "a StatusCheck is sent from a pod in the namespaces of the selected pods, not from a controller, and first at the start of its step, not an interval later; a failed one may keep the Workflow from being Accomplished");
+	if (!strcmp(kind, "Task"))
+		add(set,
+		    "the container of a Task is terminated at its deadline, or after an hour without one; with branches, that fails the Workflow");
+	if (!strcmp(kind, "Schedule") &&
+	    json_is_integer(json_object_get(spec, "startingDeadlineSeconds")) &&
+	    strstr(json__text(spec, "schedule", ""), "@every"))
+		add(set,
+		    "with a startingDeadlineSeconds below the interval of @every, Chaos Mesh never starts anything, but chaos does");
+	if (is_positive(delay, "jitter") && !is_positive(delay, "latency"))
+		add(set, "a jitter takes effect although the latency is 0");
+	if (!strcmp(kind, "HTTPChaos"))
+		add(set,
+		    "requests are matched in the packets of cleartext HTTP/1.1, also on connections that are already open");
+	if (has_host_name(json_object_get(spec, "externalTargets")))
+		add(set,
+		    "names in externalTargets are resolved repeatedly, and one without a dot is a Service in the namespace of the object");
 	if (chaosmesh__unsupported_kind(kind))
 		add(set, "steps of kinds that chaos does not support are skipped");
 	if (!strcmp(kind, "HTTPChaos") ||
@@ -90,6 +137,10 @@ static void collect(json_t *set, const char *kind, const json_t *spec)
 		if (picks_pods(embedded(json__text(schedule, "type", ""), schedule)))
 			add(set,
 			    "a Schedule step picks its pods once for all occurrences, and others only when those are gone");
+		if (json_object_get(embedded(json__text(schedule, "type", ""), schedule),
+				    "duration"))
+			add(set,
+			    "a Schedule step omits an occurrence that would outlast its deadline");
 		collect_embedded(set, json__text(step, "templateType", ""), step);
 	}
 }

@@ -325,8 +325,12 @@ int dry_run__resolve(const char *file, const struct dry_run_options *opts, json_
 
 /* --- the objects that are in the cluster ------------------------------------------------------ */
 
-/* Returns -ENOENT if @obj would wait for pods, and another error if it would be refused. */
-static int try_object(const struct cluster_snapshot *c, const json_t *obj, struct error *err)
+/*
+ * Returns -ENOENT if @obj would wait for pods, and another error if it would be refused. Adds the
+ * @differences that depend on the pods.
+ */
+static int try_object(const struct cluster_snapshot *c, const json_t *obj, json_t *differences,
+		      struct error *err)
 {
 	_cleanup_(cluster_object__reset) struct cluster_object o = {0};
 	_cleanup_(resolution__reset) struct resolution res = {0};
@@ -349,6 +353,13 @@ static int try_object(const struct cluster_snapshot *c, const json_t *obj, struc
 	else if (!run_kind__of(obj) && !access__policies(o.e))
 		o.created_ns = 0;
 	r = resolve__pods(c->pods, &o, "", NULL, &res, err);
+	if (res.left_out)
+		json_array_append_new(differences, json_string(res.left_out));
+	if (r == -ENOENT && o.kind == &run_kinds[RUN_WORKFLOW])
+		json_array_append_new(
+			differences,
+			json_string(
+				"a Workflow starts only when the selectors of all its steps match"));
 	if (!review_agents(c, &o, &denial))
 		return r;
 	/* Before a migration, a Task lacks both the policy and the RoleBinding. */
@@ -361,9 +372,10 @@ static json_t *assess(const struct cluster_snapshot *c, const json_t *item,
 {
 	json_auto_t *obj = retain__copy(item, kind);
 	struct error err = {0};
-	const int r = try_object(c, obj, &err);
+	json_auto_t *differences = differences__of(obj);
+	const int r = try_object(c, obj, differences, &err);
 	const bool runs = !r || r == -ENOENT;
-	json_t *reasons = runs ? differences__of(obj) : json_array();
+	json_t *reasons = runs ? json_incref(differences) : json_array();
 	const char *result = !runs ? "no" : json_array_size(reasons) ? "differently" : "same";
 
 	utf8__repair(err.msg);

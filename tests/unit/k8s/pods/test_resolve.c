@@ -536,6 +536,36 @@ static void test_work_is_bounded(void **state)
 	assert_non_null(strstr(err.msg, "too much work"));
 }
 
+static void test_steps_pick_independently(void **state)
+{
+	json_auto_t *j = json(
+		"{'apiVersion': 'chaos-mesh.org/v1alpha1', 'kind': 'Workflow', 'metadata': {'name': 'x', "
+		"'namespace': 'shop', 'uid': '1'}, 'spec': {'entry': 'e', 'templates': [{'name': 'e', "
+		"'templateType': 'Serial', 'children': ['f', 'f']}, {'name': 'f', 'deadline': '9s', "
+		"'templateType': 'NetworkChaos', 'networkChaos': {'action': 'partition', 'mode': 'one', "
+		"'selector': {'namespaces': ['shop']}, 'target': {'mode': 'one', 'selector': {'namespaces': ['shop']}}}}]}}");
+	PODS p = pods__new();
+	OBJECT o = {0};
+	struct error err = {0};
+	int same = 0;
+
+	assert_int_equal(object__load(j, &o, &err), 0);
+	put_created(p, "shop/a", "", "11:00");
+	put_created(p, "shop/b", "", "11:00");
+	put_created(p, "shop/c", "", "11:00");
+	for (o.e->seed = 0; o.e->seed < 300; o.e->seed++) {
+		RESOLUTION r = {0};
+		const json_t *second;
+
+		assert_int_equal(resolve__pods(p, &o, "n1", NULL, &r, &err), 0);
+		second = json_object_get(r.picked, "selected-2/0");
+		same += json_equal(json_object_get(r.picked, "selected/0"), second);
+		assert_false(json_equal(json_object_get(r.picked, "target-2/0"), second));
+	}
+	/* One in three, within four standard deviations. */
+	assert_in_range(same, 67, 133);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -555,6 +585,7 @@ int main(void)
 		cmocka_unit_test(test_one_against_another),
 		cmocka_unit_test(test_container),
 		cmocka_unit_test(test_work_is_bounded),
+		cmocka_unit_test(test_steps_pick_independently),
 	};
 
 	return cmocka_run_group_tests(tests, setup, teardown);

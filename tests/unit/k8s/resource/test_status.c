@@ -508,6 +508,18 @@ static void a_workflow_has_the_times_of_chaos_mesh(void **state)
 				    at);
 }
 
+static void an_adopted_workflow_loses_its_old_times(void **state)
+{
+	const struct object_status_input f = {.chaosmesh = true, .start_at_ns = T0, .now_ns = T0};
+	json_auto_t *obj = json(
+		"{'kind':'Workflow','status':{'startTime':'1999-01-01T00:00:00Z','endTime':'1999-01-01T00:01:00Z'}}");
+	char at[40];
+
+	assert_string_equal(json_string_value(json_object_get(update(obj, &f), "startTime")),
+			    timestamp__format_seconds(T0, at, sizeof(at)));
+	assert_true(json_is_null(kube__status(obj, "endTime")));
+}
+
 static void a_run_that_no_node_has_started_is_stalled(void **state)
 {
 	static const char *const nodes[] = {"",
@@ -602,6 +614,7 @@ UNIT_TESTS(cmocka_unit_test(timestamps_round_trip),
 	   cmocka_unit_test(a_node_that_does_not_confirm_is_named),
 	   cmocka_unit_test(a_kill_is_injected_once_all_nodes_confirm_it),
 	   cmocka_unit_test(a_pod_whose_processes_were_not_hit_is_not_injected),
+	   cmocka_unit_test(an_adopted_workflow_loses_its_old_times),
 	   cmocka_unit_test(a_run_that_no_node_has_started_is_stalled),
 	   cmocka_unit_test(a_pod_that_awaits_its_deletion_is_not_missing),
 	   cmocka_unit_test(accomplished_waits_for_the_verdict),

@@ -73,6 +73,7 @@ struct agent_run {
 	int64_t due_since_ns;	    /* since when it waits for its turn in runs__step(), or 0 */
 	bool spec_change_reported, annotations_reported, pause_reported;
 	bool blocked; /* it could not be selected at its last turn, so later runs may pass it */
+	int64_t blocked_since_ns;	  /* when that first was so, or 0 */
 	bool was_unguarded;		  /* see abort_after_unguarded_time() */
 	bool aborted;			  /* the stop at object.stop_seen_ns was a user's abort */
 	size_t json_bytes, members_bytes; /* see memory_usage() */
@@ -723,6 +724,32 @@ static const struct pods *pods_for(const struct agent_run *r)
 	return r->runs->pods;
 }
 
+/* An agent that has just started may not know the namespaces and the policies yet. */
+enum { EXPIRY_MIN_S = 10 };
+
+/*
+ * In Chaos Mesh, the `duration` of a fault counts from its creation. Without this, a short fault that
+ * has found no pod could hit a deployment days later.
+ */
+static void refuse_if_expired(struct agent_run *r, const char *why)
+{
+	const struct run_object *o = &r->object;
+	_cleanup_free_ char *message = NULL;
+	int64_t left_ns;
+
+	if (o->kind == &run_kinds[RUN_EXPERIMENT] || o->kind == &run_kinds[RUN_WORKFLOW] ||
+	    o->spec.e->until_stopped || status__is_kill(o->json) || foreign__is_adopted(o->json) ||
+	    !o->spec.created_ns)
+		return;
+	if (!run_object__has_waited(&r->object, &r->blocked_since_ns, EXPIRY_MIN_S * NS_PER_S))
+		return;
+	left_ns = o->spec.created_ns + o->spec.e->duration_ns - run_object__realtime(o);
+	if (left_ns > 0)
+		return run_object__requeue_at(&r->object, run_object__now(o) + left_ns);
+	message = xasprintf("its duration has passed before it could start: %s", why);
+	refuse(r, AGENT_RUN_ON_REFUSE, message);
+}
+
 /* Select the pods of a pending run, as soon as all of its selectors match. */
 static void select_pods(struct agent_run *r)
 {
@@ -733,8 +760,11 @@ static void select_pods(struct agent_run *r)
 
 	r->blocked =
 		coordinate__stop_requested(r->object.json) || coordinate__paused(r->object.json);
-	if (r->blocked)
+	if (r->blocked) {
+		if (!coordinate__stop_requested(r->object.json))
+			refuse_if_expired(r, "it was paused");
 		return;
+	}
 	if (!pods_for(r)) {
 		replace_string(&r->waiting_for, r->runs->pods_error);
 		return;
@@ -743,6 +773,8 @@ static void select_pods(struct agent_run *r)
 			   &err);
 	r->blocked = rc == -ENOENT;
 	replace_string(&r->waiting_for, r->blocked ? err.msg : NULL);
+	if (r->blocked)
+		refuse_if_expired(r, err.msg);
 	if (rc == -EINVAL)
 		refuse(r, AGENT_RUN_ON_REFUSE, err.msg);
 	if (rc == -EPERM)

@@ -27,6 +27,7 @@ struct task_runner {
 	size_t step;   /* the step that @request is about; before the run, the next one to check */
 	char *refusal; /* why a pod cannot be created, or NULL */
 	int64_t due_since_ns; /* since when a pod has to be created or read, or 0 */
+	size_t due_step;      /* whose pod that is; parallel Tasks must not restart its wait */
 	int64_t created_ns;   /* when the creation of a pod was last requested */
 	int exit_code;	      /* of the container of @step */
 	bool has_tasks;	      /* cached, because the spec of a run that is over is dropped */
@@ -328,12 +329,14 @@ void task_runner__sync(struct task_runner *tr, size_t step, int64_t left_ns,
 	enum pod_phase phase = pod ? pod__info(pods, pod).phase : POD_UNKNOWN;
 
 	if (!pods || tr->failure || (pod && phase != POD_SUCCEEDED && phase != POD_FAILED)) {
-		tr->due_since_ns = 0;
+		if (tr->due_step == step)
+			tr->due_since_ns = 0;
 		return;
 	}
 	/* The agents are staggered, so that usually only one sends the request. */
 	if (!tr->due_since_ns)
 		tr->due_since_ns = now;
+	tr->due_step = step;
 	due_ns = tr->due_since_ns + coordinate__stagger(nodes, tr->object->config->node);
 	if (!pod && tr->created_ns && tr->step == step && due_ns < tr->created_ns + CACHE_LAG_NS)
 		due_ns = tr->created_ns + CACHE_LAG_NS;
@@ -376,8 +379,11 @@ void task_runner__clean_up(struct task_runner *tr)
 	    !status__is_over(tr->object->json) ||
 	    coordinate__status_delay(tr->object->json, tr->object->config->node))
 		return;
+	/* Pods that have ended stay until the Workflow is deleted, for their logs. */
 	if (api_call__is_idle(&tr->request))
-		api_call__send(&tr->request, "DELETE", json_object(), on_deleted,
-			       "/api/v1/namespaces/%s/pods?labelSelector=" LABEL "%%3D%s",
-			       tr->object->ns, tr->object->uid);
+		api_call__send(
+			&tr->request, "DELETE", json_object(), on_deleted,
+			"/api/v1/namespaces/%s/pods?labelSelector=" LABEL
+			"%%3D%s&fieldSelector=status.phase!%%3DSucceeded,status.phase!%%3DFailed",
+			tr->object->ns, tr->object->uid);
 }

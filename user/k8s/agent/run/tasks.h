@@ -42,7 +42,7 @@ bool task_runner__has_started(struct task_runner *tr, size_t step, const struct 
 const char *task_runner__rejection(const struct task_runner *tr);
 /* Why the next steps after a task could not be selected, or NULL. The run must be aborted. */
 const char *task_runner__failure(const struct task_runner *tr);
-/* Delete the pods of the tasks once the run is over. */
+/* Delete the pods of unfinished tasks once the run is over. */
 void task_runner__clean_up(struct task_runner *tr);
 
 #endif

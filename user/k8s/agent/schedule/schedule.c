@@ -207,9 +207,10 @@ struct owned_objects {
 	size_t active, finished;
 	size_t blocking; /* active objects that Forbid waits for */
 	int64_t last_s, oldest_s;
-	json_t *oldest;	       /* the oldest finished object that has its report */
-	bool paused;	       /* the schedule is, and so its objects should be */
-	const json_t *differs; /* an active object whose status says otherwise */
+	int64_t last_created_s; /* when the object for @last_s was created */
+	json_t *oldest;		/* the oldest finished object that has its report */
+	bool paused;		/* the schedule is, and so its objects should be */
+	const json_t *differs;	/* an active object whose status says otherwise */
 	size_t in_namespace, unfinished_in_namespace; /* whoever owns them */
 	size_t recent; /* in the namespace: those with any owner that are younger than RECENT_NS */
 };
@@ -256,8 +257,10 @@ static void count_owned(void *arg, const json_t *obj, const json_t *live)
 		return;
 	at_s = strtoll(dash + 1, NULL, 10);
 	/* Anyone can create an object with this owner, and no agent names one after the future. */
-	if (at_s > m->last_s && at_s < m->real_ns / NS_PER_S + CLOCK_AHEAD_MAX_S)
+	if (at_s > m->last_s && at_s < m->real_ns / NS_PER_S + CLOCK_AHEAD_MAX_S) {
 		m->last_s = at_s;
+		m->last_created_s = created_at(obj) / NS_PER_S;
+	}
 	if (!finished) {
 		m->active++;
 		m->blocking += !has_killed(obj, m->real_ns);
@@ -544,12 +547,18 @@ static void report_refusal(struct agent_schedule *x)
 	}
 }
 
+/* Jitter and the API server do not delay an object by more than this. */
+enum { LATE_S = 5 };
+
 /* Only scheduled times after this one count. */
 static int64_t last_handled_s(struct agent_schedule *x, const struct owned_objects *m)
 {
 	int64_t created = created_at(x->obj),
 		last = timestamp__get(json_object_get(x->obj, "status"), "time");
-	const int64_t times[] = {created / NS_PER_S, last / NS_PER_S, m->last_s};
+	/* An interval restarts at an object that was late, as after a pause, or two could follow closely. */
+	const bool restarts = x->cron.every_s && m->last_created_s - m->last_s > LATE_S;
+	const int64_t times[] = {created / NS_PER_S, last / NS_PER_S,
+				 restarts ? m->last_created_s : m->last_s};
 	int64_t base = x->last_s;
 
 	for (size_t i = 0; i < ARRAY_SIZE(times); i++)
