@@ -105,9 +105,11 @@ struct link_episode {
 	int64_t timeout_ns;   /* the longest wait that the service itself ended during the fault */
 	int64_t until_ns;     /* when the last pending request completed */
 	int64_t longest_pending_ns;
-	int64_t slowest_usual_ns; /* the longest latency in the control run */
-	int64_t outlasting_ns;	  /* the longest latency beyond the heal that no timeout explains */
-	int64_t last_pending_ns;  /* when the last pending request was sent */
+	struct hist usual; /* the latencies of the control run */
+	int64_t slowest_usual_ns;
+	bool timeout_uncertain; /* slow work explains the waits only if fast routes do not use the link */
+	int64_t outlasting_ns;	 /* the longest latency beyond the heal that no timeout explains */
+	int64_t last_pending_ns; /* when the last pending request was sent */
 };
 
 static bool is_delay(const struct history_fault *f)
@@ -218,7 +220,8 @@ static void count_requests(struct link_episode *x, int64_t timeout_ns)
 	x->timeout_ns = timeout_ns;
 	for (size_t i = 0; i < x->control->n; i++)
 		if (get_request(x, x->control, i, &o))
-			x->slowest_usual_ns = MAX(x->slowest_usual_ns, o.return_ns - o.invoke_ns);
+			hist__add(&x->usual, o.return_ns - o.invoke_ns);
+	x->slowest_usual_ns = hist__quantile(&x->usual, 1);
 	for (size_t i = 0; i < x->trial->n; i++)
 		if (get_request(x, x->trial, i, &o))
 			count_request(x, &o);
@@ -228,9 +231,9 @@ static void count_requests(struct link_episode *x, int64_t timeout_ns)
  * The usual work of a slow service may carry all responses beyond the end of the fault, although a
  * timeout has ended their calls. Without one, a call from the start of the fault waits for all of it.
  */
-static bool work_hides_timeout(const struct link_episode *x)
+static bool work_hides_timeout(const struct link_episode *x, int64_t usual_ns)
 {
-	const int64_t usual_ns = median(&x->baseline), fault_ns = window__length(x->w);
+	const int64_t fault_ns = window__length(x->w);
 
 	return x->pending && usual_ns > SLOWER_NS &&
 	       x->longest_pending_ns - usual_ns <
@@ -239,12 +242,14 @@ static bool work_hides_timeout(const struct link_episode *x)
 
 static void read_requests(struct link_episode *x)
 {
-	const struct link_episode empty = *x;
+	struct link_episode empty = *x;
 	int64_t timeout_ns;
 
 	count_requests(x, find_timeout(x));
-	if (!work_hides_timeout(x))
+	if (!work_hides_timeout(x, median(&x->usual)))
 		return;
+	empty.timeout_uncertain = !work_hides_timeout(x, hist__quantile(&x->usual, 0.02)) &&
+				  x->longest_pending_ns > x->slowest_usual_ns + LONG_WAIT_MIN_NS;
 	timeout_ns = x->longest_pending_ns;
 	*x = empty;
 	count_requests(x, timeout_ns);
@@ -297,8 +302,9 @@ static bool is_beyond_chance(const struct link_episode *x, size_t k, size_t n)
 /* Returns whether a request has waited until the heal, and no timeout or slow tail explains that. */
 static bool may_hang(const struct link_episode *x)
 {
-	return x->outlasting_ns >
-	       MAX(x->slowest_usual_ns, hist__quantile(&x->baseline, 1)) + LONG_WAIT_MIN_NS;
+	return x->timeout_uncertain ||
+	       x->outlasting_ns >
+		       MAX(x->slowest_usual_ns, hist__quantile(&x->baseline, 1)) + LONG_WAIT_MIN_NS;
 }
 
 /* Without a read timeout, only the first requests hang: they get the connections of the pool. */
@@ -532,7 +538,12 @@ static struct link_calls usual_calls(const struct link_episode *x, const struct 
 {
 	const struct history *h = x->control->h;
 	const struct link_calls c = count_calls(x, link, h, (struct window){0, h->duration_ns});
+	const struct link_calls then = count_calls(x, link, h, x->w);
 
+	/* A periodic job may run at the time of the fault. */
+	if (then.requests && (then.connections + then.segments) * c.requests >
+				     1.1 * (c.connections + c.segments) * then.requests)
+		return then;
 	return c.connections || c.segments
 		       ? c
 		       : count_calls(x, link, x->h, (struct window){0, x->fault_start_ns});
@@ -547,10 +558,20 @@ static bool is_faulted(const struct history *h, const struct history_bins *link)
 	return false;
 }
 
+/*
+ * Returns the lowest share of the requests that may cause the calls on @link. Those may be the retries
+ * of the few that have failed, or the cache misses of all, which the traffic does not tell apart.
+ */
+static double least_share(const struct link_episode *x, const struct history_bins *link)
+{
+	return x->requests && (is_faulted(x->h, link) ||
+			       exceeds_usual_errors(x, errors_in_fault(x)))
+		       ? (double)x->failed.n / (double)x->requests
+		       : 1;
+}
+
 struct link_load {
 	struct link_calls usual, fault;
-	/* The share of the requests in the fault that may need the link, at the least and at the most. */
-	double min_share, max_share;
 };
 
 /*
@@ -588,7 +609,7 @@ struct amplification {
 static struct amplification amplification(const struct link_episode *x,
 					  const struct history_bins *link)
 {
-	struct link_load l = {usual_calls(x, link), count_calls(x, link, x->h, x->w), 1, 1};
+	struct link_load l = {usual_calls(x, link), count_calls(x, link, x->h, x->w)};
 	const struct link_calls *u = &l.usual, *f = &l.fault;
 	const double exchanges = u->responses > 0 ? fmin(u->segments, u->responses) : u->segments;
 	const bool keepalive = exchanges > SEGMENTS_PER_CONNECTION * u->connections;
@@ -598,16 +619,9 @@ static struct amplification amplification(const struct link_episode *x,
 					: 0;
 	struct amplification a;
 
-	/* If the calls that fail make their requests fail, those are the requests that need the link. */
-	if (is_faulted(x->h, link) && x->requests && u->requests) {
-		l.min_share = (double)x->failed.n / (double)x->requests;
-		if (2 * l.min_share >= calls / u->requests && x->failed.n > 1 &&
-		    !usual_errors(x).failed)
-			l.max_share = l.min_share;
-	}
-	a.least = calls_per_request(&l, calls, f->connections - by_timer, l.max_share);
+	a.least = calls_per_request(&l, calls, f->connections - by_timer, 1);
 	a.most = calls_per_request(&l, fmax(u->connections, fmin(calls, u->requests)),
-				   f->connections, l.min_share);
+				   f->connections, least_share(x, link));
 	if (2 * f->connections <= f->requests) {
 		const double by_segments = calls_per_request(&l, u->segments, f->segments, 1);
 
@@ -687,6 +701,10 @@ static void describe_impact(struct link_episode *x, enum link_impact impact, str
 			text__add(
 				t,
 				"too few requests to tell its errors from the usual ones; raise `rate` or --fault-duration");
+		else if (x->timeout_uncertain)
+			text__add(
+				t,
+				"requests waited until the heal, or for a timeout and their usual work; raise --fault-duration");
 		else if (x->outlasting_ns)
 			text__add(
 				t,
@@ -850,6 +868,20 @@ bool link__fails_without_fault(const json_t *summary, const json_t *control)
 		       json__number(usual, "error_rate", 0) * n0, n0);
 }
 
+/* Returns why the trial lacks some of its users, for the caller to free, or NULL. */
+static char *find_late_workload(const struct link_episode *x)
+{
+	for (size_t i = 0; i < x->h->n_workloads; i++) {
+		const struct history_workload *w = &x->h->workloads[i];
+
+		if (!w->command.exists && w->active.start_ns >= x->w.start_ns)
+			return xasprintf(
+				"workload `%s` did not start before the fault; remove its `at`",
+				w->name);
+	}
+	return NULL;
+}
+
 json_t *link__judge(const struct history *h, const json_t *summary,
 		    const struct history *control_history, const json_t *control)
 {
@@ -875,8 +907,12 @@ json_t *link__judge(const struct history *h, const json_t *summary,
 	} else if (link__fails_without_fault(summary, control)) {
 		o = link__not_tested(f->name, "more requests than usual failed before the fault");
 	} else {
+		_cleanup_free_ char *late = find_late_workload(&x);
+
 		o = describe(&x, 0);
 		judge_run(o, summary, control);
+		if (late && summary__verdict(o) == VERDICT_PASS)
+			set_verdict(o, VERDICT_UNKNOWN, late);
 		if (summary__verdict(o) == VERDICT_PASS &&
 		    !strcmp(json__text(o, "user", ""), link_impact_names[IMPACT_UNKNOWN]))
 			set_verdict(o, VERDICT_UNKNOWN, json__text(o, "says", ""));
