@@ -1315,6 +1315,7 @@ const struct metric metric_table[] = {
 	 .unit = UNIT_SECONDS,
 	 .field = OF(clients.slow_ns),
 	 .at_least = OF(clients.slow_at_least),
+	 .if_at_least = "responses were still slow when the run ended; it needs a longer `duration`",
 	 .help = "Longest slowdown: a time in which the median service time was ten times its baseline, and at least 100 ms above it. "
 		 "Faults and the 5 s after each are excluded. "
 		 "A median needs ten responses; three in a row are enough if they span 2 s and each is 1 s above the baseline.",
@@ -1881,8 +1882,8 @@ const struct metric metric_table[] = {
 	{LINK("recovers"), .unit = UNIT_BOOL, .help = "Users were served again after each fault.",
 	 .worse = WORSE_LOWER, .by_default = "== true"},
 	{LINK("retries"), .unit = UNIT_RATIO,
-	 .help = "Calls to a service per request, relative to the baseline, or to one call if that has fewer.",
-	 .if_at_least = "the calls share connections, and their traffic does not show how many there are",
+	 .help = "Calls to a service per request, relative to the run without faults, or to one call for each request that needs the service if that has fewer.",
+	 .if_at_least = "the traffic rose, but does not show whether by retries, reconnects or cache misses",
 	 .worse = WORSE_HIGHER, .by_default = "< 3"},
 	{LINK("killed"), .help = "Servers that exited after a fault on the link had begun.",
 	 .worse = WORSE_HIGHER, .by_default = "== 0"},

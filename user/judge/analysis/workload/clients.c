@@ -398,6 +398,9 @@ struct slow_series {
 	int64_t load_end_ns;
 	int64_t last_due_ns; /* of the requests that succeeded by then */
 	struct slow_streak streak;
+	struct {
+		int64_t n, slow, sum_ns, last_ns;
+	} tail;	   /* the service times for ends_slow() */
 	bool last; /* marks the end of the array */
 };
 
@@ -480,23 +483,6 @@ static void keep_slowdown(struct clients *s, int workload, struct window w, int6
 	s->baseline_ns = baseline_ns;
 }
 
-/*
- * Returns whether the last two buckets are slow, without improving, although their requests were sent
- * after the last fault. The run may have ended within the time that is excused after it.
- */
-static bool ends_slow(const struct slow_series *c, const struct windows *faults)
-{
-	const struct slow_bucket *p;
-
-	if (c->n < 2 || !faults->n)
-		return false;
-	p = &c->v[c->n - 2];
-	return p->from_ns - p->median_ns >= faults->v[faults->n - 1].end_ns &&
-	       clients__is_slow(p[0].median_ns, c->baseline_ns) &&
-	       clients__is_slow(p[1].median_ns, c->baseline_ns) &&
-	       4 * p[1].median_ns >= 3 * p[0].median_ns;
-}
-
 static void find_slow(struct slow_series *c, int workload, const struct windows *faults,
 		      int64_t end_ns, struct clients *s)
 {
@@ -522,7 +508,6 @@ static void find_slow(struct slow_series *c, int workload, const struct windows 
 	if (baseline == INT64_MAX)
 		return;
 	s->slow_ns = s->slow_ns < 0 ? 0 : s->slow_ns;
-	s->slow_at_least |= ends_slow(c, faults);
 	for (size_t i = 0; i < c->n; i++) {
 		const struct slow_bucket *p = &c->v[i];
 		bool slow = clients__is_slow(p->median_ns, baseline) &&
@@ -613,6 +598,35 @@ static void find_streaks(const struct history *h, const struct timing *t, struct
 	}
 }
 
+/*
+ * Returns whether most requests of the last seconds were slow, without improving much, although they
+ * were sent after the last fault. The run may have ended within the time that is excused after it.
+ */
+static bool ends_slow(const struct history *h, const struct timing *t, struct slow_series *c)
+{
+	const int64_t tail_ns = 3 * NS_PER_S;
+
+	for (size_t i = 0; t->faults.n && i < h->n_ops; i++) {
+		const struct history_op o = history__op(h, i);
+		struct slow_series *x = &c[request__series(&o)];
+		const int64_t heal_ns = t->faults.v[t->faults.n - 1].end_ns;
+
+		if (x->baseline_ns == INT64_MAX || x->load_end_ns - tail_ns / 2 < heal_ns ||
+		    o.invoke_ns < heal_ns || o.invoke_ns < x->load_end_ns - tail_ns ||
+		    !is_sample(h, t, c, &o))
+			continue;
+		x->tail.last_ns = history_op__service_time(&o);
+		x->tail.sum_ns += x->tail.last_ns;
+		x->tail.slow += clients__is_slow(x->tail.last_ns, x->baseline_ns);
+		x->tail.n++;
+	}
+	for (const struct slow_series *x = c; !x->last; x++)
+		if (x->tail.n >= STREAK_SAMPLES && 4 * x->tail.slow >= 3 * x->tail.n &&
+		    2 * x->tail.last_ns >= x->tail.sum_ns / x->tail.n)
+			return true;
+	return false;
+}
+
 static void find_slowdowns(const struct history *h, const struct timing *t, struct clients *ret)
 {
 	const struct windows *faults = &t->faults;
@@ -640,7 +654,7 @@ static void find_slowdowns(const struct history *h, const struct timing *t, stru
 		find_slow(&c[w], (int)(w / 2), faults, timing__active(h, t, w / 2).end_ns, ret);
 	}
 	find_streaks(h, t, c, ret);
-	ret->slow_at_least |= ret->still_slow;
+	ret->slow_at_least = ret->still_slow || ends_slow(h, t, c);
 }
 
 void clients__compute(const struct history *h, const struct timing *t,
