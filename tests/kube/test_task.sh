@@ -78,6 +78,10 @@ workflow stopped | kn create --dry-run=client -o json -f - |
 check "another Task starts" wait_until 60 eval '[ -n "$(tasks)" ]'
 kn annotate workflow stopped netchaos.dev/stop=true >/dev/null
 check "its pod is deleted if the Workflow ends first" wait_until 60 eval '[ -z "$(tasks)" ]'
+workflow no-image | kn create --dry-run=client -o json -f - |
+	jq '(.spec.templates[] | select(.task)) |= (.deadline = "8s" | .task.container.image = "none" | del(.conditionalBranches))
+		| .spec.entry = "both" | .spec.templates += [{name: "both", templateType: "Serial", children: ["verify", "cut"]}]' | kn create -f - >/dev/null
+check "a Task whose container never starts fails the Workflow" wait_until 60 eval '[ "$(status workflow/no-image .reason)" = TaskNotStarted ]'
 
 kn label namespace "$ns" pod-security.kubernetes.io/enforce=restricted >/dev/null
 workflow forbidden | kn apply -f - >/dev/null

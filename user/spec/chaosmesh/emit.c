@@ -80,12 +80,6 @@ json_t *chaosmesh_output__new_fault(const struct chaosmesh_output *out,
 	return f;
 }
 
-void chaosmesh__put_refusal(json_t *fault)
-{
-	json_object_update_new(
-		fault, json_pack("{s:{s:s},s:b}", "reset", "ends", "sender", "reject", true));
-}
-
 void chaosmesh_output__add_fault(struct chaosmesh_output *out, const struct chaosmesh_fault *c,
 				 json_t *fault)
 {

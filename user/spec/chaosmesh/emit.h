@@ -48,7 +48,5 @@ json_t *chaosmesh_output__new_fault(const struct chaosmesh_output *out,
 /* Appends @fault with the position of @c, and takes ownership of it. */
 void chaosmesh_output__add_fault(struct chaosmesh_output *out, const struct chaosmesh_fault *c,
 				 json_t *fault);
-/* Makes @fault respond as a closed port does: with an RST to TCP, and with an ICMP error otherwise. */
-void chaosmesh__put_refusal(json_t *fault);
 
 #endif

@@ -555,7 +555,8 @@ static void put_partition(json_t *f, const struct chaosmesh_fault *c,
 		if (c->behavior == PARTITION_DROPS)
 			json_object_set_new(f, "loss", json_pack("{s:s}", "probability", "100%"));
 		else
-			chaosmesh__put_refusal(f);
+			json_object_update_new(f, json_pack("{s:{s:s},s:b}", "reset", "ends",
+							    "sender", "reject", true));
 		return;
 	}
 	own = json_pack("[s]", n->source);

@@ -97,7 +97,8 @@ static void emit_failure(struct chaosmesh_output *out, const struct chaosmesh_fa
 	chaosmesh_output__add_fault(out, c, f);
 	f = chaosmesh_output__new_fault(out, c, "-refused", t);
 	json_object_update_new(f, json_pack("{s:s,s:b}", "to", n->source, "internal", true));
-	chaosmesh__put_refusal(f);
+	/* The pod gets the RST too, or it would resume with connections that are half-open. */
+	json_object_update_new(f, json_pack("{s:b,s:b}", "reset", true, "reject", true));
 	chaosmesh_output__add_fault(out, c, f);
 }
 

@@ -87,9 +87,7 @@ static int64_t time_step(const struct step_timing *x, size_t i, int64_t start, i
 		end = result_at(x, i, start, limit);
 	else if (s->kind == STEP_TASK)
 		end = result_at(x, i, start, earlier(limit, start + step__task_timeout(s)));
-	/* The deadline of a parent may cut a step off, but a check that must pass then fails. */
-	x->ret[i] = (struct step_time){
-		start, end, limit, start != STEP_TIME_UNKNOWN && start >= limit && !s->must_pass};
+	x->ret[i] = (struct step_time){start, end, limit, false};
 	start = end;
 	for (size_t k = i + 1; k < i + s->size; k += x->v[k].size) {
 		if (s->kind == STEP_TASK && start != STEP_TIME_UNKNOWN && !is_branch_taken(x, i, k))

@@ -25,7 +25,7 @@ static void test_kinds(void **state)
 		{KIND("PodChaos") "action: container-kill, containerNames: [app, proxy]}",
 		 "kill container app on selected\nkill container proxy on selected\n"},
 		{KIND("PodChaos") "action: pod-failure, duration: 30s}",
-		 "pause on selected\nreset 100% to the sender, reject 100% with port unreachable\n"},
+		 "pause on selected\nreset 100% to both ends, reject 100% with port unreachable\n"},
 		{KIND("DNSChaos") "action: error, patterns: [example.com, 'shop.*'], duration: 1m}",
 		 "dns example.com servfail\ndns shop.* servfail\n"},
 		{KIND("DNSChaos") "action: random}", "dns * 192.0.2.1\n"},

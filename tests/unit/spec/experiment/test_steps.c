@@ -154,17 +154,6 @@ static void test_bad(void **state)
 	assert_int_equal(failed, 0);
 }
 
-static void test_cut_off(void **state)
-{
-	(void)state;
-	assert_false(times("{" PASSED ", \"verify\": {\"atMs\": 84000, \"next\": [\"good\"]}}",
-			   86 * S)[CUT]
-			     .skipped);
-	assert_true(times("{" PASSED ", \"verify\": {\"atMs\": 85000, \"next\": [\"good\"]}}",
-			  86 * S)[CUT]
-			    .skipped);
-}
-
 static void test_deadline_opens_no_gate(void **state)
 {
 	const struct experiment_step v[] = {
@@ -188,7 +177,7 @@ int main(void)
 		cmocka_unit_test(test_latest),
 		cmocka_unit_test(test_hostile),
 		cmocka_unit_test(test_bad),
-		cmocka_unit_test(test_cut_off),
+
 		cmocka_unit_test(test_deadline_opens_no_gate),
 	};
 

@@ -18,6 +18,8 @@
 #define LABEL "netchaos.dev/task-of"
 /* How long a new pod may take to appear in the cache. */
 #define CACHE_LAG_NS (10 * NS_PER_S)
+/* If the kubelet ended a pod before the deadline of its step, the Task would seem to have run. */
+#define DEADLINE_MARGIN_S 3
 
 struct task_runner {
 	struct run_object *object;
@@ -96,7 +98,8 @@ static json_t *build_pod(const struct task_runner *tr, size_t step, int64_t for_
 	json_object_set_new(spec, "restartPolicy", json_string("Never"));
 	json_object_set_new(
 		spec, "activeDeadlineSeconds",
-		json_integer(MAX(MIN(for_ns, step__task_timeout(s)), NS_PER_S) / NS_PER_S));
+		json_integer(MAX(MIN(for_ns, step__task_timeout(s)), NS_PER_S) / NS_PER_S +
+			     DEADLINE_MARGIN_S));
 	return json_pack("{s:s,s:s,s:{s:s,s:s,s:{s:s},s:[{s:s,s:s,s:s,s:s,s:b}]},s:o}",
 			 "apiVersion", "v1", "kind", "Pod", "metadata", "name", name, "namespace",
 			 tr->object->ns, "labels", LABEL, tr->object->uid, "ownerReferences",
@@ -264,12 +267,20 @@ static void on_pod(struct api_call *c, const struct kube_response *resp)
 			code = json_object_get(
 				json_object_get(json_object_get(status, "state"), "terminated"),
 				"exitCode");
-	/* Without a container status, the kubelet has terminated the pod, e.g. at its deadline. */
-	tr->exit_code = json_is_integer(code) ? (int)json_integer_value(code) : -1;
+	/* The kubelet may have rejected or evicted the pod. */
+	if (!json_is_integer(code)) {
+		tr->failure =
+			xasprintf("the pod %s of a Task has ended without an exit code: %.200s",
+				  kube__meta(resp->body, "name"),
+				  json_string_value(kube__status(resp->body, "reason"))
+					  ?: "no reason is given");
+		return;
+	}
+	tr->exit_code = (int)json_integer_value(code);
 	api_call__send(
 		c, "GET", NULL, on_log,
 		"/api/v1/namespaces/%s/pods/%s/log?timestamps=true&limitBytes=%d&container=%s",
-		tr->object->ns, kube__meta(resp->body, "name"), KUBE_TEXT_MAX, code ? name : "");
+		tr->object->ns, kube__meta(resp->body, "name"), KUBE_TEXT_MAX, name);
 }
 
 static void on_created(struct api_call *c, const struct kube_response *resp)

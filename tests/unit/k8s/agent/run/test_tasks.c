@@ -141,7 +141,7 @@ static void its_result_selects_the_next_step(void **state)
 	pod = json_object_get(a->body, "spec");
 	assert_string_equal(json__text(pod, "restartPolicy", ""), "Never");
 	assert_string_equal(json__text(pod, "serviceAccountName", ""), "tester");
-	assert_int_equal(json__integer(pod, "activeDeadlineSeconds", 0), 57);
+	assert_int_equal(json__integer(pod, "activeDeadlineSeconds", 0), 60);
 	assert_int_equal(json_array_size(json_object_get(pod, "containers")), 1);
 	respond(w, a, 201, json_object());
 	settle(w);
