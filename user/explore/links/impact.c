@@ -447,19 +447,24 @@ static enum link_impact classify(struct link_episode *x)
 	return slow_fraction(x, &x->ok) || is_slower_after_heal(x) ? IMPACT_SLOWER : IMPACT_NONE;
 }
 
+/* Orders the impacts. Errors or a hang that are only possible come just below certain errors. */
+static int severity(struct link_episode *x)
+{
+	const enum link_impact impact = classify(x);
+
+	return impact < IMPACT_ERRORS && (may_have_errors(x) || may_hang(x)) ? 2 * IMPACT_ERRORS - 1
+									     : 2 * (int)impact;
+}
+
 /* Replaces @x by the workload with the worst impact, if the requests of the others hide that. */
 static void narrow_to_worst(struct link_episode *x)
 {
 	for (size_t i = 0; x->h->n_workloads > 1 && i < x->h->n_workloads; i++) {
 		struct link_episode own = {x->h,      (int)i,	x->w,	   x->fault_start_ns,
 					   x->end_ns, x->trial, x->control};
-		enum link_impact impact;
 
 		read_requests(&own);
-		impact = classify(&own);
-		if (impact != IMPACT_UNKNOWN &&
-		    (impact > classify(x) ||
-		     (classify(x) < IMPACT_ERRORS && (may_have_errors(&own) || may_hang(&own)))))
+		if (classify(&own) != IMPACT_UNKNOWN && severity(&own) > severity(x))
 			*x = own;
 	}
 }

@@ -16,7 +16,6 @@
 #include <fcntl.h>
 #include <limits.h>
 #include <string.h>
-#include <sys/stat.h>
 #include <sys/pidfd.h>
 #include <sys/stat.h>
 
@@ -298,7 +297,7 @@ static int open_live_thread(int dir)
 	return -ESRCH;
 }
 
-/* If stat, comm or status cannot be read, the process has exited. Other files may be missing. */
+/* If stat, comm or the user cannot be read, the process has exited. Other files may be missing. */
 static int read_process(struct snapshot_builder *builder, int dir, struct discover_process *p)
 {
 	_cleanup_close_ int thread = -1;

@@ -1882,7 +1882,7 @@ const struct metric metric_table[] = {
 	{LINK("recovers"), .unit = UNIT_BOOL, .help = "Users were served again after each fault.",
 	 .worse = WORSE_LOWER, .by_default = "== true"},
 	{LINK("retries"), .unit = UNIT_RATIO,
-	 .help = "Calls to a service per request, relative to the run without faults, or to one call for each request that needs the service if that has fewer.",
+	 .help = "Calls to a service per request, relative to the run without faults, or to one call if that has fewer.",
 	 .if_at_least = "the traffic rose, but does not show whether by retries, reconnects or cache misses",
 	 .worse = WORSE_HIGHER, .by_default = "< 3"},
 	{LINK("killed"), .help = "Servers that exited after a fault on the link had begun.",

@@ -76,7 +76,7 @@ static void add_differences(json_t *set, const char *kind, const json_t *spec)
 		    "a StatusCheck is sent from a pod in the namespaces of the selected pods, not from a controller, and first at the start of its step, not an interval later; a failed one may keep the Workflow from being Accomplished");
 	if (!strcmp(kind, "Task"))
 		add(set,
-		    "the container of a Task is terminated at its deadline, or after an hour without one; with branches, that fails the Workflow");
+		    "the container of a Task is terminated just after its deadline, or after an hour without one; with branches, that fails the Workflow");
 	if (!strcmp(kind, "Schedule") &&
 	    json_is_integer(json_object_get(spec, "startingDeadlineSeconds")) &&
 	    strstr(json__text(spec, "schedule", ""), "@every"))

@@ -14,6 +14,7 @@ static void check_combination(struct reader *r, const struct yaml_node *fault,
 			      const struct fault *f)
 {
 	(void)fault;
+	/* Without a protocol, the reset is for TCP and the rejection for all others. */
 	if (f->types & CHAOS_BIT_RESET && f->match.proto)
 		reader__error(
 			r, f->type_pos[CHAOS_FAULT_REJECT],
