@@ -107,6 +107,15 @@ static __always_inline int reset__build(struct __sk_buff *skb, const struct pack
 	return 0;
 }
 
+static __always_inline void reset__send_copy(struct __sk_buff *skb, __u32 tag)
+{
+	const __u32 own = skb->tc_index;
+
+	skb->tc_index = tag | CHAOS_DELAY_LINE_RELEASED;
+	bpf_clone_redirect(skb, skb->ifindex, 0);
+	skb->tc_index = own;
+}
+
 /* Sends the resets and returns the verdict. @tag is the packet's tc_index. */
 static __always_inline int reset__reply(struct __sk_buff *skb, struct scratch *p, __u32 tag)
 {
@@ -116,11 +125,19 @@ static __always_inline int reset__reply(struct __sk_buff *skb, struct scratch *p
 	if (bpf_skb_load_bytes(skb, packet__link_len(&p->pkt) + p->pkt.l4, &seg, sizeof(seg)) ||
 	    reset__shorten(skb, &p->pkt))
 		return verdict__drop(CHAOS_EGRESS);
+	/*
+	 * A keepalive or a window probe looks like any ACK, but has the sequence number before the one
+	 * that the receiver accepts (RFC 9293 3.8.4). So the receiver gets an RST with each.
+	 */
+	if ((to & CHAOS_RESET_RECEIVER) && p->pkt.tcp_flags == TCP_FLAG_ACK &&
+	    !packet__payload_len(&p->pkt) && !reset__build(skb, &p->pkt, &seg, false)) {
+		reset__send_copy(skb, tag);
+		seg.seq = bpf_htonl(bpf_ntohl(seg.seq) + 1);
+	}
 	if ((to & CHAOS_RESET_RECEIVER) && !reset__build(skb, &p->pkt, &seg, false)) {
 		if (!(to & CHAOS_RESET_SENDER))
 			return TC_VERDICT_PASS;
-		skb->tc_index = tag | CHAOS_DELAY_LINE_RELEASED;
-		bpf_clone_redirect(skb, skb->ifindex, 0);
+		reset__send_copy(skb, tag);
 	}
 	if ((to & CHAOS_RESET_SENDER) && !reset__build(skb, &p->pkt, &seg, true) &&
 	    !reply__swap_macs(skb))

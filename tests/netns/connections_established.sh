@@ -91,6 +91,23 @@ like "an aborted connection counts, although its reset goes the other way" "pack
 eval "exec ${OLD[1]}>&-"
 wait "$pid" 2>/dev/null
 
+# The only segment of this connection during the fault is a keepalive, whose sequence number is outside the window.
+ip netns exec "$A" python3 -c 'import os, socket, sys, time
+s = socket.create_connection(("192.0.2.2", 8080), 60, ("", 7777))
+while not os.path.exists(sys.argv[1]):
+    time.sleep(0.1)
+s.setsockopt(socket.IPPROTO_TCP, socket.TCP_KEEPIDLE, 1)
+s.setsockopt(socket.SOL_SOCKET, socket.SO_KEEPALIVE, 1)
+s.recv(1)' "$tmp/probe" 2>/dev/null &
+bg+=($!)
+# shellcheck disable=SC2317
+accepted() { [ -n "$(ss -N "$B" -Htn state established dport 7777)" ]; }
+check "an idle connection is open" wait_until 60 accepted
+inject reset --from "netns:$A" --to "netns:$B"
+touch "$tmp/probe"
+check "the reset of a keepalive closes it at the receiver too" wait_until 30 eval '! accepted'
+heal
+
 # Another network of this host has the same addresses, as a second lab does.
 stranger=$(ip netns exec "$A" unshare -n bash -c 'ip link add eth0 up type veth peer name eth1 && ip link set eth1 up &&
 	ip addr add 192.0.2.1/24 dev eth0 && ip link set lo up && exec python3 -c "$0" "$@"' 'import socket, subprocess, sys
