@@ -6,7 +6,7 @@
 # shellcheck disable=SC2016 # ${...} is for chaos
 . "$(dirname "$0")/../lib/tap.sh"
 need_root
-for program in ip jq socat redis-server redis-cli; do
+for program in ip jq socat /usr/bin/python3 redis-server redis-cli; do
 	command -v "$program" >/dev/null || skip_all "$program is not installed"
 done
 tmp=$(mktemp -d "${TMPDIR:-/tmp}/data-test-XXXXXX") || exit 1
@@ -108,6 +108,29 @@ for what in set invariant; do
   $observed
 END
 done
+# The server never shows a write. It responds with 503 to the reads for whose number `n` its argument is true.
+cat >"$tmp/busy.py" <<'END'
+import itertools, sys
+from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+reads = itertools.count(1)
+
+class Handler(BaseHTTPRequestHandler):
+    def do_GET(self):
+        self.send_response(503 if 'read' in self.path and eval(sys.argv[1], {'n': next(reads)}) else 200)
+        self.end_headers()
+        self.wfile.write(b'no')
+
+ThreadingHTTPServer(('', 80), Handler).serve_forever()
+END
+for server in limited:n%2==0 down:'1<n<6'; do
+	start "${server%:*}" <<END
+  duration: 20s
+  lab: {nodes: {a: {run: "/usr/bin/python3 $tmp/busy.py '${server#*:}'", ready: {tcp: 80, within: 60s}}}}
+  systems: [{name: web, workload: {set: {add: {http: 'http://a/\${value}'}, read: {http: 'http://a/read/\${value}', ok: "yes", none: "no"},
+    list: {http: 'http://a/', value: '^([0-9]+)'}}}}]
+  observe: {workloads: [{name: w, system: web, check: set, endpoints: [a], rate: 2/s, reads: 0, timeout: 10s}]}
+END
+done
 start replica <<'END'
   duration: 12s
   allow: [availability]
@@ -132,6 +155,8 @@ check "lost: and gives up after 3 s" jq -se 'map(select(.type == "final") | .t_n
 holds batches "a store that showed its writes 7 s late gets that long again" '.writes.acked > 0 and .writes.lost == 0'
 holds within "the time that an invariant allows is waited for" '.writes.acked > 0 and .writes.lost == 0'
 holds outbox "the reads that measure staleness are reported" '.reads.sampling > 0'
+holds limited "they back off under a rate limit" '.reads.sampling | . > 0 and . < 25'
+holds down "but not after an outage" '.reads.sampling > 25'
 holds unsampled "they can be turned off" '.reads.sampling == 0 and .bounds["reads.max_staleness_s"] == "at least"'
 check "unguarded: a guard that needs them then aborts the run" grep -q 'guards can no longer be evaluated' "$tmp/unguarded.out"
 holds refills "old writes that are missing for 4 s are stale" '.reads.max_staleness_s > 4'

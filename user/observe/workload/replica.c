@@ -33,6 +33,8 @@
 /* A server that does not respond is sampled less often, so as not to add to a reconnect flood. */
 #define BACKOFF 3
 #define RATE_LIMIT_BACKOFF 8
+/* A server that begins to respond with 503 twice within this time is taken to limit the rate. */
+#define RATE_LIMIT_PERIOD_NS (2 * NS_PER_S)
 #define SAMPLES_PER_OLDEST 5
 #define AUDIT_READS_PER_SAMPLE 10
 /* The audit may wait for the server for one part in this many of the time, and save up a burst. */
@@ -77,8 +79,22 @@ struct replica_reader {
 	int64_t latency_ns; /* of the last read */
 	bool balanced;	    /* a write that had arrived was missing again at once */
 	bool failed;	    /* a read of this sample has failed */
-	bool rate_limited;  /* the server has responded with the HTTP status 429 */
+	bool rate_limited;
+	bool unavailable;	/* the last read got the HTTP status 503 */
+	int64_t unavailable_ns; /* when that last began */
 };
+
+/* By default, nginx limits a rate with 503. Unlike in an outage, it serves requests in between. */
+static void detect_rate_limit(struct replica_reader *r, const struct response *resp)
+{
+	r->rate_limited |= resp->status == 429;
+	if (resp->status == 503 && !r->unavailable) {
+		r->rate_limited |= r->read_ns - r->unavailable_ns < RATE_LIMIT_PERIOD_NS;
+		r->unavailable_ns = r->read_ns;
+	}
+	if (resp->status == 503 || !r->failed)
+		r->unavailable = r->failed;
+}
 
 /* Return whether the replica has @value. After a failure, nothing is read and it has none. */
 static bool has(struct replica_reader *r, int64_t value)
@@ -94,7 +110,7 @@ static bool has(struct replica_reader *r, int64_t value)
 	resp = store__execute(r->store, &rq, r->read_ns + r->load->cfg.w.timeout_ns);
 	r->latency_ns = clock__now() - r->read_ns;
 	r->failed = resp.outcome != OUTCOME_OK;
-	r->rate_limited |= resp.status == 429;
+	detect_rate_limit(r, &resp);
 	return !r->failed && resp.found;
 }
 
