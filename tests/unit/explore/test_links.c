@@ -42,7 +42,9 @@ struct scenario {
 	bool route; /* only every fifth request needs db, and the one after it takes @route_ms */
 	int route_ms;
 	double retries_at_most;
-	bool control; /* the fault has no effect */
+	bool indirect; /* the fault is on a link behind db */
+	bool periodic; /* the control run has the further calls too */
+	bool control;  /* the fault has no effect */
 };
 
 static void write_request(FILE *f, const struct scenario *x, int at_ms, int i)
@@ -91,14 +93,14 @@ static struct history *record(const struct scenario *x)
 	fprintf(f,
 		"{\"t_ns\":0,\"type\":\"run\",\"version\":1,\"name\":\"t\",\"seed\":1,\"duration_"
 		"ns\":%d000000,"
-		"\"traffic_bin_ns\":1000000000,\"nodes\":[\"user\",\"web\",\"db\"],\"faults\":[{"
+		"\"traffic_bin_ns\":1000000000,\"nodes\":[\"user\",\"web\",\"db\",\"disk\"],\"faults\":[{"
 		"\"name\":\"cut\","
-		"\"parts\":[\"partition\"],\"windows\":[[%d000000,%d000000]],\"edges\":[[\"web\","
+		"\"parts\":[\"partition\"],\"windows\":[[%d000000,%d000000]],\"edges\":[[\"%s\","
 		"\"db\"]]}],"
 		"\"resources\":[],\"workloads\":[{\"name\":\"visit\",\"system\":\"http\",\"check\":"
 		"\"none\","
 		"\"nodes\":[\"user\"]}%s],\"expect\":[]}\n",
-		DURATION_MS, BEGIN_MS, END_MS,
+		DURATION_MS, BEGIN_MS, END_MS, x->indirect ? "disk" : "web",
 		x->rare_latency_ms
 			? ",{\"name\":\"pay\",\"system\":\"http\",\"check\":\"none\",\"nodes\":[\"user\"]}"
 			: "");
@@ -127,7 +129,7 @@ static struct history *record(const struct scenario *x)
 		"\"port\":1,\"start_ns\":0,\"bin_ns\":1000000000,\"n\":9,\"%s\":[",
 		x->keepalive ? "data_packets" : "syn");
 	for (int ms = 0; ms < DURATION_MS; ms += 1000) {
-		const bool in_fault = !x->control && ms >= BEGIN_MS && ms < END_MS;
+		const bool in_fault = (!x->control || x->periodic) && ms >= BEGIN_MS && ms < END_MS;
 		const int usual = x->cached || x->route ? 2 : 10 - !ms;
 
 		fprintf(f, "%s%d", ms ? "," : "",
@@ -194,6 +196,9 @@ static void impact_is_classified(void **state)
 		 .retries_at_most = 4.9},
 		{"the same with a fallback", 20, "ok", 5, false, "unaffected", 1, .route = true,
 		 .retries_at_most = 4.9},
+		{"retries on one route and one connection", 10, "fail", 5, false, "errors", 1,
+		 .route = true, .keepalive = true, .indirect = true, .retries_at_most = 4.9},
+		{"a periodic job", 20, "ok", 5, false, "unaffected", 1, .periodic = true},
 		{"retries of slow requests", 1200, "fail", 6, false, "errors", 6, .work_ms = 1200},
 		{"no timeout beside a slow route", 0, "ok", 1, false, "unknown", 1, .route = true,
 		 .route_ms = 2200},

@@ -631,6 +631,10 @@ static struct amplification amplification(const struct link_episode *x,
 		const double by_segments = calls_per_request(&l, u->segments, f->segments, 1);
 
 		a.most = fmax(a.most, by_segments);
+		/* On the link with the fault, further segments may be retransmissions. */
+		if (!is_faulted(x->h, link))
+			a.most = fmax(a.most, calls_per_request(&l, u->segments, f->segments,
+								least_share(x, link)));
 		if (u->segments >= 0.9 * u->requests)
 			a.least = fmax(a.least, by_segments);
 	}
