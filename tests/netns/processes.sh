@@ -93,7 +93,10 @@ own=$!
 "$CHAOS" inject pause --to "pid:$own" --for 10m >"$tmp/out" 2>&1 </dev/null &
 run=$!
 check "a host process is paused" wait_until 60 is_in t || diag "$(cat "$tmp/out")"
-kill -KILL $run
+sleep 60 &
+like "a pause that stops only some of its processes says so" 'not all processes were stopped' \
+	"$("$CHAOS" inject pause --to "pid:$own" --to "pid:$!" -- true 2>&1 </dev/null)"
+kill -KILL $! $run
 check "and resumes when chaos is killed" wait_until 60 is_in S
 wait $run 2>/dev/null
 forget_runs "\"pid\":$run,"

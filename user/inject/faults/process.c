@@ -274,6 +274,11 @@ static int pause_processes(struct process_faults *pf, struct process_fault_state
 		/* This fails for the child of a traced process, which is stopped from its start. */
 		r = add_stop(fs, v->v + seen, v->n - seen);
 		n += r > 0 ? r : 0;
+		if (r > 0 && scan == RESCANS_MAX - 1)
+			journal__note(
+				pf->ctx->journal, NOTE_WARNING,
+				"%s: matching processes keep starting, and later ones are not paused; select their parent too",
+				fs->f->name);
 	}
 	return n;
 }
