@@ -63,6 +63,18 @@ create schedules shop/nightly "schedule: \"@daily\", type: \"NetworkChaos\", net
 create networkchaos shop/target "$cut, target: {$all}"
 create networkchaos shop/annotated "$cut" 'annotations: {"netchaos.dev/node-traffic": "fault"}'
 create networkchaos shop/typo "$cut" 'annotations: {"netchaos.dev/node-traffic": "true"}'
+create networkchaos shop/correlated "action: \"loss\", loss: {loss: \"5\", correlation: \"25\"}, $all, target: {$all}"
+create networkchaos shop/jitter "action: \"delay\", delay: {latency: \"0ms\", jitter: \"5ms\"}, $all, target: {$all}"
+create dnschaos shop/suffix "action: \"error\", patterns: [\"*.example.com\"], $all"
+create dnschaos shop/prefix "action: \"error\", patterns: [\"example.*\"], $all"
+every='schedule: "@every 1m", type: "PodChaos"'
+for seconds in 30 90; do
+	create schedules "shop/deadline-$seconds" "$every, startingDeadlineSeconds: $seconds, podChaos: {action: \"pod-kill\", $all}"
+done
+for action in pod-kill pod-failure; do
+	create workflows "shop/$action" "entry: \"a\", templates: [{name: \"a\", templateType: \"Schedule\", deadline: \"5m\",
+		schedule: {$every, podChaos: {action: \"$action\", duration: \"10s\", $all}}}]"
+done
 wait_until 10 policy_is_in_force
 create workflows shop/unbound "$tasks"
 create workflows granted/new "$tasks"
@@ -77,6 +89,14 @@ for name in cut abort nightly; do
 	says "$name" '^differently: .*NodePort'
 done
 says rate '^differently: .*one packet.*each pair.*NodePort'
+says correlated '^differently: with a correlation'
+says jitter '^differently: a jitter'
+says suffix '^differently: .*injects nothing'
+says prefix ^same
+says deadline-30 '^differently: .*startingDeadlineSeconds'
+says deadline-90 ^same
+says pod-kill ^same
+says pod-failure '^differently: .*omits an occurrence'
 says target ^same
 says annotated ^same
 says typo '^no: .*node-traffic'

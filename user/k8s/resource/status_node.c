@@ -49,7 +49,8 @@ struct pod_effect {
 	const json_t *first, *cleared; /* run times in seconds; NULL: none */
 	bool named;		       /* a fault names its endpoint */
 	bool active;
-	bool failed;   /* a fault on its processes has had no effect */
+	bool failed;		    /* a fault on its processes has failed */
+	bool on_processes, reached; /* a fault on its processes is active; one has found some */
 	bool deletion; /* the child has asked for its deletion, which needs nothing attached */
 	const char *mechanism;
 };
@@ -108,7 +109,9 @@ static void add_fault(struct pod_effect *x, const json_t *fault, const char *ins
 	}
 	if (named && json_is_true(json_object_get(fault, "active"))) {
 		x->active = true;
-		x->failed |= json_object_get(fault, "processes") && !has_hit_processes(fault);
+		x->failed |= !!json_object_get(fault, "failed");
+		x->on_processes |= !!json_object_get(fault, "processes");
+		x->reached |= has_hit_processes(fault);
 		x->mechanism = mechanism ? mechanism : x->mechanism;
 	}
 	if (!touched)
@@ -137,7 +140,7 @@ static const char *pod_phase(const struct node_status_input *f, const struct pod
 
 	if (!x->named && !hit && json_array_size(json_object_get(f->live, "faults")))
 		return "Observed";
-	if (x->failed)
+	if (x->failed || (x->on_processes && !x->reached))
 		return "NotInjected";
 	if (f->ended || f->phase == NODE_PAUSED || f->phase == NODE_INTERRUPTED ||
 	    f->phase == NODE_DONE || f->phase == NODE_FAILED)

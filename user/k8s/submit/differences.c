@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "k8s/submit/differences.h"
 
+#include "k8s/agent/schedule/cron.h"
 #include "k8s/resource/object.h"
 #include "lib/json.h"
 #include "spec/chaosmesh/chaosmesh.h"
@@ -45,6 +46,29 @@ static bool has_host_name(const json_t *targets)
 	return false;
 }
 
+static bool has_inner_wildcard(const json_t *patterns)
+{
+	const json_t *x;
+	size_t i;
+
+	json_array_foreach(patterns, i, x) {
+		const char *star = strchr(json_string_value(x) ?: "", '*');
+
+		if (star && star[1])
+			return true;
+	}
+	return false;
+}
+
+static bool has_deadline_below_interval(const json_t *schedule)
+{
+	struct error err = {0};
+	struct cron c;
+
+	return !cron__parse(json__text(schedule, "schedule", ""), &c, &err) &&
+	       json__integer(schedule, "startingDeadlineSeconds", INT64_MAX) < c.every_s;
+}
+
 static void add_differences(json_t *set, const char *kind, const json_t *spec)
 {
 	const char *action = json__text(spec, "action", "");
@@ -60,6 +84,9 @@ static void add_differences(json_t *set, const char *kind, const json_t *spec)
 		    "pod-failure pauses the processes and refuses connections; only the kubelet restarts the containers, if a liveness probe fails");
 	if (!strcmp(kind, "DNSChaos") && !strcmp(action, "random"))
 		add(set, "the action random always responds with 192.0.2.1");
+	if (has_inner_wildcard(json_object_get(spec, "patterns")))
+		add(set,
+		    "with a `*` that is not at the end of a pattern, Chaos Mesh injects nothing, but chaos does");
 	if (!strcmp(action, "bandwidth") &&
 	    json__integer(json_object_get(spec, "bandwidth"), "limit", 0) < QUEUE_MIN_BYTES)
 		add(set, "a bandwidth limit below one packet queues one packet");
@@ -70,16 +97,14 @@ static void add_differences(json_t *set, const char *kind, const json_t *spec)
 		    "the rate limits each pair of pods; the receivers of a pod do not share it");
 	if (!strcmp(kind, "HTTPChaos") && json_object_get(spec, "delay"))
 		add(set,
-		    "an HTTP delay applies to each packet, so a message that needs several round trips is delayed several times");
+		    "an HTTP delay applies to each packet, so a message that needs several round trips is delayed several times; requests fail if the server closes an idle connection sooner");
 	if (!strcmp(kind, "StatusCheck"))
 		add(set,
 		    "a StatusCheck is sent from a pod in the namespaces of the selected pods, not from a controller, and first at the start of its step, not an interval later; a failed one may keep the Workflow from being Accomplished");
 	if (!strcmp(kind, "Task"))
 		add(set,
 		    "the container of a Task is terminated just after its deadline, or after an hour without one; with branches, that fails the Workflow");
-	if (!strcmp(kind, "Schedule") &&
-	    json_is_integer(json_object_get(spec, "startingDeadlineSeconds")) &&
-	    strstr(json__text(spec, "schedule", ""), "@every"))
+	if (!strcmp(kind, "Schedule") && has_deadline_below_interval(spec))
 		add(set,
 		    "with a startingDeadlineSeconds below the interval of @every, Chaos Mesh never starts anything, but chaos does");
 	if (is_positive(delay, "jitter") && !is_positive(delay, "latency"))
@@ -133,12 +158,13 @@ static void collect(json_t *set, const char *kind, const json_t *spec)
 		collect_embedded(set, json__text(spec, "type", ""), spec);
 	json_array_foreach(json_object_get(spec, "templates"), i, step) {
 		const json_t *schedule = json_object_get(step, "schedule");
+		const json_t *fault = embedded(json__text(schedule, "type", ""), schedule);
 
-		if (picks_pods(embedded(json__text(schedule, "type", ""), schedule)))
+		if (picks_pods(fault))
 			add(set,
 			    "a Schedule step picks its pods once for all occurrences, and others only when those are gone");
-		if (json_object_get(embedded(json__text(schedule, "type", ""), schedule),
-				    "duration"))
+		if (json_object_get(fault, "duration") &&
+		    !strstr(json__text(fault, "action", ""), "-kill"))
 			add(set,
 			    "a Schedule step omits an occurrence that would outlast its deadline");
 		collect_embedded(set, json__text(step, "templateType", ""), step);

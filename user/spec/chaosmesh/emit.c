@@ -59,13 +59,16 @@ json_t *chaosmesh_output__new_fault(const struct chaosmesh_output *out,
 {
 	json_t *f = json_object(),
 	       *at = t->at_ns || !t->step ? chaosmesh__duration_json(t->at_ns) : NULL, *after;
-	char name[64];
+	char name[64], unique[64];
 
 	snprintf(name, sizeof(name), "%.*s%s", (int)(sizeof(name) - 1 - strlen(suffix)),
 		 c->name ? c->name : "", suffix);
 	/* Different objects may have the same name. Truncation may split a UTF-8 character. */
-	if (c->name && !has_name(out->faults, name))
-		json_object_set_new(f, "name", json_string_nocheck(name));
+	if (has_name(out->faults, name))
+		snprintf(name + strnlen(name, 40), sizeof(name) - 40, "-%zu", out->faults->n + 1);
+	chaosmesh__unique_name(out->faults, name, unique);
+	if (c->name)
+		json_object_set_new(f, "name", json_string_nocheck(unique));
 	if (t->step) {
 		after = json_object();
 		json_object_set_new(after, "step", json_string_nocheck(t->step));

@@ -450,7 +450,10 @@ static void a_kill_is_injected_once_all_nodes_confirm_it(void **state)
 static void a_pod_whose_processes_were_not_hit_is_not_injected(void **state)
 {
 	static const char *const cases[][2] = {
-		{"2", "Injected"}, {"0", "NotInjected"}, {"2,'failed':true", "NotInjected"}};
+		{"2", "Injected"},
+		{"2},{'active':true,'endpoints':['web'],'processes':0", "Injected"},
+		{"0", "NotInjected"},
+		{"2,'failed':true", "NotInjected"}};
 	json_auto_t *m = json("%s", members);
 
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
@@ -464,7 +467,7 @@ static void a_pod_whose_processes_were_not_hit_is_not_injected(void **state)
 			json__text(json_object_get(json_object_get(o, "pods"), "shop/a"), "phase",
 				   ""),
 			cases[i][1]);
-		assert_int_equal(status__has_hit_processes(l), i == 0);
+		assert_int_equal(status__has_hit_processes(l), i < 2);
 	}
 }
 

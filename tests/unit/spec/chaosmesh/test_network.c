@@ -308,7 +308,7 @@ static void test_documents(void **state)
 	assert_int_equal(e->n_faults, 2);
 	assert_int_equal(e->duration_ns, 7 * S);
 	assert_string_equal(e->faults[0].name, "x");
-	assert_string_equal(e->faults[1].name, "fault-2");
+	assert_string_equal(e->faults[1].name, "x-2");
 	assert_string_equal(e->endpoints[1].name, "selected-2");
 	assert_string_equal(e->endpoints[2].name, "external-2");
 	assert_string_equal(e->description, "NetworkChaos default/x and 1 more, of Chaos Mesh");

@@ -9,7 +9,7 @@ static void test_workflow(void **state)
 		int64_t at, span;
 	} expected[] = {{"cut", 0, 20 * S},
 			{"slow", 0, 30 * S},
-			{"fault-3", 35 * S, 20 * S},
+			{"cut-3", 35 * S, 20 * S},
 			{"last", 55 * S, 5 * S}};
 	struct experiment *e = parse(
 		WORKFLOW
