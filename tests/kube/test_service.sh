@@ -23,7 +23,7 @@ metadata: {name: direct}
 spec: {clusterIP: None, selector: {app: web}, ports: [{port: 8080}]}
 END2
 vip=$(kn get service web -o jsonpath='{.spec.clusterIP}')
-k annotate namespace "$ns" netchaos.dev/allow-networks="web.$ns.svc,direct.$ns.svc,$vip" >/dev/null
+k annotate namespace "$ns" netchaos.dev/allow-networks="web.$ns.svc,direct.$ns.svc,0.0.0.0/0" >/dev/null
 
 # count_responses ADDRESS[:PORT]: how many of 12 concurrent requests, 6 per client, get a response. Each uses a new connection, so that
 # both pods receive some.
@@ -50,7 +50,7 @@ none_responds()
 }
 check "the Service responds" wait_until 60 all_respond "$vip"
 
-# delayed_once ADDRESS[:PORT]: whether each of 12 handshakes, 6 per client, takes one delay of 500 ms.
+# delayed_once ADDRESS[:PORT] [TENTHS]: whether each of 12 handshakes, 6 per client, takes one delay of 500 ms.
 delayed_once()
 {
 	local client times
@@ -59,7 +59,7 @@ delayed_once()
 		nsenter --net="/proc/${pid[${client%?}]}/ns/net" curl -s -o /dev/null -m 9 -w '%{time_connect}\n' "http://$1/" &
 	done)
 	echo "$times"
-	[ "$(grep -c '^0\.[5-9]' <<<"$times")" = 12 ]
+	[ "$(grep -c "^0\.[${2:-5-9}]" <<<"$times")" = 12 ]
 }
 # In IPVS mode, which this kernel may lack, the ClusterIP is an address of each node.
 cleanup()
@@ -73,7 +73,7 @@ for p in b c; do
 	watchers+=($!)
 done
 clients='[{pods: {name: a}}, {pods: {name: z}}]'
-for edge in 'from: s, to: a' 'from: a, to: s' 'from: s' 'from: a'; do
+for edge in 'from: s, to: a' 'from: a, to: s' 'from: s' 'from: a' 'to: a'; do
 	{
 		experiment slow 300s
 		echo "  endpoints: {a: $clients, s: {pods: {labels: {app: web}}}}"
@@ -84,6 +84,33 @@ for edge in 'from: s, to: a' 'from: a, to: s' 'from: s' 'from: a'; do
 	check_twice "$edge: and to the address of a pod" delayed_once "${ip[b]}:8080"
 	kn delete experiment slow >/dev/null
 done
+
+# A later step gives the servers hooks too, which must not change what the first step does.
+for spec in 'delay: {latency: 250ms}, direction: both' 'delay: {latency: 500ms}, externalTargets: [0.0.0.0/0]'; do
+	kn apply -f - >/dev/null <<-END
+	apiVersion: chaos-mesh.org/v1alpha1
+	kind: Workflow
+	metadata: {name: slow}
+	spec:
+	  entry: all
+	  templates:
+	    - {name: all, templateType: Serial, children: [first, later]}
+	    - {name: first, templateType: NetworkChaos, deadline: 290s, networkChaos: {action: delay, mode: all, selector: {pods: {$ns: [a, z]}}, $spec}}
+	    - {name: later, templateType: NetworkChaos, deadline: 1s, networkChaos: {action: partition, mode: all, selector: {labelSelectors: {app: web}}}}
+	END
+	wait_phase workflow/slow Running
+	check "$spec: it applies once although a later step selects the servers" wait_until 40 delayed_once "$vip" '5-6'
+	kn delete workflow slow >/dev/null
+done
+
+kn apply -f - >/dev/null <<END
+apiVersion: chaos-mesh.org/v1alpha1
+kind: HTTPChaos
+metadata: {name: abort}
+spec: {mode: all, selector: {labelSelectors: {app: web}}, target: Request, port: 8080, abort: true, duration: 10s}
+END
+check "an HTTPChaos aborts the requests to the ClusterIP" wait_until 60 none_responds "$vip"
+check "it passes although its pods send no requests" wait_until 60 verdict_is httpchaos/abort pass
 
 # cut NAME ENDPOINT: partition the clients from ENDPOINT.
 cut()

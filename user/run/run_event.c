@@ -45,14 +45,27 @@ static json_t *fault_sides(const struct experiment *e, size_t fault)
 	return a;
 }
 
+/* An HTTPChaos is a fault for the requests that pods receive, and then one for those that they send. */
+static bool is_outgoing_half(const struct experiment *e, size_t i)
+{
+	return i && i < e->n_faults && strstr(e->faults[i].name, FAULT_OUTGOING) &&
+	       e->faults[i].pos.line == e->faults[i - 1].pos.line &&
+	       e->faults[i].pos.col == e->faults[i - 1].pos.col && e->faults[i].internal;
+}
+
 /*
  * The name in the experiment file if that entry was expanded into several faults, otherwise NULL.
  */
-static json_t *written_as(const struct fault *f)
+static json_t *written_as(const struct experiment *e, size_t i)
 {
+	const struct fault *f = &e->faults[i];
 	const size_t n = fault__base_name_length(f);
 
-	return f->name[n] ? json_stringn(f->name, n) : NULL;
+	if (f->name[n])
+		return json_stringn(f->name, n);
+	if (is_outgoing_half(e, i + 1))
+		return json_string(f->name);
+	return is_outgoing_half(e, i) ? json_string(f[-1].name) : NULL;
 }
 
 /* Describes all that must happen for a triggered fault to start. Returns NULL for other faults. */
@@ -98,7 +111,7 @@ static json_t *fault_json(const struct plan *plan, const struct dataplane *dp, s
 		      fault__types_json(f), "windows",
 		      f->after.set ? json_array() : fault_windows(&plan->windows[i]), "edges",
 		      plan__edges(plan, i), "sides", fault_sides(e, i), "mechanism", mechanism,
-		      "written_as", written_as(f), "waits_for", trigger_json(f));
+		      "written_as", written_as(e, i), "waits_for", trigger_json(f));
 	if (!fault__is_process(f) && !match__is_any(&f->match)) {
 		_cleanup_(cleanup_text) struct text match = {0};
 

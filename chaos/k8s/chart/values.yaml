@@ -10,7 +10,7 @@ imagePullSecrets: []
 resources:
   requests: {cpu: 50m, memory: 64Mi}
   limits: {memory: 2048Mi}
-# Faults cannot act on pods of a node without an agent.
+# Faults cannot act on pods of a node without an agent. For none, use []; null keeps the default.
 tolerations: [{operator: Exists}]
 nodeSelector: {}
 affinity: {}

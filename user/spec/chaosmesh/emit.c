@@ -65,7 +65,8 @@ json_t *chaosmesh_output__new_fault(const struct chaosmesh_output *out,
 		 c->name ? c->name : "", suffix);
 	/* Different objects may have the same name. Truncation may split a UTF-8 character. */
 	if (has_name(out->faults, name))
-		snprintf(name + strnlen(name, 40), sizeof(name) - 40, "-%zu", out->faults->n + 1);
+		snprintf(name, sizeof(name), "%.32s-%zu%s", c->name ?: "", out->faults->n + 1,
+			 suffix);
 	chaosmesh__unique_name(out->faults, name, unique);
 	if (c->name)
 		json_object_set_new(f, "name", json_string_nocheck(unique));

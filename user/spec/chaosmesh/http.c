@@ -3,6 +3,7 @@
 #include "spec/chaosmesh/emit.h"
 #include "spec/chaosmesh/fault.h"
 #include "spec/chaosmesh/value.h"
+#include "spec/faults/fault.h"
 #include "spec/options/reader.h"
 #include "spec/parser/admission.h"
 #include "lib/cleanup.h"
@@ -109,7 +110,7 @@ static void add_fault(struct chaosmesh_output *out, const struct chaosmesh_fault
 {
 	const struct chaosmesh_http *h = &c->http;
 	const bool response = h->target == HTTP_ON_RESPONSE;
-	json_t *f = chaosmesh_output__new_fault(out, c, client ? "-outgoing" : "", t);
+	json_t *f = chaosmesh_output__new_fault(out, c, client ? FAULT_OUTGOING : "", t);
 
 	json_object_set_new(f, client == response ? "to" : "from", json_string(pods));
 	json_object_set_new(f, "internal", json_true());

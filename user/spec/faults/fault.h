@@ -317,6 +317,9 @@ bool fault__has_name(const struct fault *f, const char *name);
 #define FOLLOWER_OF "follower-of-"
 size_t fault__base_name_length(const struct fault *f);
 
+/* In the name of the second fault of an HTTPChaos. */
+#define FAULT_OUTGOING "-outgoing"
+
 /* The keys of the types: those of enum chaos_fault_type, then of enum process_fault_type. */
 extern const char *const fault_keys[FAULT_TYPES];
 extern const unsigned int fault_needs[CHAOS_FAULT_TYPES]; /* enum chaos_fault_needs */

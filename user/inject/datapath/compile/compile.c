@@ -1768,6 +1768,48 @@ static uint32_t not_in_any(const struct compiler *c, const struct set_edge *e, u
 	return c->isolated[e->fault] != SET_ANY ? c->isolated[e->fault] : other;
 }
 
+/* Returns false for a set that has only plain addresses, even if some of them belong to pods. */
+static bool set_has_pods(const struct compiler *c, uint32_t set)
+{
+	size_t n = 0;
+	const uint32_t *v = set == SET_ANY ? NULL : numbers__get(&c->sets, set, &n);
+
+	for (size_t i = 0; i < n; i++) {
+		const struct dp_member *m = &c->plan->members[v[i]];
+
+		if (m->n_instances)
+			return true;
+		for (size_t k = 0; k < m->n_prefixes; k++)
+			if (m->prefixes[k].remote)
+				return true;
+	}
+	return false;
+}
+
+/*
+ * A pod that a fault matches only by an address, or as any peer, may have hooks for the sake of another
+ * fault. This one must not use them, or what it does to the traffic of a Service would depend on the other.
+ * Returns, by group, whether the fault of @e selects it as a receiver (@to) or as a sender, or NULL if
+ * that is so for all on this side of @e. The caller frees it.
+ */
+static bool *selected_groups(const struct compiler *c, const struct csr *set_groups,
+			     const struct set_edge *e, bool to)
+{
+	bool *v;
+
+	if (!has_only_whole_pods(c) || set_has_pods(c, to ? e->to : e->from))
+		return NULL;
+	v = xcalloc(c->num->groups.n + 1, sizeof(*v));
+	for (const struct set_edge *o = c->edges; o < c->edges + c->n_edges; o++) {
+		const uint32_t set = to ? o->to : o->from;
+
+		if (o->fault == e->fault && set_has_pods(c, set))
+			for (size_t i = set_groups->off[set]; i < set_groups->off[set + 1]; i++)
+				v[set_groups->v[i]] = true;
+	}
+	return v;
+}
+
 static int edge_uses(struct compiler *c, const struct csr *set_groups, const struct set_edge *e,
 		     bool observe_only, struct edge_uses *u)
 {
@@ -1775,12 +1817,11 @@ static int edge_uses(struct compiler *c, const struct csr *set_groups, const str
 		side_groups(c, set_groups, e->from, not_in_any(c, e, e->to), e->spared);
 	struct group_list to =
 		side_groups(c, set_groups, e->to, not_in_any(c, e, e->from), e->spared);
-	const struct placement p = {
-		.edge = e,
-		.observe_only = observe_only,
-		.at_sender =
-			c->plan->faults[e->fault].side == CHAOS_AT_SENDER || has_all_egress(c, e),
-	};
+	_cleanup_free_ bool *senders = selected_groups(c, set_groups, e, false);
+	_cleanup_free_ bool *receivers = selected_groups(c, set_groups, e, true);
+	const bool at_sender =
+		c->plan->faults[e->fault].side == CHAOS_AT_SENDER || has_all_egress(c, e);
+	struct placement p = {.edge = e, .observe_only = observe_only};
 	const bool splits = splits_by_port(c, e->fault);
 	uint32_t s, d, excluded = c->excluded[e->fault];
 	int r;
@@ -1791,7 +1832,12 @@ static int edge_uses(struct compiler *c, const struct csr *set_groups, const str
 		for (size_t j = 0; j < to.n; j++) {
 			if (!list_at(c, &to, j, &d) || compiler__group_has(c, d, excluded))
 				continue;
-			r = add_uses(c, p, splits, s, d, u);
+			p.at_sender = at_sender || (receivers && !receivers[d]);
+			/* The receiver hits the responses of a Service as those of any address. */
+			if (senders && (!senders[s] || e->from == SET_ANY))
+				r = add_use(c, p, s, d, u);
+			else
+				r = add_uses(c, p, splits, s, d, u);
 			if (r)
 				return r;
 		}
