@@ -4,9 +4,9 @@
  * has its own cache of one connection, so 600 clients with kept connections have 600 connections.
  *
  * If the server closed an idle connection, the client opens a new one in the same attempt, as HTTP
- * clients do (RFC 9110, 9.2.2); the attempt then has "conn": true. An attempt sends at most one
- * request. If the connection proves to be dead after the request was sent, the outcome is unknown,
- * and the retry policy decides.
+ * clients do (RFC 9110, 9.2.2); the attempt then has "conn": true. The server gets at most one
+ * request from an attempt. If the connection proves to be dead after it may have got one, the outcome
+ * is unknown, and the retry policy decides.
  */
 #include "lib/cleanup.h"
 #include "systems/transport/http.h"
@@ -339,6 +339,15 @@ static curl_socket_t on_open_socket(void *arg, curlsocktype purpose, struct curl
 	return lc->fd;
 }
 
+static int on_close_socket(void *arg, curl_socket_t fd)
+{
+	struct loop_client *lc = arg;
+
+	if (http__crossed_close(fd, lc->c->load->cfg.w.http.url))
+		lc->tries = 0;
+	return close(fd);
+}
+
 static void set_cork(const struct loop_client *lc, int on)
 {
 	setsockopt(lc->fd, IPPROTO_TCP, TCP_CORK, &on, sizeof(on));
@@ -507,6 +516,10 @@ void http__add(struct http_loop *lp, struct loop_client *lc)
 	curl_easy_setopt(e, CURLOPT_HEADERDATA, lc);
 	curl_easy_setopt(e, CURLOPT_OPENSOCKETFUNCTION, on_open_socket);
 	curl_easy_setopt(e, CURLOPT_OPENSOCKETDATA, lc);
+	if (!h->options.http2 && !h->body && !strcmp(h->method ?: "GET", "GET")) {
+		curl_easy_setopt(e, CURLOPT_CLOSESOCKETFUNCTION, on_close_socket);
+		curl_easy_setopt(e, CURLOPT_CLOSESOCKETDATA, lc);
+	}
 	http__prepare(e, h->grpc ? NULL : h->method);
 	http__configure(e, &h->options);
 	/* With a smaller buffer than its own input's, libcurl 7.88 suspends HTTP/2 and may not resume. */

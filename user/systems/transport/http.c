@@ -8,6 +8,8 @@
 #include "systems/system.h"
 
 #include <fcntl.h>
+#include <netinet/in.h>
+#include <netinet/tcp.h>
 #include <string.h>
 
 /* X509_V_ERR_UNSPECIFIED: libcurl's initial result, which any error in the chain replaces. */
@@ -51,7 +53,27 @@ static int on_request(void *arg, char *ip, char *local_ip, int port, int local_p
 	struct http *h = arg;
 
 	(void)ip, (void)local_ip, (void)port, (void)local_port;
-	return h->no_resend && h->sent ? CURL_PREREQFUNC_ABORT : CURL_PREREQFUNC_OK;
+	return h->no_resend && h->sent && !h->crossed_close ? CURL_PREREQFUNC_ABORT
+							    : CURL_PREREQFUNC_OK;
+}
+
+bool http__crossed_close(int fd, const char *url)
+{
+	/* With TLS, libcurl may just have sent a close_notify. */
+	const unsigned int alerts = !strncasecmp(url, "https", strlen("https"));
+	struct tcp_info info;
+	socklen_t size = sizeof(info);
+
+	return !getsockopt(fd, IPPROTO_TCP, TCP_INFO, &info, &size) &&
+	       info.tcpi_state == TCP_CLOSE_WAIT && info.tcpi_unacked > alerts;
+}
+
+static int on_close_socket(void *arg, curl_socket_t fd)
+{
+	struct http *h = arg;
+
+	h->crossed_close = h->get_url && http__crossed_close(fd, h->get_url);
+	return close(fd);
 }
 
 void http__init(struct http *h, size_t max)
@@ -351,7 +373,7 @@ static void set_request(struct http *h, const struct http_request *rq)
 	h->len = 0;
 	h->body[0] = '\0';
 	h->status = 0;
-	h->sent = h->truncated = false;
+	h->sent = h->truncated = h->crossed_close = false;
 	h->unresolved[0] = '\0';
 	curl_easy_reset(c); /* This keeps the connection cache. */
 	curl_easy_setopt(c, CURLOPT_URL, rq->url);
@@ -407,7 +429,15 @@ static int send_once(struct http *h, const struct http_request *rq, int64_t dead
 	if (left < NS_PER_MS)
 		return -ETIMEDOUT;
 	curl_easy_setopt(c, CURLOPT_TIMEOUT_MS, (long)(left / NS_PER_MS));
+	if (h->no_resend) {
+		curl_easy_setopt(c, CURLOPT_CLOSESOCKETFUNCTION, on_close_socket);
+		curl_easy_setopt(c, CURLOPT_CLOSESOCKETDATA, h);
+	}
+	if (!rq->body && !strcmp(rq->method ?: "GET", "GET") &&
+	    !(rq->options && rq->options->http2))
+		h->get_url = rq->url;
 	code = curl_easy_perform(c);
+	h->get_url = NULL;
 	curl_easy_getinfo(c, CURLINFO_RESPONSE_CODE, &h->status);
 	if (code == CURLE_COULDNT_RESOLVE_HOST)
 		keep_unresolved_host(h);

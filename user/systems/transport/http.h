@@ -32,6 +32,8 @@ struct http {
 	 * request fails with -ECONNRESET.
 	 */
 	bool no_resend;
+	const char *get_url; /* while a GET is in progress */
+	bool crossed_close;  /* it is resent nevertheless; see http__crossed_close() */
 	bool drains; /* set by the caller: discard what exceeds the limit, instead of aborting */
 	bool any_certificate; /* set by the caller: skip TLS verification */
 
@@ -134,5 +136,12 @@ void http__base(char *buf, size_t size, const char *ip, uint16_t port,
  * Returns 0 or -EPROTO.
  */
 int http__u64(const json_t *object, const char *key, uint64_t *ret);
+
+/*
+ * Returns whether the server has closed the HTTP/1.1 connection @fd to @url before it got the request,
+ * which its FIN then does not acknowledge. Under a delay, that is common with idle connections.
+ * Browsers and client libraries send a GET again in this case.
+ */
+bool http__crossed_close(int fd, const char *url);
 
 #endif

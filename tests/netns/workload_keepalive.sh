@@ -1,0 +1,50 @@
+#!/bin/bash
+# SPDX-License-Identifier: GPL-2.0-only
+# timeout: 120
+#
+# Under a delay, requests cross the FIN of a server that closes idle connections. A GET is sent again, and a POST is not.
+. "$(dirname "$0")/../lib/tap.sh"
+need_root
+for program in /usr/bin/python3 jq; do
+	command -v $program >/dev/null || skip_all "$program is not installed"
+done
+tmp=$(mktemp -d) || exit 1
+trap 'rm -rf "$tmp"' EXIT
+
+# The idle timeout is shorter than the delay, so every request on a reused connection comes too late.
+cat >"$tmp/server.py" <<'END'
+from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+
+class Handler(BaseHTTPRequestHandler):
+    protocol_version = 'HTTP/1.1'
+
+    def do_GET(self):
+        self.send_response(204)
+        self.end_headers()
+        self.connection.settimeout(0.5)
+
+    do_POST = do_GET
+
+ThreadingHTTPServer(('', 80), Handler).serve_forever()
+END
+for method in GET POST; do
+	cat >"$tmp/$method.yaml" <<-END
+		apiVersion: netchaos.dev/v1alpha1
+		kind: Experiment
+		spec:
+		  duration: 12s
+		  lab: {nodes: {web: {run: "/usr/bin/python3 $tmp/server.py", ready: {tcp: 80, within: 60s}}}}
+		  faults: [{at: 0s, to: web, delay: 2s, match: {http: $method}}]
+		  settle: 0s
+		  systems: [{name: own, workload: {set: {add: &op {http: "http://web/"}, read: *op, list: {<<: *op, value: '([0-9]+)'}}}}]
+		  observe:
+		    workloads:
+		      - {name: w, system: http, method: $method, url: "http://web/", mode: closed, clients: 1, think: 100ms, timeout: 20s}
+		      - {name: own, system: own, check: set, target: web, reads: 0, mode: closed, clients: 1, think: 100ms, timeout: 20s}
+	END
+	"$CHAOS" run --out "$tmp/$method" "$tmp/$method.yaml" >"$tmp/$method.out" 2>&1 </dev/null &
+done
+wait
+check "no GET fails" jq -e '.requests | .due > 2 and .failed == 0' "$tmp/GET/summary.json" || diag "$(cat "$tmp/GET.out")"
+check "a POST does" jq -e '.requests.failed > 0' "$tmp/POST/summary.json" || diag "$(cat "$tmp/POST.out")"
+finish
