@@ -64,6 +64,10 @@ duration=9s store batches set 'until [ -s in ]; do sleep 0.1; done; while sleep 
 duration=9s store refills set \
 	'until [ -s in ]; do sleep 0.1; done; while sleep 0.1; do n=$(wc -l < in); tail -n +$((n > 15 && n < 35 ? 12 : 1)) in > next; mv next out; done' \
 	"$add, $list"
+# It does not respond for a while, and then lacks the writes from the 5th to the 30th until it has 70.
+duration=16s store snapshot set \
+	'while sleep 0.1; do n=$(wc -l < in); if [ $n -gt 25 -a $n -lt 70 ]; then sed 5,30d in; else cat in; fi > next; mv next out; done' \
+	"${add/grep/'n=$(wc -l < ${dir}/in); [ $n -lt 20 -o $n -gt 35 ] || exit 9; grep'}, $list"
 store trickles set \
 	'until [ -s in ]; do sleep 0.1; done; n=0; while sleep 0.7; do n=$((n + 1)); head -n -1 in | head -$n > next; mv next out; done' \
 	"$add, $list" 'settle: 3s'
@@ -160,6 +164,7 @@ holds down "but not after an outage" '.reads.sampling > 25'
 holds unsampled "they can be turned off" '.reads.sampling == 0 and .bounds["reads.max_staleness_s"] == "at least"'
 check "unguarded: a guard that needs them then aborts the run" grep -q 'guards can no longer be evaluated' "$tmp/unguarded.out"
 holds refills "old writes that are missing for 4 s are stale" '.reads.max_staleness_s > 4'
+holds snapshot "so are those that a restart has dropped" '.reads.max_staleness_s > 11'
 holds slow "settle waits longer" '.verdict == "pass" and .writes.lost == 0'
 holds late "a loss late in the settle time is no pause between batches" '.verdict == "fail" and .writes.lost == 2'
 holds crash "a server that crashes while the run settles fails it" '.verdict == "fail" and .servers.crashed == 1'

@@ -13,10 +13,12 @@
  * limited, so at a high write rate or on a slow server it reads a random subset.
  *
  * A replica that restarts may have the newest writes before it has fetched the old ones again, so
- * every fifth sample also reads the oldest write.
+ * every fifth sample also reads the oldest write. It may also have loaded a snapshot, so after an
+ * error, some writes that the audit had passed are read again.
  *
  * A sample also looks for a value whose write got no response. Once read, it must not disappear.
  */
+#include "lib/algo/binary_search.h"
 #include "lib/algo/rng.h"
 #include "lib/cleanup.h"
 #include "lib/compare.h"
@@ -79,6 +81,7 @@ struct replica_reader {
 	int64_t latency_ns; /* of the last read */
 	bool balanced;	    /* a write that had arrived was missing again at once */
 	bool failed;	    /* a read of this sample has failed */
+	bool was_down;	    /* it may have restarted since the last sample */
 	bool rate_limited;
 	bool unavailable;	/* the last read got the HTTP status 503 */
 	int64_t unavailable_ns; /* when that last began */
@@ -110,6 +113,7 @@ static bool has(struct replica_reader *r, int64_t value)
 	resp = store__execute(r->store, &rq, r->read_ns + r->load->cfg.w.timeout_ns);
 	r->latency_ns = clock__now() - r->read_ns;
 	r->failed = resp.outcome != OUTCOME_OK;
+	r->was_down |= r->failed && resp.cause != CAUSE_TIMEOUT;
 	detect_rate_limit(r, &resp);
 	return !r->failed && resp.found;
 }
@@ -297,6 +301,27 @@ static uint64_t audit_backlog(struct replica_reader *r, size_t instance)
 	return passed - p->audited;
 }
 
+/*
+ * Look for a range of audited writes of @instance that the replica has lost, at doubling distances from
+ * the last one, and move the audit back to its start.
+ */
+static void rewind_audit(struct replica_reader *r, size_t instance, int64_t deadline_ns)
+{
+	const struct ledger *g = r->load->ledger;
+	struct position *p = &r->positions[instance];
+	uint64_t back = 1, first;
+
+	for (; back <= p->audited && has(r, ledger__write(g, instance, p->audited - back).value);
+	     back *= 2)
+		if (clock__now() > deadline_ns)
+			return;
+	if (back > p->audited)
+		return;
+	first = LOWER_BOUND(p->audited - back, i, has(r, ledger__write(g, instance, i).value));
+	if (!r->failed)
+		p->audited = first;
+}
+
 /* Return the number of reads that the audit can afford in AUDIT_BACKLOG_SAMPLES samples. */
 static uint64_t audit_capacity(const struct replica_reader *r)
 {
@@ -437,6 +462,12 @@ static bool sample(struct replica_reader *r, bool all)
 	if (++r->samples % SAMPLES_PER_OLDEST == 0)
 		check_oldest(r);
 	update_positions(r, all);
+	if (r->was_down && !r->failed) {
+		for (size_t i = 0; i < r->load->n_instances; i++)
+			rewind_audit(r, i, start + SAMPLE_EVERY_NS);
+		/* A server with frequent errors would otherwise never complete a sample. */
+		r->was_down = false;
+	}
 	audit(r);
 	if (r->failed)
 		return false;
