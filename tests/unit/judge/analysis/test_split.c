@@ -588,13 +588,15 @@ static void every_level(void **state)
 	ev__final(&e, "n2", 1, 30100, true, "[1,3]");
 	assert_int_equal(level(&e), 1);
 
-	/* L1: an operation that completes after the overlap does not count either */
-	both_claim(&e, 18000);
-	ev__add(&e, "n1", 2, 17900, 18500, "ok");
-	ev__add(&e, "n3", 3, 13000, 13010, "ok");
-	ev__final(&e, "n1", 1, 30100, true, "[1,3]");
-	ev__final(&e, "n2", 1, 30100, true, "[1,3]");
-	assert_int_equal(level(&e), 1);
+	/* A write that completes after the overlap counts only while it cannot have been forwarded. */
+	for (int healed = 0; healed < 2; healed++) {
+		both_claim(&e, 18000);
+		ev__add(&e, "n1", 2, 17900, healed ? 20500 : 18500, "ok");
+		ev__add(&e, "n3", 3, 13000, 13010, "ok");
+		ev__final(&e, "n1", 1, 30100, true, "[1,3]");
+		ev__final(&e, "n2", 1, 30100, true, "[1,3]");
+		assert_int_equal(level(&e), healed ? 1 : 3);
+	}
 
 	/* L2: a stale read on the old side */
 	both_claim(&e, 18000);

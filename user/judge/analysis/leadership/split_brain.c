@@ -13,7 +13,8 @@
  *       start of the overlap
  *
  * An operation was served during an overlap if it lies entirely, from invocation to completion,
- * within a certain overlap. A claimant served it if the client sent it to that node or to a follower
+ * within a certain overlap. A write may complete later if a partition kept it from all claimants but one.
+ * A claimant served it if the client sent it to that node or to a follower
  * in its epoch, or if partitions left it no other claimant to reach (connectivity.h).
  * L5 allows one second because the old leader needs a heartbeat interval to learn of the new one. An
  * overlap that is only possible does not raise the level, since every normal failover has one as long
@@ -141,6 +142,22 @@ static struct claimant *served_by(struct claimants *p, size_t k, const struct hi
 		found = at;
 	}
 	return found;
+}
+
+/*
+ * Returns whether partitions left @o only one claimant of overlap @k until it ended. Otherwise a leader
+ * that has stepped down meanwhile may have forwarded it.
+ */
+static bool reaches_one_claimant(const struct claimants *p, size_t k, const struct history_op *o,
+				 const struct connectivity *c)
+{
+	const struct components *g;
+	const int component = connectivity__component(c, o, &g);
+	size_t n = 0;
+
+	for (size_t i = 0; i < p->n && component >= 0; i++)
+		n += p->v[i].overlap == k && g->of[p->v[i].node] == component;
+	return n == 1;
 }
 
 /* The claims of one host on its own clock, or those of all hosts on the reference clock. */
@@ -386,13 +403,16 @@ static bool is_sent_to_member(const struct split_builder *g, const struct histor
 	return false;
 }
 
-/* A redirection, or an error that the user expects, acknowledges nothing. */
+enum { CREATED = 201, ACCEPTED = 202, SEE_OTHER = 303 };
+
+/* An error that the user expects acknowledges nothing, nor does a redirection, except to the result. */
 static bool may_be_write(const struct history *h, const struct history_op *o)
 {
 	const struct history_workload *w = &h->workloads[o->workload];
 
 	/* A custom system records the status only of a failure. */
-	return w->opaque || (w->writes && (!o->status || o->status / 100 == 2));
+	return w->opaque ||
+	       (w->writes && (!o->status || o->status / 100 == 2 || o->status == SEE_OTHER));
 }
 
 /*
@@ -401,10 +421,10 @@ static bool may_be_write(const struct history *h, const struct history_op *o)
  */
 static bool is_certain_write(const struct history *h, const struct history_op *o)
 {
-	enum { CREATED = 201, ACCEPTED = 202 };
 	const char *method = h->workloads[o->workload].method ?: "POST";
 
-	return o->status == CREATED || (strcmp(method, "POST") != 0 && o->status != ACCEPTED);
+	return o->status == CREATED ||
+	       (strcmp(method, "POST") != 0 && o->status != ACCEPTED && o->status != SEE_OTHER);
 }
 
 /* A follower of the latest claimant may lag behind it, just as it would without an overlap. */
@@ -482,7 +502,10 @@ static void find_served(struct split_builder *g, const struct clock_view *view,
 			continue;
 		k = windows__after(must, o->invoke_ns - error);
 		if (k == must->n || o->invoke_ns - error < must->v[k].start_ns ||
-		    o->return_ns + error > must->v[k].end_ns || !is_for_resource(h, o, g->resource))
+		    !is_for_resource(h, o, g->resource))
+			continue;
+		if (o->return_ns + error > must->v[k].end_ns &&
+		    (o->kind == OP_READ || !reaches_one_claimant(p, k, o, &c)))
 			continue;
 		/* The partition is that of the resource, so the server that is named is certain. */
 		claimant = o->has_partition && h->resources[g->resource].partition != HISTORY_NONE
