@@ -42,6 +42,7 @@ struct scenario {
 	bool route; /* only every fifth request needs db, and the one after it takes @route_ms */
 	int route_ms;
 	double retries_at_most;
+	bool spaced;   /* the retries begin in the last second of the fault */
 	bool indirect; /* the fault is on a link behind db */
 	bool periodic; /* the control run has the further calls too */
 	bool control;  /* the fault has no effect */
@@ -129,7 +130,8 @@ static struct history *record(const struct scenario *x)
 		"\"port\":1,\"start_ns\":0,\"bin_ns\":1000000000,\"n\":9,\"%s\":[",
 		x->keepalive ? "data_packets" : "syn");
 	for (int ms = 0; ms < DURATION_MS; ms += 1000) {
-		const bool in_fault = (!x->control || x->periodic) && ms >= BEGIN_MS && ms < END_MS;
+		const bool in_fault = (!x->control || x->periodic) &&
+				      ms >= (x->spaced ? END_MS - 1000 : BEGIN_MS) && ms < END_MS;
 		const int usual = x->cached || x->route ? 2 : 10 - !ms;
 
 		fprintf(f, "%s%d", ms ? "," : "",
@@ -198,6 +200,8 @@ static void impact_is_classified(void **state)
 		 .retries_at_most = 4.9},
 		{"retries on one route and one connection", 10, "fail", 5, false, "errors", 1,
 		 .route = true, .keepalive = true, .indirect = true, .retries_at_most = 4.9},
+		{"retries after a long backoff", 2100, "fail", 4, false, "errors", 2,
+		 .spaced = true, .retries_at_most = 4},
 		{"a periodic job", 20, "ok", 5, false, "unaffected", 1, .periodic = true},
 		{"retries of slow requests", 1200, "fail", 6, false, "errors", 6, .work_ms = 1200},
 		{"no timeout beside a slow route", 0, "ok", 1, false, "unknown", 1, .route = true,

@@ -612,9 +612,9 @@ struct amplification {
  * many a request takes. A datagram counts as a segment.
  */
 static struct amplification amplification(const struct link_episode *x,
-					  const struct history_bins *link)
+					  const struct history_bins *link, struct window w)
 {
-	struct link_load l = {usual_calls(x, link), count_calls(x, link, x->h, x->w)};
+	struct link_load l = {usual_calls(x, link), count_calls(x, link, x->h, w)};
 	const struct link_calls *u = &l.usual, *f = &l.fault;
 	const double exchanges = u->responses > 0 ? fmin(u->segments, u->responses) : u->segments;
 	const bool keepalive = exchanges > SEGMENTS_PER_CONNECTION * u->connections;
@@ -631,7 +631,7 @@ static struct amplification amplification(const struct link_episode *x,
 		const double by_segments = calls_per_request(&l, u->segments, f->segments, 1);
 
 		a.most = fmax(a.most, by_segments);
-		/* On the link with the fault, further segments may be retransmissions. */
+		/* The link with the fault has no error responses, which would cause these retries. */
 		if (!is_faulted(x->h, link))
 			a.most = fmax(a.most, calls_per_request(&l, u->segments, f->segments,
 								least_share(x, link)));
@@ -646,6 +646,7 @@ static struct amplification amplification(const struct link_episode *x,
 static struct amplification most_retried(const struct link_episode *x,
 					 const struct history_bins **ret_of)
 {
+	const struct window late = {x->w.end_ns - window__length(x->w) / 3, x->w.end_ns};
 	struct amplification highest = {1, 1};
 
 	for (size_t i = 0; i < x->h->n_bins; i++) {
@@ -657,7 +658,10 @@ static struct amplification most_retried(const struct link_episode *x,
 			duplicate = same_link(x->h, &x->h->bins[k], x->h, first);
 		if (duplicate)
 			continue;
-		f = amplification(x, first);
+		f = amplification(x, first, x->w);
+		/* Retries that are far apart reach their full rate only late in the fault. */
+		if (f.least > 1.1 && (x->pending || x->timeout_ns >= window__length(late)))
+			f.most = fmax(f.most, amplification(x, first, late).least);
 		/*
 		 * On a tie the later link wins: the calls of a process also count for the users'
 		 * namespace, which is listed first.
