@@ -4,6 +4,7 @@ Gaps, outages, slowdowns and goodput. Most functions return the lowest and the h
 which both the metric and its finding follow.
 """
 import math
+import random
 from bisect import bisect_right
 from itertools import pairwise
 from statistics import fmean as mean
@@ -416,11 +417,12 @@ def fault_free_gaps(t, ops, certain=False, cut=False):
 
 
 def min_outage(t, ops):
-    """An outage is at least as long as the time in which ten requests are due, without those that a fault made a closed loop send."""
+    """An outage is at least as long as the time in which ten requests are due (from 5 s on, two), without those that a fault made a closed loop send."""
     w = next(w for w in t.workloads() if w['name'] == ops[0][0].workload)
     extra = sum(w['mode'] == 'closed' and not served(o) and any(a <= o[0].due < b for a, b in fault_windows(t)) for o in ops)
     start = min(o[0].due for o in ops) if 'pauses' in w else active(t, w)[0]
-    return 10 * (min(t.end, start + w['more'].get('for', t.end)) - start) / max(1, len(ops) - extra)
+    interval = (min(t.end, start + w['more'].get('for', t.end)) - start) / max(1, len(ops) - extra)
+    return 10 * interval if 'pauses' in w else min(10 * interval, max(5, 2 * interval))
 
 
 @fact
@@ -453,17 +455,20 @@ def outage_metric(t):
 @fact
 def interrupted(t):
     m, found = 2 * margin(t), []
-    fault_free = t.end - sum(end - start for start, end in fault_windows(t))
-    uncertainty = m * len(fault_windows(t))
+    uncertainty = m * (len(fault_windows(t)) + 1)
     if outage(t) is UNKNOWN:
         return UNKNOWN
-    if fault_free <= uncertainty:
-        return ANY
     for ops in by_workload(t):
         if ops:
+            w = next(w for w in t.workloads() if w['name'] == ops[0][0].workload)
+            first = active(t, w)[0]
+            last = min(t.end, first + w['more'].get('for', math.inf))
+            fault_free = last - first - sum(max(0, min(end, last) - max(start, first)) for start, end in fault_windows(t))
+            if fault_free <= uncertainty:
+                return ANY
             least, all_gaps = max(1, min_outage(t, ops)), list(fault_free_gaps(t, ops))
             # With real packets, it is not certain whether a success came just before a heal or just after it.
-            closed = next(w for w in t.workloads() if w['name'] == ops[0][0].workload)['mode'] == 'closed'
+            closed = w['mode'] == 'closed'
             certain = [x - m for x, healed, n in fault_free_gaps(t, ops, True) if x - m >= least and not healed and (n or not closed) and
                        counts_against_the_service(t) and not (t.real and t.faults)]
             possible = [x + m for x, healed, _ in all_gaps if x + m >= least and (t.real or not healed)]
@@ -538,6 +543,63 @@ def an_early_fault_hides_no_slowdown(t, _):
     add_episode(s, 'slow', ['n1'], 8, seconds=0.7)
     if (found := chaos.run_virtual(s)[1].summary['availability']['slow_s']) is None or found < 14:
         yield f'the service was slow for 17 s; found {found}'
+
+
+def random_schedule(rng, s):
+    """Adds faults from 4 s on, and sets the duration. At least 2 s follow one of the heals, with at most a background fault."""
+    def add(kind, at, length):
+        more = {'sides': isolate(s, 'n1')} if kind == 'partition' else {'source': 'c1', 'target': 'n1', 'latency': 0.002}
+        add_fault(s, kind, at, length, **more)
+
+    gaps = [rng.choice([2, 4, 7, 12])] + [rng.choice([0, 0.5, 1, 2, 4, 7]) for _ in range(rng.randint(0, 2))]
+    rng.shuffle(gaps)
+    s['duration'] = 4
+    for gap in gaps:
+        length = rng.choice([1, 2, 4])
+        add(rng.choice(['partition', 'delay']), s['duration'], length)
+        s['duration'] += length + gap
+    if rng.random() < 0.4:
+        start = rng.choice([0, 2])
+        add('delay', start, s['duration'] - start - rng.choice([0, 0, gaps[-1] / 2]))
+
+
+@prop
+def lasting_harm_passes_under_no_schedule(t, _):
+    """From the first fault on, the service is harmed for good. Without that harm, it must not fail."""
+    if t.real or t.s['family'] != 'degraded':
+        return
+    rng, s = random.Random(t.s['seed']), one_server(t, 0)
+    add_workload(s, 'http', ['c1'], 'n1', rate=10, clients=4, timeout=2, mode=rng.choice(['open', 'closed']), think=0.3)['expect_status'] = 429
+    random_schedule(rng, s)
+    what, parameters = rng.choice([(None, {}), ('hang', {}), ('slow', {'seconds': 0.3}), ('errors', {'status': 429}), ('errors', {})])
+    if what:
+        add_episode(s, what, ['n1'], 4.5, **parameters)
+    if (verdict := chaos.run_virtual(s)[1].summary['verdict']) == ('pass' if what else 'fail'):
+        faults = [(f['kind'], f['at'], f['for']) for f in s['faults']]
+        yield f"{verdict} for {what} {parameters}: {s['workloads'][0]['mode']} loop, {s['duration']} s, {faults}"
+
+
+@prop
+def time_without_load_dilutes_no_outages(t, _):
+    if t.s['family'] != 'degraded' or t.s['seed'] % 16 != 4:
+        return
+    s = one_server(t, 60)
+    add_workload(s, 'http', ['c1'], 'n1', rate=20, **{'for': 15})
+    for at in (2, 6, 10):
+        add_episode(s, 'errors', ['n1'], at, at + 1.5)
+    if abs((found := chaos.run_virtual(s)[1].summary['availability']['interrupted']) - 0.2) > 0.02:
+        yield f'two further outages took 3 of 15 s; found {found}'
+
+
+@prop
+def a_hang_does_not_raise_its_own_threshold(t, _):
+    if t.s['family'] != 'degraded' or t.s['seed'] % 16 != 5:
+        return
+    s = one_server(t, 24)
+    add_workload(s, 'http', ['c1'], 'n1', mode='closed', think=0.5, timeout=30)
+    add_episode(s, 'slow', ['n1'], 2, 10, seconds=18)
+    if (found := chaos.run_virtual(s)[1].summary['availability']['outage_s']) < 17:
+        yield f'the only client waited for 18 s; found {found}'
 
 
 @prop

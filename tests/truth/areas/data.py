@@ -455,6 +455,20 @@ def a_silent_replica_has_not_converged(t, _):
         yield f"replicas_equal is exactly {summary['availability']['replicas_equal_s']} s"
 
 
+@prop
+def a_fault_that_follows_the_heal_is_no_slow_convergence(t, _):
+    if t.real or t.s['family'] != 'replication' or t.s['seed'] % 8 != 1:
+        return
+    s = emptied(t.s)
+    add_store(random.Random(s['seed']), s, 2)
+    s['duration'] = 12
+    add_fault(s, 'partition', 1, 2, sides=isolate(s, 'n1'))
+    add_fault(s, 'pause', 3, 5, target='n1')
+    summary = chaos.run_virtual(s)[1].summary
+    if summary['availability']['replicas_equal_s'] > 4 and summary['bounds'].get('availability.replicas_equal_s') != 'at most':
+        yield f"replicas_equal is {summary['availability']['replicas_equal_s']} s"
+
+
 @finding('reads.staleness')
 def _(t):
     actual = staleness(t)

@@ -100,6 +100,18 @@ def failing_fast_is_no_worse_than_hanging(t, run):
         yield f'status {status} from {start} s: {result}'
 
 
+@prop
+def results_from_before_the_faults_prove_nothing(t, _):
+    if t.real or t.s['family'] != 'health' or not t.s['probes'] or t.s['seed'] % 8 != 1:
+        return
+    s = copy.deepcopy(t.s)
+    s.update(duration=16, script=[], faults=[], impairments=[], expect=[], allow=[])
+    s['probes'][0]['every'] = 10
+    add_fault(s, 'pause', 12, 2, target='n1')
+    if verdict := chaos.run_virtual(s)[1].summary['probes'][0]['verdict']:
+        yield f'the probe has the verdict {verdict}'
+
+
 defect('probes: 503 during a fault is a violation', 'user/judge/analysis/probes.c', 'a->status / 100 == 5', 'a->status == 500',
        family='health', caught_by='failing_fast_is_no_worse_than_hanging')
 defect('probes: a hang hides the requests that were due', 'user/judge/analysis/probes.c', 'due + due_during(p, a)',

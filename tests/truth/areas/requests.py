@@ -209,6 +209,30 @@ def _(t):
     return bool(least) or bool(most) and ANY
 
 
+@family(weight=0.2, real=False)
+def shedding(rng, s):
+    """A server turns some requests away, with a status that the clients expect."""
+    add_nodes(s, 1, 1)
+    status = rng.choice([429, 503])
+    add_workload(s, 'http', ['c1'], 'n1')['expect_status'] = status
+    add_episode(s, 'errors', ['n1'], -1, status=status, ratio=rng.choice([0, 0.3, 1]))
+
+
+def shed(t):
+    expected = {w['name']: w['expect_status'] for w in t.workloads() if 'expect_status' in w}
+    return sum(e.workload in expected and e.status == expected[e.workload] for e in t.entries('response'))
+
+
+@metric('requests.shed')
+def _(t):
+    return shed(t) if operations(t) else UNKNOWN
+
+
+@finding('requests.shed')
+def _(t):
+    return bool(shed(t))
+
+
 @metric('reads.sampling')
 def _(t):
     """A server does not log the reads that a fault kept from it."""

@@ -262,7 +262,7 @@ class Client:
         self.end()
 
     def is_success(self, status):
-        return status != 'fail' if self.spec['api'] == 'kv' else 200 <= status <= 399
+        return status != 'fail' if self.spec['api'] == 'kv' else 200 <= status <= 399 or status == self.spec.get('expect_status')
 
     def end(self):
         a, self.attempt = self.attempt, None

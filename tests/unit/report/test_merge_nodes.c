@@ -285,7 +285,7 @@ static void killed_and_taken_over(void **state)
 	assert_number(summary, "faults.0.hits.dropped", 7);
 	assert_true(has_message(
 		summary,
-		"a recorded nothing between +12.0 s and +14.0 s; its faults stayed active"));
+		"a recorded nothing between +12.0 s and +14.0 s; its packet faults stayed active"));
 	fixture__close(&s);
 }
 

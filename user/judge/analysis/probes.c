@@ -56,6 +56,19 @@ static int64_t due_during(const struct history_probe *p, const struct history_pr
 	return p->every_ns > 0 ? MAX((a->t_ns - a->send_ns) / p->every_ns, 1) : 1;
 }
 
+/* Returns whether the first fault began while @p ran, but after its @last result. */
+static bool precedes_faults(const struct history *h, const struct history_probe *p,
+			    const struct history_probe_result *last)
+{
+	int64_t first_ns = INT64_MAX;
+
+	for (size_t i = 0; i < h->n_faults; i++)
+		if (h->faults[i].actual.n)
+			first_ns = MIN(first_ns, h->faults[i].actual.v[0].start_ns);
+	return !p->successes && last->t_ns < first_ns &&
+	       first_ns < MIN(p->until_ns, h->last_ns) - NS_PER_S;
+}
+
 /* Counts the results of one node, starting at index @i. Returns the index after them. */
 static size_t count_node(const struct history *h, const struct history_probe *p, size_t i,
 			 bool ended, struct probe_totals *t)
@@ -126,12 +139,17 @@ struct probe_totals probes__totals(const struct history *h, size_t probe)
 	/* The successes that a probe lacks may be in a part of the record that is missing. */
 	const bool ended = h->last_ns >= p->until_ns && !history__is_incomplete(h);
 	struct probe_totals t = {0};
+	bool too_early = true;
 
 	for (size_t i = 0; i < h->n_probe_results;)
-		if (h->probe_results[i].probe == (int)probe)
+		if (h->probe_results[i].probe == (int)probe) {
 			i = count_node(h, p, i, ended, &t);
-		else
+			too_early &= precedes_faults(h, p, &h->probe_results[i - 1]);
+		} else {
 			i++;
+		}
+	t.too_early = t.samples && too_early;
+	t.pending |= t.too_early;
 	return t;
 }
 

@@ -324,6 +324,31 @@ int64_t timing__longest_stall(const struct history *h, int workload, struct wind
 	return longest;
 }
 
+struct window timing__last_healed(const struct timing *t, int64_t until_ns)
+{
+	const int64_t length_ns = 3 * NS_PER_S;
+	struct window last = {0, 0};
+
+	for (size_t i = 0; i < t->faults.n + t->n_inner_heals; i++) {
+		struct window w;
+
+		if (i < t->faults.n) {
+			w.start_ns = t->faults.v[i].end_ns;
+			w.end_ns = i + 1 < t->faults.n ? t->faults.v[i + 1].start_ns : until_ns;
+		} else {
+			const struct inner_heal *x = &t->inner_heals[i - t->faults.n];
+
+			if (x->outage || window__length(x->before) < NS_PER_S)
+				continue;
+			w = window__intersect(x->after, (struct window){0, x->clear_ns});
+		}
+		w = window__intersect(w, (struct window){0, until_ns});
+		if (window__length(w) >= length_ns / 2 && w.end_ns > last.end_ns)
+			last = w;
+	}
+	return window__intersect(last, (struct window){last.end_ns - length_ns, last.end_ns});
+}
+
 void timing__free(struct timing *t)
 {
 	for (size_t i = 0; t->side_names && i < t->n_sides; i++)

@@ -79,6 +79,16 @@ int64_t timing__load_end(const struct history *h, const struct timing *t, size_t
 int64_t timing__reported_end(const struct history *h, const struct timing *t, size_t workload);
 /* Returns the longest time within @w in which clients of @workload, or if negative of any, could not run. */
 int64_t timing__longest_stall(const struct history *h, int workload, struct window w);
+/*
+ * Returns the last seconds before @until_ns that show in which state the faults have left the service:
+ * a heal came before them, and at most a background fault was active. The window is empty if there are none.
+ */
+struct window timing__last_healed(const struct timing *t, int64_t until_ns);
+/* Returns when the first fault began that is not background, or INT64_MAX. */
+static inline int64_t timing__first_foreground(const struct timing *t)
+{
+	return t->foreground.n ? t->foreground.v[0].start_ns : INT64_MAX;
+}
 void timing__free(struct timing *t);
 
 #endif

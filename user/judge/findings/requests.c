@@ -275,6 +275,10 @@ static void recovery_unfinished(struct finding *f)
 			f,
 			"Requests were still failing under fault %s, which lasted until the end of the run, so the recovery from it was not measured",
 			r->unhealed->name);
+	else if (r->shedding)
+		finding__add(
+			f,
+			"After the last heal, the service still shed nearly all requests of a workload, unlike before the faults");
 	else if (r->before_heal)
 		finding__add(f, "Workload %s ended at %s, before the last heal",
 			     f->h->workloads[r->unfinished].name,
@@ -401,6 +405,16 @@ static void declined(struct finding *f)
 			f,
 			"Replicas refused %s of %s while another node accepted writes; these do not count as failed",
 			as_count(finding__count(f, "requests.declined")).v,
+			as_plural(finding__count(f, "requests.due"), "request", "requests").v);
+}
+
+static void shed(struct finding *f)
+{
+	if (finding__count(f, "requests.shed"))
+		finding__add(
+			f,
+			"%s of %s got the status 429 or 5xx, and count as successes because `expect_status` lists it",
+			as_count(finding__count(f, "requests.shed")).v,
 			as_plural(finding__count(f, "requests.due"), "request", "requests").v);
 }
 
@@ -715,6 +729,9 @@ const struct finding_type requests_findings[] = {
 	{"requests.declined", SEVERITY_INFO,
 	 "Replicas refused requests, which does not count as a failure.", declined,
 	 .metrics = {"requests.declined", "requests.due"}},
+	{"requests.shed", SEVERITY_INFO,
+	 "The service shed requests with a status that is expected.", shed,
+	 .metrics = {"requests.shed", "requests.due"}},
 	{"availability.gap", SEVERITY_INFO, "The longest time without a success, for each side.",
 	 unavailability, .metrics = {"availability.gap_s"}},
 	{"recovery.goodput", SEVERITY_INFO, "When goodput returned to its baseline.", recovered,

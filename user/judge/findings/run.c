@@ -112,7 +112,7 @@ static void record_gaps(struct finding *f)
 			finding__add(f, "%s recorded nothing between %s and %s; %s",
 				     h->hosts[i].name, as_time(s[-1].to_ns).v,
 				     as_time(s->from_ns).v,
-				     s->took_over ? "its faults stayed active"
+				     s->took_over ? "its packet faults stayed active"
 						  : "no fault was active there during that time");
 			finding__end(f);
 		}

@@ -595,6 +595,9 @@ static void describe_pending_probe(const struct metric_at *at, struct text *t)
 			t,
 			": it failed for the time of %lld requests, but could not send enough of them to reach `failures`; use a `timeout` no longer than `every`",
 			(long long)totals.due);
+	else if (totals.too_early)
+		text__add(t,
+			  ": it has no result since the first fault began; use a shorter `every`");
 	else if (totals.ends_failing)
 		text__add(
 			t,
@@ -609,13 +612,18 @@ const struct evidence need_probe_verdict = {
 
 static bool recovery_was_seen(const struct metric_at *at)
 {
-	return at->a->recovery.unfinished < 0 && !at->a->recovery.masked_to_end;
+	return at->a->recovery.unfinished < 0 && !at->a->recovery.masked_to_end &&
+	       !at->a->recovery.shedding;
 }
 
 static void explain_recovery(const struct metric_at *at, struct text *t)
 {
 	const struct history_workload *w;
 
+	if (at->a->recovery.shedding)
+		return text__add(
+			t,
+			"the service still shed nearly all requests after the last heal; set a longer `duration`, or `allow: [recovery.time]`");
 	if (at->a->recovery.unfinished < 0)
 		return text__add(
 			t,

@@ -1275,7 +1275,7 @@ const struct metric metric_table[] = {
 	 .get = longest_outage,
 	 .help = "Longest time without a successful operation while no fault was active. "
 		 "Idle time, in which no request is due or in flight for over 250 ms, counts only between two failures. "
-		 "An outage counts if it is as long as ten requests take to be due, or two failed in it. "
+		 "An outage counts if it is as long as ten requests take to be due (from 5 s on, two), or two failed in it. "
 		 "It is a lower bound if a fault began or the load ended after 5 s or more of an outage. Requests that time out after the end of the load do not extend it. "
 		 "If even the fastest write or request took 100 ms or more, a gap begins no earlier than that long after a heal, because no response can arrive sooner.",
 	 .needs = {&need_workloads},
@@ -1290,7 +1290,7 @@ const struct metric metric_table[] = {
 	 .field = OF(clients.interrupted),
 	 .at_most = OF(clients.stalled),
 	 .help = "Fraction of the fault-free time that a workload spent in repeated outages. "
-		 "An outage counts if it lasted at least 1 s and ten requests were due in it. "
+		 "An outage counts if it lasted at least 1 s and ten requests were due in it (from 5 s on, two). "
 		 "The longest one is left out, and so is one that directly follows a fault. "
 		 "In a closed loop, a request must have failed in it, or the response before it must have taken 1 s too.",
 	 .needs = {&need_workloads},
@@ -1315,7 +1315,7 @@ const struct metric metric_table[] = {
 	 .unit = UNIT_SECONDS,
 	 .field = OF(clients.slow_ns),
 	 .at_least = OF(clients.slow_at_least),
-	 .if_at_least = "responses were still slow when the run ended; it needs a longer `duration`",
+	 .if_at_least = "responses were still slow after the last heal; the run needs more time without a fault at its end",
 	 .help = "Longest slowdown: a time in which the median service time was ten times its baseline, and at least 100 ms above it. "
 		 "Faults and the 5 s after each are excluded. "
 		 "A median needs ten responses; three in a row are enough if they span 2 s and each is 1 s above the baseline.",
@@ -1458,6 +1458,12 @@ const struct metric metric_table[] = {
 	 .performance = true,
 	 .field = OF(requests.all.declined),
 	 .help = "Requests that a replica refused while another node accepted writes. They do not count as failed, and have the latency of the next request to the primary.",
+	 .needs = NEEDS_REQUESTS,
+	 .scope = SCOPE_SCHEDULED},
+	{.path = "requests.shed",
+	 .performance = true,
+	 .field = OF(requests.all.shed),
+	 .help = "Requests that got the status 429 or 5xx, and do not count as failed because `expect_status` lists it.",
 	 .needs = NEEDS_REQUESTS,
 	 .scope = SCOPE_SCHEDULED},
 	{.path = "requests.stalled",

@@ -928,7 +928,7 @@ static int finish_segment(struct merge *m, struct merge_segment *seg)
 			"%s: its record ends at %.3f s%s%s%s, and resumes at %.3f s: in between, %s there and nothing was recorded",
 			seg->node, SECONDS(seg->last_ns), status ? " (" : "", status ?: truncated,
 			status ? ")" : "", SECONDS(seg[1].from_ns),
-			took_over(seg + 1) ? "the faults stayed active" : "no fault was active");
+			took_over(seg + 1) ? "packet faults stayed active" : "no fault was active");
 	if (seg->end)
 		return 0;
 	return emit_warning(

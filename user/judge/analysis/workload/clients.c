@@ -7,13 +7,14 @@
  *                outage starts at a success, or when a response can have arrived after the start
  *                of the load or the end of a fault. It ends at the next success, the next fault or
  *                the end of the run. Only its part that is certain counts (demand.h), only if the
- *                workload had a success, and only if it is as long as ten requests or two failed in
- *                it. If the clients themselves could not send, nothing is known about the server.
+ *                workload had a success, and only if it is as long as ten requests (from 5 s on, two) or
+ *                two failed in it.
+ *                If the clients themselves could not send, nothing is known about the server.
  *                Clients that set their own pace have one only if a request failed or stalled.
  *                If a fault begins or the load ends after 5 s or more of an outage, the result is
  *                a lower bound, because that hides the rest. Closer faults act as one, because a
  *                healthy service may need that long to recover
- *   interrupted  the fraction of the fault-free time that the worst workload spent in repeated
+ *   interrupted  the fraction of its fault-free time that the worst workload spent in repeated
  *                outages of at least a second. The longest outage is excluded, and so are those
  *                that directly follow a fault or the start, or have fewer than ten requests
  *   missing      by how much the success rate of the worst workload, over the writes and requests
@@ -33,6 +34,7 @@
 
 #include <math.h>
 #include <stdlib.h>
+#include <sys/param.h>
 
 #define OUTAGE_MIN_OPS 10
 #define STALL_FACTOR 3 /* times the mean duration of a successful operation */
@@ -168,6 +170,23 @@ static int64_t first_response_due(const struct outage_state *x, const struct his
 		     o->return_ns);
 }
 
+/* Two failures are an outage, so at a low rate a long hang must not need many more requests. */
+static int64_t min_outage(const struct history_workload *w, int64_t interval_ns)
+{
+	const int64_t ns = OUTAGE_MIN_OPS * interval_ns;
+
+	return w->command.exists ? ns : CLAMP(RECOVERY_NEVER_NS, 2 * interval_ns, ns);
+}
+
+static int64_t fault_free_time(const struct windows *faults, struct window w)
+{
+	int64_t ns = window__length(w);
+
+	for (size_t i = 0; i < faults->n; i++)
+		ns -= window__length(window__intersect(faults->v[i], w));
+	return ns;
+}
+
 static void find_outages(const struct history *h, const struct timing *t,
 			 const struct outcomes *outcomes, const struct demands *demands,
 			 struct clients *s)
@@ -175,7 +194,6 @@ static void find_outages(const struct history *h, const struct timing *t,
 	const struct windows *faults = &t->faults;
 	_cleanup_free_ int64_t *last = xcalloc(h->n_workloads + 1, sizeof(*last));
 	_cleanup_free_ struct outage_state *state = xcalloc(h->n_workloads + 1, sizeof(*state));
-	int64_t fault_free_ns = t->end_ns - windows__length(faults);
 
 	for (size_t i = 0; i < h->n_ops; i++) {
 		const struct history_op o = history__op(h, i);
@@ -194,7 +212,9 @@ static void find_outages(const struct history *h, const struct timing *t,
 		state[w].demand = demands__of_series(demands, 2 * w);
 		state[w].tests = h->workloads[w].command.tests;
 		state[w].min_response_ns = goodput__min_response_time(h, w);
-		state[w].min_ns = state[w].min_ns ? OUTAGE_MIN_OPS * (length / state[w].min_ns) : 0;
+		state[w].min_ns = state[w].min_ns
+					  ? min_outage(&h->workloads[w], length / state[w].min_ns)
+					  : 0;
 	}
 	for (size_t i = 0; i < h->n_ops; i++) {
 		const struct history_op op = history__op(h, i), *o = &op;
@@ -229,6 +249,7 @@ static void find_outages(const struct history *h, const struct timing *t,
 		const struct outage_state *x = &state[w];
 		const int64_t end_ns =
 			CLAMP(timing__record_end(t, w), 0, timing__reported_end(h, t, w));
+		const int64_t fault_free_ns = fault_free_time(faults, timing__active(h, t, w));
 
 		if (last[w] == HISTORY_NONE)
 			continue;
@@ -398,9 +419,6 @@ struct slow_series {
 	int64_t load_end_ns;
 	int64_t last_due_ns; /* of the requests that succeeded by then */
 	struct slow_streak streak;
-	struct {
-		int64_t n, slow, sum_ns, last_ns;
-	} tail;	   /* the service times for ends_slow() */
 	bool last; /* marks the end of the array */
 };
 
@@ -598,33 +616,62 @@ static void find_streaks(const struct history *h, const struct timing *t, struct
 	}
 }
 
-/*
- * Returns whether most requests of the last seconds were slow, without improving much, although they
- * were sent after the last fault. The run may have ended within the time that is excused after it.
- */
-static bool ends_slow(const struct history *h, const struct timing *t, struct slow_series *c)
+/* Returns the median service time of @series under the background faults alone, or INT64_MAX. */
+static int64_t background_baseline(const struct history *h, const struct timing *t, size_t series)
 {
-	const int64_t tail_ns = 3 * NS_PER_S;
+	_cleanup_free_ struct hist *times = xcalloc(1, sizeof(*times));
 
-	for (size_t i = 0; t->faults.n && i < h->n_ops; i++) {
+	for (size_t i = 0; i < h->n_ops && t->n_inner_heals; i++) {
 		const struct history_op o = history__op(h, i);
-		struct slow_series *x = &c[request__series(&o)];
-		const int64_t heal_ns = t->faults.v[t->faults.n - 1].end_ns;
+		const struct window before = t->inner_heals[t->n_inner_heals - 1].before;
 
-		if (x->baseline_ns == INT64_MAX || x->load_end_ns - tail_ns / 2 < heal_ns ||
-		    o.invoke_ns < heal_ns || o.invoke_ns < x->load_end_ns - tail_ns ||
+		if (o.return_ns >= before.end_ns)
+			break;
+		if (request__series(&o) == series && o.outcome == OP_OK &&
+		    o.invoke_ns >= before.end_ns - window__length(before) / 2)
+			hist__add(times, history_op__service_time(&o));
+	}
+	return times->n >= STREAK_SAMPLES ? hist__quantile(times, 0.5) : INT64_MAX;
+}
+
+/*
+ * Returns whether the faults may have left @series slow: most of its requests were when it was last
+ * seen after a heal, without improving much, and so were any later ones. That time may be too short
+ * to count as a slowdown.
+ */
+static bool ends_slow(const struct history *h, const struct timing *t, const struct slow_series *c,
+		      size_t series)
+{
+	const struct window w = timing__last_healed(t, c[series].load_end_ns);
+	const size_t next = windows__after(&t->faults, w.start_ns);
+	const bool masked = next < t->faults.n && t->faults.v[next].start_ns < w.end_ns;
+	const int64_t cut_ns = w.end_ns < c[series].load_end_ns ? w.end_ns : INT64_MAX;
+	int64_t baseline_ns = background_baseline(h, t, series);
+	int64_t n = 0, slow = 0, sum_ns = 0, last_ns = 0, faster_later = 0;
+
+	if (!masked)
+		baseline_ns = MIN(baseline_ns, c[series].baseline_ns);
+	if (baseline_ns == INT64_MAX)
+		return false;
+	for (size_t i = 0; i < h->n_ops; i++) {
+		const struct history_op o = history__op(h, i);
+		const int64_t ns = history_op__service_time(&o);
+
+		if (request__series(&o) != series || o.invoke_ns < w.start_ns ||
 		    !is_sample(h, t, c, &o))
 			continue;
-		x->tail.last_ns = history_op__service_time(&o);
-		x->tail.sum_ns += x->tail.last_ns;
-		x->tail.slow += clients__is_slow(x->tail.last_ns, x->baseline_ns);
-		x->tail.n++;
+		/* The next fault explains a request that was not slow yet when it began. */
+		if (o.return_ns > cut_ns && !clients__is_slow(cut_ns - o.invoke_ns, baseline_ns)) {
+			faster_later += clients__is_slow(ns, baseline_ns) ? -1 : 1;
+			continue;
+		}
+		last_ns = ns;
+		sum_ns += ns;
+		slow += clients__is_slow(ns, baseline_ns);
+		n++;
 	}
-	for (const struct slow_series *x = c; !x->last; x++)
-		if (x->tail.n >= STREAK_SAMPLES && 4 * x->tail.slow >= 3 * x->tail.n &&
-		    2 * x->tail.last_ns >= x->tail.sum_ns / x->tail.n)
-			return true;
-	return false;
+	return n >= STREAK_SAMPLES && 4 * slow >= 3 * n && 2 * last_ns >= sum_ns / n &&
+	       faster_later <= 0;
 }
 
 static void find_slowdowns(const struct history *h, const struct timing *t, struct clients *ret)
@@ -654,7 +701,11 @@ static void find_slowdowns(const struct history *h, const struct timing *t, stru
 		find_slow(&c[w], (int)(w / 2), faults, timing__active(h, t, w / 2).end_ns, ret);
 	}
 	find_streaks(h, t, c, ret);
-	ret->slow_at_least = ret->still_slow || ends_slow(h, t, c);
+	ret->slow_at_least = ret->still_slow;
+	for (size_t w = 0; w < n && !ret->slow_at_least; w++)
+		ret->slow_at_least = c[w].hist && ends_slow(h, t, c, w);
+	if (ret->slow_at_least)
+		ret->slow_ns = MAX(ret->slow_ns, 0);
 }
 
 void clients__compute(const struct history *h, const struct timing *t,

@@ -37,6 +37,13 @@ static inline bool request__is_served(const struct history_op *o)
 	return o->outcome == OP_OK || o->cause == CAUSE_CONFLICT;
 }
 
+/* Returns whether the server has turned @o away with a status that the user expects. */
+static inline bool request__is_shed(const struct history_op *o)
+{
+	return o->outcome == OP_OK && o->kind == OP_REQUEST &&
+	       (o->status == 429 || o->status >= 500);
+}
+
 static inline bool request__has_failed(enum request_result r)
 {
 	return r >= REQUEST_FAILED;

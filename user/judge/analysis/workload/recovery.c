@@ -1394,6 +1394,33 @@ static void check_last_heal(const struct history *h, const struct timing *t, str
 			RECOVERY_OBSERVED);
 }
 
+/*
+ * An expected status such as 429 is no error, but a service that has responded with hardly anything
+ * else since the faults has not shown a recovery.
+ */
+static void check_shedding(const struct history *h, const struct timing *t, size_t series,
+			   struct recovery *r)
+{
+	const struct window w = timing__last_healed(t, timing__load_end(h, t, series / 2));
+	struct goodput_sums before = {0}, after = {0};
+
+	for (size_t i = 0; i < h->n_ops && window__length(w) > 0; i++) {
+		const struct history_op o = history__op(h, i);
+		struct goodput_sums *s = o.invoke_ns >= w.start_ns ? &after : &before;
+
+		if (request__series(&o) != series || o.outcome != OP_OK ||
+		    (s == &before && o.return_ns >= timing__first_foreground(t)))
+			continue;
+		s->due++;
+		s->served += !request__is_shed(&o);
+	}
+	if (!before.due || !after.due || r->time.ns == HISTORY_NEVER || !is_worse(before, after) ||
+	    after.served / after.due > (1 - RECOVERED) * before.served / before.due)
+		return;
+	r->shedding = true;
+	record_recovery(r, series, (struct recovery_time){0, true}, r->heal_ns, RECOVERY_OBSERVED);
+}
+
 void recovery__compute(const struct history *h, const struct timing *t, const struct writes *w,
 		       const struct outcomes *x, const struct demands *d, struct recovery *ret)
 {
@@ -1417,6 +1444,8 @@ void recovery__compute(const struct history *h, const struct timing *t, const st
 			check_early_stop(h, t, &b, i, ret);
 		if (b.v[i].bins && ret->unfinished < 0)
 			check_command_rate(h, t, &b, i, ret);
+		if (b.v[i].bins)
+			check_shedding(h, t, i, ret);
 		if (b.v[i].down_ns > ret->down_ns)
 			ret->down_ns = b.v[i].down_ns;
 		if (b.v[i].down_ns >= TAIL_MIN_NS)

@@ -29,6 +29,8 @@
 #include "lib/compare.h"
 #include "lib/memory.h"
 
+#include <string.h>
+
 #define RESOLUTION_NS NS_PER_S
 /* A replica that responds is sampled more often than this. */
 #define SILENCE_NS (250 * NS_PER_MS)
@@ -305,9 +307,36 @@ static void add_convergence(struct estimate *e, int64_t heal, int64_t lagged, in
 	}
 }
 
+static bool may_block_replication(const struct history_fault *f)
+{
+	static const char *const types[] = {"loss", "corrupt", "rate", "reset", "reject"};
+
+	for (size_t i = 0; i < f->types.n; i++)
+		for (size_t k = 0; k < ARRAY_SIZE(types); k++)
+			if (!strcmp(f->types.v[i], types[k]))
+				return true;
+	return history_fault__is_outage(f) && !f->command;
+}
+
+/*
+ * Returns whether a fault that went on after @heal may be why a replica converged only at @converged.
+ * One that the replica has caught up under did not block it.
+ */
+static bool may_be_blocked(const struct history *h, int64_t heal, int64_t converged)
+{
+	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++) {
+		const size_t k = windows__after(&f->actual, heal + SILENCE_NS);
+
+		if (k < f->actual.n && f->actual.v[k].start_ns < heal + SILENCE_NS &&
+		    f->actual.v[k].end_ns <= converged && may_block_replication(f))
+			return true;
+	}
+	return false;
+}
+
 /* @v has the @n observations of one replica. @settled: what it lacks at the end will not arrive. */
-static void replica_convergence(const struct observation *v, size_t n, const struct heals *heals,
-				bool settled, struct estimate *e)
+static void replica_convergence(const struct history *h, const struct observation *v, size_t n,
+				const struct heals *heals, bool settled, struct estimate *e)
 {
 	/* From each observation on: the oldest write that the replica lacks at any later time. */
 	_cleanup_free_ int64_t *oldest = xcalloc(n + 1, sizeof(*oldest));
@@ -320,14 +349,19 @@ static void replica_convergence(const struct observation *v, size_t n, const str
 		raise_to(&e->relay_ns, v[i].relay_ns);
 	for (size_t k = 0; k < heals->n; k++) {
 		const int64_t heal = heals->v[k];
+		int64_t converged;
 
 		while (oldest[after] < heal)
 			after++;
 		has = has > after ? has : after;
 		while (has < n && v[has].has_until_ns < heal)
 			has++;
-		add_convergence(e, heal, after ? v[after - 1].lacked_ns : HISTORY_NONE,
-				has < n ? v[has].t_ns : HISTORY_NEVER);
+		converged = has < n ? v[has].t_ns : HISTORY_NEVER;
+		add_convergence(e, heal,
+				after && !may_be_blocked(h, heal, converged)
+					? v[after - 1].lacked_ns
+					: HISTORY_NONE,
+				converged);
 		if (has < n && v[has].source == SEEN_BY_FINAL_READ)
 			raise_to(&e->by_final_ns, v[has].t_ns - heal);
 		if (n && after == n && v[n - 1].source == SEEN_BY_FINAL_READ && settled)
@@ -464,8 +498,8 @@ static void analyze_set(const struct history *h, const struct writes *w, int wor
 		    contradicts_samples(all.v + i, n, e->windows))
 			e->staleness.upper = HISTORY_T_MAX;
 		if (all.n && x->is_replica[node])
-			replica_convergence(all.v + i, n, &e->heals, x->last[node] && !x->unsettled,
-					    &e->convergence);
+			replica_convergence(h, all.v + i, n, &e->heals,
+					    x->last[node] && !x->unsettled, &e->convergence);
 	}
 }
 

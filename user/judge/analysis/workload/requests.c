@@ -52,6 +52,7 @@ static void count(struct request_counts *c, const struct history_op *o, enum req
 
 	c->due++;
 	c->sent += sent;
+	c->shed += request__is_shed(o);
 	c->declined += result == REQUEST_REPLICA_REFUSED;
 	if (!request__has_failed(result))
 		return;

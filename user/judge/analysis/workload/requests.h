@@ -16,6 +16,7 @@ struct request_counts {
 	int64_t due, sent, failed;
 	int64_t declined;	     /* refused by a replica, which is not a failure */
 	int64_t would_fail;	     /* among the declined: at the primary, by estimate */
+	int64_t shed;		     /* see request__is_shed() */
 	int64_t timed_out, not_sent; /* among the failed */
 	int64_t stalled;	     /* among the failed: their client could not run */
 	int64_t pending;	     /* served only because the end of the run ended their fault */
