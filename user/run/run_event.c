@@ -49,8 +49,9 @@ static json_t *fault_sides(const struct experiment *e, size_t fault)
 static bool is_outgoing_half(const struct experiment *e, size_t i)
 {
 	return i && i < e->n_faults && strstr(e->faults[i].name, FAULT_OUTGOING) &&
-	       e->faults[i].pos.line == e->faults[i - 1].pos.line &&
-	       e->faults[i].pos.col == e->faults[i - 1].pos.col && e->faults[i].internal;
+	       e->faults[i].internal && e->faults[i - 1].internal &&
+	       e->faults[i].types == e->faults[i - 1].types &&
+	       e->faults[i].from.n != e->faults[i - 1].from.n;
 }
 
 /*
