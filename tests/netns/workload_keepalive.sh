@@ -5,7 +5,7 @@
 # Under a delay, requests cross the FIN of a server that closes idle connections. A GET is sent again, and a POST is not.
 . "$(dirname "$0")/../lib/tap.sh"
 need_root
-for program in /usr/bin/python3 jq; do
+for program in /usr/bin/python3 jq nginx openssl; do
 	command -v $program >/dev/null || skip_all "$program is not installed"
 done
 tmp=$(mktemp -d) || exit 1
@@ -44,7 +44,30 @@ for method in GET POST; do
 	END
 	"$CHAOS" run --out "$tmp/$method" "$tmp/$method.yaml" >"$tmp/$method.out" 2>&1 </dev/null &
 done
+# The server closes each connection long before its next request, with a close_notify.
+openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=web -keyout "$tmp/key" -out "$tmp/crt" 2>/dev/null
+cat >"$tmp/nginx.conf" <<END
+daemon off; master_process off; pid $tmp/nginx.pid; error_log stderr;
+events {}
+http {
+	access_log off; keepalive_timeout 100ms; ssl_certificate $tmp/crt; ssl_certificate_key $tmp/key;
+	server { listen 443 ssl; return 204; }
+}
+END
+cat >"$tmp/tls.yaml" <<END
+apiVersion: netchaos.dev/v1alpha1
+kind: Experiment
+spec:
+  duration: 12s
+  lab: {nodes: {web: {run: "nginx -c $tmp/nginx.conf", ready: {tcp: 443, within: 60s}}}}
+  observe:
+    workloads: [{name: w, system: http, method: POST, url: "https://web/", insecure: true, rate: 0.5/s, clients: 1, timeout: 20s}]
+    probes: [{name: p, http: {url: "https://web/", insecure: true}, every: 3s, timeout: 20s}]
+END
+"$CHAOS" run --out "$tmp/tls" "$tmp/tls.yaml" >"$tmp/tls.out" 2>&1 </dev/null
 wait
+check "a TLS connection that was closed is not used" jq -e '.requests.due > 1 and .requests.failed + .probes[0].failed == 0' \
+	"$tmp/tls/summary.json" || diag "$(cat "$tmp/tls.out")"
 check "no GET fails" jq -e '.requests | .due > 2 and .failed == 0' "$tmp/GET/summary.json" || diag "$(cat "$tmp/GET.out")"
 check "a POST does" jq -e '.requests.failed > 0' "$tmp/POST/summary.json" || diag "$(cat "$tmp/POST.out")"
 finish

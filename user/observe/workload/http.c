@@ -342,9 +342,12 @@ static curl_socket_t on_open_socket(void *arg, curlsocktype purpose, struct curl
 static int on_close_socket(void *arg, curl_socket_t fd)
 {
 	struct loop_client *lc = arg;
+	const struct http_workload *h = &lc->c->load->cfg.w.http;
 
-	if (http__crossed_close(fd, lc->c->load->cfg.w.http.url))
+	if (!h->body && !strcmp(h->method ?: "GET", "GET") && http__crossed_close(fd, h->url))
 		lc->tries = 0;
+	if (fd == lc->fd)
+		lc->fd = -1;
 	return close(fd);
 }
 
@@ -474,6 +477,8 @@ void http__begin(struct http_loop *lp, struct loop_client *lc)
 {
 	struct error err = {0};
 
+	if (!lp->load->cfg.w.http.options.http2 && http__is_closed(lc->fd))
+		new_connection_cache(lc);
 	lc->tries = 0;
 	lc->response.n = 0;
 	lc->in_headers = false;
@@ -499,6 +504,7 @@ void http__add(struct http_loop *lp, struct loop_client *lc)
 
 	lc->loop = lp;
 	lc->easy = e;
+	lc->fd = -1;
 	new_connection_cache(lc);
 	curl_easy_setopt(e, CURLOPT_PRIVATE, lc);
 	curl_easy_setopt(e, CURLOPT_WRITEFUNCTION, on_body);
@@ -516,7 +522,7 @@ void http__add(struct http_loop *lp, struct loop_client *lc)
 	curl_easy_setopt(e, CURLOPT_HEADERDATA, lc);
 	curl_easy_setopt(e, CURLOPT_OPENSOCKETFUNCTION, on_open_socket);
 	curl_easy_setopt(e, CURLOPT_OPENSOCKETDATA, lc);
-	if (!h->options.http2 && !h->body && !strcmp(h->method ?: "GET", "GET")) {
+	if (!h->options.http2) {
 		curl_easy_setopt(e, CURLOPT_CLOSESOCKETFUNCTION, on_close_socket);
 		curl_easy_setopt(e, CURLOPT_CLOSESOCKETDATA, lc);
 	}

@@ -36,7 +36,7 @@ struct loop_client {
 	/* The attempt may not open a connection; libcurl has tried to. See http_loop. */
 	bool reuse_only, needs_connection;
 	unsigned int tries; /* how often libcurl tried to send the request */
-	int fd;		    /* its latest socket, if http_loop.repeats_preface */
+	int fd;		    /* its latest socket, or -1 */
 	struct loop_client *next_corked;
 };
 

@@ -10,6 +10,7 @@
 #include <fcntl.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
+#include <poll.h>
 #include <string.h>
 
 /* X509_V_ERR_UNSPECIFIED: libcurl's initial result, which any error in the chain replaces. */
@@ -55,6 +56,11 @@ static int on_request(void *arg, char *ip, char *local_ip, int port, int local_p
 	(void)ip, (void)local_ip, (void)port, (void)local_port;
 	return h->no_resend && h->sent && !h->crossed_close ? CURL_PREREQFUNC_ABORT
 							    : CURL_PREREQFUNC_OK;
+}
+
+bool http__is_closed(int fd)
+{
+	return poll(&(struct pollfd){.fd = fd, .events = POLLIN}, 1, 0) > 0;
 }
 
 bool http__crossed_close(int fd, const char *url)
@@ -423,9 +429,14 @@ static int send_once(struct http *h, const struct http_request *rq, int64_t dead
 {
 	int64_t left = deadline_ns - clock__now();
 	CURL *c = h->easy;
+	const bool http2 = rq->options && rq->options->http2;
+	curl_socket_t idle = CURL_SOCKET_BAD;
 	CURLcode code;
 
+	curl_easy_getinfo(c, CURLINFO_ACTIVESOCKET, &idle);
 	set_request(h, rq);
+	if (h->no_resend && !http2 && http__is_closed(idle))
+		curl_easy_setopt(c, CURLOPT_FRESH_CONNECT, 1L);
 	if (left < NS_PER_MS)
 		return -ETIMEDOUT;
 	curl_easy_setopt(c, CURLOPT_TIMEOUT_MS, (long)(left / NS_PER_MS));
@@ -433,8 +444,7 @@ static int send_once(struct http *h, const struct http_request *rq, int64_t dead
 		curl_easy_setopt(c, CURLOPT_CLOSESOCKETFUNCTION, on_close_socket);
 		curl_easy_setopt(c, CURLOPT_CLOSESOCKETDATA, h);
 	}
-	if (!rq->body && !strcmp(rq->method ?: "GET", "GET") &&
-	    !(rq->options && rq->options->http2))
+	if (!rq->body && !strcmp(rq->method ?: "GET", "GET") && !http2)
 		h->get_url = rq->url;
 	code = curl_easy_perform(c);
 	h->get_url = NULL;

@@ -138,6 +138,11 @@ void http__base(char *buf, size_t size, const char *ip, uint16_t port,
 int http__u64(const json_t *object, const char *key, uint64_t *ret);
 
 /*
+ * Returns whether the server has closed the idle HTTP/1.1 connection @fd, which may be -1. libcurl 7.88
+ * takes an unread close_notify of TLS for a sign that it is alive.
+ */
+bool http__is_closed(int fd);
+/*
  * Returns whether the server has closed the HTTP/1.1 connection @fd to @url before it got the request,
  * which its FIN then does not acknowledge. Under a delay, that is common with idle connections.
  * Browsers and client libraries send a GET again in this case.
