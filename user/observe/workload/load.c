@@ -30,6 +30,8 @@
 #define UNREACHABLE_NS (250 * NS_PER_MS) /* a little more than the first timeout of TCP */
 /* How often clients check whether the start time is set. */
 #define START_POLL_NS (10 * NS_PER_MS)
+#define TOPIC_READY_NS (3 * NS_PER_S)
+#define TOPIC_POLL_NS (50 * NS_PER_MS)
 
 /* The stream id of the clients' random numbers; objects.c and plan.c use others. */
 #define STREAM_CLIENT (1ULL << 43)
@@ -216,22 +218,48 @@ static bool await_start(struct load *l, const struct load_worker *p)
 	return true;
 }
 
+/*
+ * A cluster has no read before the start, which would create a topic. The load begins when that is
+ * ready, so that the election of its leader does not count as errors of the system.
+ */
+static void prepare_topic(struct load *l, struct load_worker *p)
+{
+	const struct store_spec spec = load__spec(l, p, -1);
+	const int64_t until_ns = clock__now() + TOPIC_READY_NS;
+	struct store *s = store__open(l->ops, &spec);
+	struct response resp;
+
+	do {
+		resp = (struct response){0};
+		s->deadline_ns = CLAMP(clock__now() + NS_PER_S, 0, until_ns);
+		l->ops->prepare(s, &resp);
+	} while (resp.outcome != OUTCOME_OK && !resp.non_retryable && clock__now() < until_ns &&
+		 !halt__wait_until(&p->worker.halt, clock__now() + TOPIC_POLL_NS));
+	store__close(s);
+	p->skip_overdue = true;
+	p->resumed_ns = clock__now();
+}
+
 static void run_clients(void *arg)
 {
 	struct load_worker *p = arg;
+	struct load *l = p->load;
 
-	if (p->load->early_clients)
-		clients__start_programs(p->load, p);
-	if (!await_start(p->load, p))
+	if (l->early_clients)
+		clients__start_programs(l, p);
+	if (!await_start(l, p))
 		return;
+	if (l->ops && l->ops->prepare && l->cfg.shared_run_id && !l->cfg.peers.exchange &&
+	    !l->cfg.log && !l->started && !l->cfg.joined_ns)
+		prepare_topic(l, p);
 	if (p->skip_overdue)
-		skip_overdue_operations(p->load, p);
-	if (p->load->cfg.log)
-		consumers__run(p->load, p);
-	else if (p->load->ops)
-		clients__run(p->load, p);
+		skip_overdue_operations(l, p);
+	if (l->cfg.log)
+		consumers__run(l, p);
+	else if (l->ops)
+		clients__run(l, p);
 	else
-		loop__serve(p->load, p);
+		loop__serve(l, p);
 }
 
 static int open_clients(void *arg, struct error *err)
