@@ -86,7 +86,7 @@ for edge in 'from: s, to: a' 'from: a, to: s' 'from: s' 'from: a' 'to: a'; do
 done
 
 # A later step gives the servers hooks too, which must not change what the first step does.
-for spec in 'delay: {latency: 250ms}, direction: both' 'delay: {latency: 500ms}, externalTargets: [0.0.0.0/0]'; do
+for spec in 'delay: {latency: 250ms}, direction: both' 'delay: {latency: 500ms}, externalTargets: [0.0.0.0/0]'{,', target: {mode: all, selector: {labelSelectors: {name: z}}}'}; do
 	kn apply -f - >/dev/null <<-END
 	apiVersion: chaos-mesh.org/v1alpha1
 	kind: Workflow

@@ -48,10 +48,12 @@ static json_t *fault_sides(const struct experiment *e, size_t fault)
 /* An HTTPChaos is a fault for the requests that pods receive, and then one for those that they send. */
 static bool is_outgoing_half(const struct experiment *e, size_t i)
 {
-	return i && i < e->n_faults && strstr(e->faults[i].name, FAULT_OUTGOING) &&
-	       e->faults[i].internal && e->faults[i - 1].internal &&
-	       e->faults[i].types == e->faults[i - 1].types &&
-	       e->faults[i].from.n != e->faults[i - 1].from.n;
+	char name[64];
+
+	if (!i || i >= e->n_faults || !e->faults[i].internal || !e->faults[i].match.http.set)
+		return false;
+	snprintf(name, sizeof(name), "%.54s" FAULT_OUTGOING, e->faults[i - 1].name);
+	return !strcmp(e->faults[i].name, name);
 }
 
 /*

@@ -50,15 +50,16 @@ bool fault__hit_nothing(const struct history *h, size_t fault)
 	return !is_only_rate(&h->faults[fault]) || !has_matched(h, fault);
 }
 
-static bool is_on_side(int node, int side)
+static bool is_on_side(const struct history *h, int node, int side)
 {
-	return side == HISTORY_OTHER || node == side;
+	return side == HISTORY_OTHER || node == side || (node >= 0 && h->endpoint_of[node] == side);
 }
 
-static bool is_between(const struct history_bins *b, const struct history_edge *e)
+static bool is_between(const struct history *h, const struct history_bins *b,
+		       const struct history_edge *e)
 {
-	return (is_on_side(b->client, e->from) && is_on_side(b->server, e->to)) ||
-	       (is_on_side(b->client, e->to) && is_on_side(b->server, e->from));
+	return (is_on_side(h, b->client, e->from) && is_on_side(h, b->server, e->to)) ||
+	       (is_on_side(h, b->client, e->to) && is_on_side(h, b->server, e->from));
 }
 
 /* Returns why the HTTP match of the fault could not read its packets, or NULL. */
@@ -114,7 +115,7 @@ char *fault__likely_reason(const struct history *h, const struct history_fault *
 		bool between = false;
 
 		for (size_t k = 0; k < f->n_edges && !between; k++)
-			between = is_between(b, &f->edges[k]);
+			between = is_between(h, b, &f->edges[k]);
 		for (size_t k = 0; b->counts[BINS_PACKETS] && k < b->n; k++) {
 			int64_t at = b->start_ns + (int64_t)k * b->bin_ns,
 				n = b->counts[BINS_PACKETS][k];

@@ -142,7 +142,7 @@ static int condition_result(const char *type, const json_t *obj, struct text *re
 	size_t i;
 
 	json_array_foreach(kube__status(obj, "conditions"), i, c)
-		if (!strcmp(json__text(c, "type", ""), type))
+		if (!strcasecmp(json__text(c, "type", ""), type))
 			value = json__text(c, "status", value);
 	text__add(ret, "the condition %s is %s", type, value);
 	return strcmp(value, "True") != 0;

@@ -128,8 +128,14 @@ static void add_fault(struct chaosmesh_output *out, const struct chaosmesh_fault
 static void emit_http(struct chaosmesh_output *out, const struct chaosmesh_fault *c,
 		      const struct chaosmesh_endpoint_names *n, const struct chaosmesh_timing *t)
 {
+	struct chaosmesh_fault outgoing = *c;
+	const struct yaml_node *name;
+
 	add_fault(out, c, n->source, false, t);
-	add_fault(out, c, n->source, true, t);
+	/* The names show that the two belong together, also if the first had to get another. */
+	name = out->faults->n ? yaml__get(out->faults->items[out->faults->n - 1], "name") : NULL;
+	outgoing.name = name ? name->text : c->name;
+	add_fault(out, &outgoing, n->source, true, t);
 }
 
 const struct chaosmesh_kind_ops chaosmesh_http_ops = {

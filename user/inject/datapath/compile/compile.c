@@ -24,10 +24,11 @@
 /* An edge of a fault, from one set of members to another, restricted to a port box. */
 struct set_edge {
 	uint32_t fault;
-	uint32_t box;	   /* index into boxes */
-	uint32_t from, to; /* sets, or SET_ANY */
-	uint32_t spared;   /* the set that its side SET_ANY leaves out, or SET_ANY */
-	bool at_sender;	   /* as in struct dp_edge */
+	uint32_t box;		 /* index into boxes */
+	uint32_t from, to;	 /* sets, or SET_ANY */
+	uint32_t spared;	 /* the set that its side SET_ANY leaves out, or SET_ANY */
+	bool at_sender;		 /* as in struct dp_edge */
+	bool from_pods, to_pods; /* see side_has_pods(); reverse_edges() leaves them as they are */
 };
 
 /* Compressed sparse rows: row i is v[off[i] .. off[i + 1]). */
@@ -310,6 +311,21 @@ static int optional_set(struct compiler *c, const struct dp_fault *f, size_t *me
 	return side_set(c, f, &side, &c->sets, ret);
 }
 
+/* Returns false for a side that has only plain addresses, even if some of them belong to pods. */
+static bool side_has_pods(const struct dp_plan *plan, const struct dp_side *side)
+{
+	for (size_t i = 0; plan->dynamic && !side->any && i < side->n_members; i++) {
+		const struct dp_member *m = &plan->members[side->members[i]];
+
+		if (m->n_instances || !m->n_prefixes)
+			return true;
+		for (size_t k = 0; k < m->n_prefixes; k++)
+			if (m->prefixes[k].remote)
+				return true;
+	}
+	return false;
+}
+
 static int add_edge(struct compiler *c, size_t fault, const struct dp_edge *e, struct intern *sets)
 {
 	const struct dp_fault *f = &c->plan->faults[fault];
@@ -333,7 +349,12 @@ static int add_edge(struct compiler *c, size_t fault, const struct dp_edge *e, s
 	r = side_set(c, f, &e->from, sets, &new->from);
 	if (r)
 		return r;
-	return side_set(c, f, &e->to, sets, &new->to);
+	r = side_set(c, f, &e->to, sets, &new->to);
+	if (r)
+		return r;
+	new->from_pods = side_has_pods(c->plan, &e->from);
+	new->to_pods = side_has_pods(c->plan, &e->to);
+	return 0;
 }
 
 /* Put the union of the `to` sides of @n edges into @out. */
@@ -352,7 +373,7 @@ static uint32_t unite_sets(const struct intern *sets, const struct set_edge *e, 
 	return put_set(out, v, total);
 }
 
-ORDER_BY(by_from, struct set_edge, fault, box, at_sender, from, to);
+ORDER_BY(by_from, struct set_edge, fault, box, at_sender, from_pods, to_pods, from, to);
 
 /*
  * Merges the edges of a fault that have the same ports and the same `from` side: a -> b and a -> c
@@ -371,7 +392,8 @@ static void merge_edges(struct compiler *c, const struct intern *sets, struct in
 		struct set_edge m = e[i];
 
 		for (j = i + 1; j < n && e[j].fault == m.fault && e[j].box == m.box &&
-				e[j].at_sender == m.at_sender && e[j].from == m.from &&
+				e[j].at_sender == m.at_sender && e[j].from_pods == m.from_pods &&
+				e[j].to_pods == m.to_pods && e[j].from == m.from &&
 				m.from != SET_ANY && e[j].to != SET_ANY;)
 			j++;
 		if (m.to != SET_ANY)
@@ -1768,24 +1790,6 @@ static uint32_t not_in_any(const struct compiler *c, const struct set_edge *e, u
 	return c->isolated[e->fault] != SET_ANY ? c->isolated[e->fault] : other;
 }
 
-/* Returns false for a set that has only plain addresses, even if some of them belong to pods. */
-static bool set_has_pods(const struct compiler *c, uint32_t set)
-{
-	size_t n = 0;
-	const uint32_t *v = set == SET_ANY ? NULL : numbers__get(&c->sets, set, &n);
-
-	for (size_t i = 0; i < n; i++) {
-		const struct dp_member *m = &c->plan->members[v[i]];
-
-		if (m->n_instances)
-			return true;
-		for (size_t k = 0; k < m->n_prefixes; k++)
-			if (m->prefixes[k].remote)
-				return true;
-	}
-	return false;
-}
-
 /*
  * A pod that a fault matches only by an address, or as any peer, may have hooks for the sake of another
  * fault. This one must not use them, or what it does to the traffic of a Service would depend on the other.
@@ -1797,13 +1801,13 @@ static bool *selected_groups(const struct compiler *c, const struct csr *set_gro
 {
 	bool *v;
 
-	if (!has_only_whole_pods(c) || set_has_pods(c, to ? e->to : e->from))
+	if (!has_only_whole_pods(c) || (to ? e->to_pods : e->from_pods))
 		return NULL;
 	v = xcalloc(c->num->groups.n + 1, sizeof(*v));
 	for (const struct set_edge *o = c->edges; o < c->edges + c->n_edges; o++) {
 		const uint32_t set = to ? o->to : o->from;
 
-		if (o->fault == e->fault && set_has_pods(c, set))
+		if (o->fault == e->fault && (to ? o->to_pods : o->from_pods))
 			for (size_t i = set_groups->off[set]; i < set_groups->off[set + 1]; i++)
 				v[set_groups->v[i]] = true;
 	}
