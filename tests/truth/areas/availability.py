@@ -417,12 +417,12 @@ def fault_free_gaps(t, ops, certain=False, cut=False):
 
 
 def min_outage(t, ops):
-    """An outage is at least as long as the time in which ten requests are due (from 5 s on, two), without those that a fault made a closed loop send."""
+    """An outage is at least as long as the time in which ten requests are due (in a closed loop, two from 5 s on), without those that a fault made a closed loop send."""
     w = next(w for w in t.workloads() if w['name'] == ops[0][0].workload)
     extra = sum(w['mode'] == 'closed' and not served(o) and any(a <= o[0].due < b for a, b in fault_windows(t)) for o in ops)
     start = min(o[0].due for o in ops) if 'pauses' in w else active(t, w)[0]
     interval = (min(t.end, start + w['more'].get('for', t.end)) - start) / max(1, len(ops) - extra)
-    return 10 * interval if 'pauses' in w else min(10 * interval, max(5, 2 * interval))
+    return 10 * interval if 'pauses' in w or w['mode'] != 'closed' else min(10 * interval, max(5, 2 * interval))
 
 
 @fact

@@ -653,6 +653,7 @@ static struct amplification most_retried(const struct link_episode *x,
 		const struct history_bins *first = &x->h->bins[i];
 		bool duplicate = first->client == HISTORY_OTHER || first->server == HISTORY_OTHER;
 		struct amplification f;
+		double peak;
 
 		for (size_t k = 0; k < i && !duplicate; k++)
 			duplicate = same_link(x->h, &x->h->bins[k], x->h, first);
@@ -660,8 +661,9 @@ static struct amplification most_retried(const struct link_episode *x,
 			continue;
 		f = amplification(x, first, x->w);
 		/* Retries that are far apart reach their full rate only late in the fault. */
-		if (f.least > 1.1 && (x->pending || x->timeout_ns >= window__length(late)))
-			f.most = fmax(f.most, amplification(x, first, late).least);
+		peak = f.least > 1.1 ? amplification(x, first, late).least : 0;
+		if (peak > 1.25 * f.least || x->pending || x->timeout_ns >= window__length(late))
+			f.most = fmax(f.most, peak);
 		/*
 		 * On a tie the later link wins: the calls of a process also count for the users'
 		 * namespace, which is listed first.

@@ -56,14 +56,15 @@ static int64_t due_during(const struct history_probe *p, const struct history_pr
 	return p->every_ns > 0 ? MAX((a->t_ns - a->send_ns) / p->every_ns, 1) : 1;
 }
 
-/* Returns whether the first fault began while @p ran, but after its @last result. */
+/* Returns whether faults began while @p ran, but none between its @first and its @last result. */
 static bool precedes_faults(const struct history *h, const struct history_probe *p,
+			    const struct history_probe_result *first,
 			    const struct history_probe_result *last)
 {
 	int64_t first_ns = INT64_MAX;
 
 	for (size_t i = 0; i < h->n_faults; i++)
-		if (h->faults[i].actual.n)
+		if (h->faults[i].actual.n && h->faults[i].actual.v[0].start_ns > first->t_ns)
 			first_ns = MIN(first_ns, h->faults[i].actual.v[0].start_ns);
 	return !p->successes && last->t_ns < first_ns &&
 	       first_ns < MIN(p->until_ns, h->last_ns) - NS_PER_S;
@@ -143,8 +144,10 @@ struct probe_totals probes__totals(const struct history *h, size_t probe)
 
 	for (size_t i = 0; i < h->n_probe_results;)
 		if (h->probe_results[i].probe == (int)probe) {
+			const struct history_probe_result *first = &h->probe_results[i];
+
 			i = count_node(h, p, i, ended, &t);
-			too_early &= precedes_faults(h, p, &h->probe_results[i - 1]);
+			too_early &= precedes_faults(h, p, first, &h->probe_results[i - 1]);
 		} else {
 			i++;
 		}

@@ -338,9 +338,9 @@ struct window timing__last_healed(const struct timing *t, int64_t until_ns)
 		} else {
 			const struct inner_heal *x = &t->inner_heals[i - t->faults.n];
 
-			if (x->outage || window__length(x->before) < NS_PER_S)
+			if (window__length(x->before) < NS_PER_S)
 				continue;
-			w = window__intersect(x->after, (struct window){0, x->clear_ns});
+			w = x->after;
 		}
 		w = window__intersect(w, (struct window){0, until_ns});
 		if (window__length(w) >= length_ns / 2 && w.end_ns > last.end_ns)

@@ -596,8 +596,7 @@ static void describe_pending_probe(const struct metric_at *at, struct text *t)
 			": it failed for the time of %lld requests, but could not send enough of them to reach `failures`; use a `timeout` no longer than `every`",
 			(long long)totals.due);
 	else if (totals.too_early)
-		text__add(t,
-			  ": it has no result since the first fault began; use a shorter `every`");
+		text__add(t, ": it has no result since a fault began; use a shorter `every`");
 	else if (totals.ends_failing)
 		text__add(
 			t,

@@ -37,6 +37,8 @@
 #define RATE_LIMIT_BACKOFF 8
 /* A server that begins to respond with 503 twice within this time is taken to limit the rate. */
 #define RATE_LIMIT_PERIOD_NS (2 * NS_PER_S)
+/* After a restart, a lost range is found if it is this part of all writes, or near their end. */
+#define REWIND_PARTS 16
 #define SAMPLES_PER_OLDEST 5
 #define AUDIT_READS_PER_SAMPLE 10
 /* The audit may wait for the server for one part in this many of the time, and save up a burst. */
@@ -302,7 +304,7 @@ static uint64_t audit_backlog(struct replica_reader *r, size_t instance)
 }
 
 /*
- * Look for a range of audited writes of @instance that the replica has lost, at doubling distances from
+ * Look for a range of audited writes of @instance that the replica has lost, at growing distances from
  * the last one, and move the audit back to its start.
  */
 static void rewind_audit(struct replica_reader *r, size_t instance, int64_t deadline_ns)
@@ -312,7 +314,7 @@ static void rewind_audit(struct replica_reader *r, size_t instance, int64_t dead
 	uint64_t back = 1, first;
 
 	for (; back <= p->audited && has(r, ledger__write(g, instance, p->audited - back).value);
-	     back *= 2)
+	     back += CLAMP(p->audited / REWIND_PARTS, 1, back))
 		if (clock__now() > deadline_ns)
 			return;
 	if (back > p->audited)

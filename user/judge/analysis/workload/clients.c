@@ -7,8 +7,8 @@
  *                outage starts at a success, or when a response can have arrived after the start
  *                of the load or the end of a fault. It ends at the next success, the next fault or
  *                the end of the run. Only its part that is certain counts (demand.h), only if the
- *                workload had a success, and only if it is as long as ten requests (from 5 s on, two) or
- *                two failed in it.
+ *                workload had a success, and only if it is as long as ten requests (see min_outage())
+ *                or two failed in it.
  *                If the clients themselves could not send, nothing is known about the server.
  *                Clients that set their own pace have one only if a request failed or stalled.
  *                If a fault begins or the load ends after 5 s or more of an outage, the result is
@@ -170,12 +170,12 @@ static int64_t first_response_due(const struct outage_state *x, const struct his
 		     o->return_ns);
 }
 
-/* Two failures are an outage, so at a low rate a long hang must not need many more requests. */
+/* A hang lowers the rate of a closed loop, and must not raise its own threshold in that way. */
 static int64_t min_outage(const struct history_workload *w, int64_t interval_ns)
 {
 	const int64_t ns = OUTAGE_MIN_OPS * interval_ns;
 
-	return w->command.exists ? ns : CLAMP(RECOVERY_NEVER_NS, 2 * interval_ns, ns);
+	return w->closed ? CLAMP(RECOVERY_NEVER_NS, 2 * interval_ns, ns) : ns;
 }
 
 static int64_t fault_free_time(const struct windows *faults, struct window w)
