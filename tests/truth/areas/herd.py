@@ -270,7 +270,8 @@ def kinds_of(t, w):
     if not baseline_rate or not during:
         return None, None
     factor = min(during / baseline_rate, 1 + rate(t, name, 'retried', 'fault') / max(rate(t, name, 'offered', 'fault'), 1e-9))
-    storm = True if factor > 1.5 and during * length(t, 'fault') > 30 else False if during / baseline_rate < 1.1 else None
+    # With fewer attempts, the retries may be within the usual budget: 10 % of the requests, and a burst of 10.
+    storm = True if factor > 1.5 and during * length(t, 'fault') > 38 else False if during / baseline_rate < 1.1 else None
     burst = max(bins(t, name, 'heal', 'reconnected'))
     flood = (False if max(bins(t, name, 'later', 'retried')) < 10 else
              True if burst >= 32 and burst > 5 * during * BIN and w['connections'] == 'keep' and w['api'] == 'http' else None)

@@ -246,14 +246,16 @@ def hides_server(t, attempt):
     return any(w['name'] == attempt.workload and w.get('routes') for w in t.workloads())
 
 
-def lost_data(t):
-    """Returns whether acknowledged writes are certainly lost, and whether any replica lacks one at the end."""
+def lost_data(t, start, end):
+    """Returns whether writes of this overlap or of its faults are certainly lost, and whether any replica lacks one at the end."""
     copies = Counter()
     for e in t.entries('apply'):
         copies[e.node, e.workload, e.value] += e.copies if e.t < t.finished - 0.6 else 0
-    holders = [sum(copies[n, a.workload, a.value] > 0 for n in t.s['servers']) for a in t.attempts
+    times = [(start, end)] + [(a, b) for a, b in fault_windows(t) if a < end and start < b]
+    holders = [(a.ended, sum(copies[n, a.workload, a.value] > 0 for n in t.s['servers'])) for a in t.attempts
                if a.op == 'add' and a.outcome == 'ok' and a.ended < t.finished - 0.7]
-    return 0 in holders, any(n < len(t.s['servers']) for n in holders)
+    return (any(not n and a <= acked <= b for acked, n in holders for a, b in times),
+            any(n < len(t.s['servers']) for _, n in holders))
 
 
 @fact
@@ -272,7 +274,7 @@ def level(t, certain):
         writes = [a for a in served if a.op == 'add']
         found = max(found, 2 if any(a.op == 'read' and not a.found for a in served) else 1)
         if len({a.server for a in writes}) > 1:
-            found = max(found, 4 if lost_data(t)[not certain] else 3)
+            found = max(found, 4 if lost_data(t, start, end)[not certain] else 3)
         if any(len({a.server for a in writes if heal + GRACE - margin < a.sent and a.ended < following}) > 1
                for heal, following in [*healed(t, margin), *begun_after_heal(t, start, margin)]):
             found = 5
