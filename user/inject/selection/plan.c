@@ -984,12 +984,26 @@ static int check_own_clients(const struct plan *p, size_t i, struct error *err)
 	return 0;
 }
 
+/* The work for an edge grows with the product of the port classes of its ends. */
+static bool has_too_many_ports(const struct plan *p, struct edge_end from, struct edge_end to)
+{
+	const size_t pairs_max = 1024;
+	size_t n_from, n_to, classes;
+	_cleanup_free_ const struct selection_member **a = members_of(p, from, &n_from);
+	_cleanup_free_ const struct selection_member **b = members_of(p, to, &n_to);
+
+	classes = LOWER_BOUND(n_from, i, port_class(a, n_from, i));
+	return port_class(b, n_to, pairs_max / (classes ?: 1));
+}
+
 /* Adds an edge for each pair of port classes of its two ends. */
 static int add_edge(const struct plan *p, struct dp_fault *f, struct edge_end from,
 		    struct edge_end to)
 {
 	uint8_t from_proto, to_proto;
 
+	if (has_too_many_ports(p, from, to))
+		return -ERANGE;
 	for (size_t i = 0;; i++)
 		for (size_t j = 0;; j++) {
 			struct dp_edge e = {.at_sender = needs_sender_side(p, from)};
@@ -1064,6 +1078,8 @@ static int add_together(const struct plan *p, struct dp_fault *f, const struct e
 	for (size_t i = 0; i < edges->n; i++)
 		if (edges->v[i].to == EDGE_ANY)
 			named[set.n++] = edges->v[i].from;
+	if (has_too_many_ports(p, set, set))
+		return -ERANGE;
 	members = members_of(p, set, &n);
 	for (size_t i = 0; i < n; i++)
 		*ARRAY_ADD(f->isolated, f->n_isolated) = members[i]->member;
@@ -1136,6 +1152,11 @@ static int build_fault(struct plan *p, size_t i, struct error *err)
 			 !f->only_if.resource && !f->match.existing && !f->after.packets;
 	r = add_windows_and_edges(p, i);
 	add_excluded(p, f, df);
+	if (r == -ERANGE)
+		return err__set(
+			err, -EINVAL,
+			"%s:%d:%d: fault `%s`: the selectors of its endpoints have more than 1,024 pairs of different ports; expected fewer, or ranges of ports",
+			at(p, f), f->name);
 	if (r == -EPROTO)
 		return err__set(
 			err, -EINVAL,

@@ -146,6 +146,9 @@ char *fault__likely_reason(const struct history *h, const struct history_fault *
 	if (packets)
 		return xasprintf(", although its endpoints exchanged %lld packets",
 				 (long long)packets);
+	/* The traffic of a pod that is in several endpoints is recorded for only one of them. */
+	if (all && h->n_hosts)
+		return f->match ? xasprintf(": none met its `match` (%s)", f->match) : xstrdup("");
 	return xstrdup(
 		all ? ": its endpoints exchanged no packets in that time"
 		: h->n_bins

@@ -46,6 +46,27 @@ static bool has_host_name(const json_t *targets)
 	return false;
 }
 
+/* Returns ":PORT" of an external target, or "". An IPv6 address has one only after brackets. */
+static const char *port_of(const json_t *target)
+{
+	const char *s = json_string_value(target) ?: "", *colon = strrchr(s, ':');
+
+	return colon && (colon == strchr(s, ':') || colon[-1] == ']') ? colon : "";
+}
+
+static bool has_different_ports(const json_t *spec)
+{
+	const json_t *targets = json_object_get(spec, "externalTargets"), *x;
+	const char *first =
+		json_object_get(spec, "target") ? "" : port_of(json_array_get(targets, 0));
+	size_t i;
+
+	json_array_foreach(targets, i, x)
+		if (strcmp(port_of(x), first) != 0)
+			return true;
+	return false;
+}
+
 static bool has_inner_wildcard(const json_t *patterns)
 {
 	const json_t *x;
@@ -95,6 +116,9 @@ static void add_differences(json_t *set, const char *kind, const json_t *spec)
 	    (!strcmp(direction, "from") || !strcmp(direction, "both")))
 		add(set,
 		    "the rate limits each pair of pods; the receivers of a pod do not share it");
+	if ((!strcmp(action, "bandwidth") || json_object_get(spec, "rate")) &&
+	    has_different_ports(spec))
+		add(set, "targets with different ports do not share the rate");
 	if (!strcmp(kind, "HTTPChaos") && json_object_get(spec, "delay"))
 		add(set,
 		    "an HTTP delay applies to each packet, so a message that needs several round trips is delayed several times; requests fail if the server closes an idle connection sooner");
