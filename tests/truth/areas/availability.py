@@ -416,13 +416,16 @@ def fault_free_gaps(t, ops, certain=False, cut=False):
                 yield unserved[0], healed, len(clients.failed(a + m, b - m))
 
 
-def min_outage(t, ops):
-    """An outage is at least as long as the time in which ten requests are due (in a closed loop, two from 5 s on), without those that a fault made a closed loop send."""
+def min_outage(t, ops, hang=False):
+    """
+    An outage is at least as long as the time in which ten requests are due, without those that a fault made a closed loop send.
+    For a `hang` of 5 s, two may suffice.
+    """
     w = next(w for w in t.workloads() if w['name'] == ops[0][0].workload)
     extra = sum(w['mode'] == 'closed' and not served(o) and any(a <= o[0].due < b for a, b in fault_windows(t)) for o in ops)
     start = min(o[0].due for o in ops) if 'pauses' in w else active(t, w)[0]
     interval = (min(t.end, start + w['more'].get('for', t.end)) - start) / max(1, len(ops) - extra)
-    return 10 * interval if 'pauses' in w or w['mode'] != 'closed' else min(10 * interval, max(5, 2 * interval))
+    return 10 * interval if 'pauses' in w or not hang else min(10 * interval, max(5, 2 * interval))
 
 
 @fact
@@ -432,7 +435,7 @@ def outage(t):
         if successes(t, ops):
             least = min_outage(t, ops)
             low = max((x - m for x, _, n in fault_free_gaps(t, ops, True) if x - m >= least or n >= 2), default=0)
-            high = max((x + m for x, _, n in fault_free_gaps(t, ops) if x + m >= least or n >= 2), default=0)
+            high = max((x + m for x, _, n in fault_free_gaps(t, ops) if x + m >= min_outage(t, ops, True) or n >= 2), default=0)
             found.append((low * counts_against_the_service(t), high))
     return tuple(map(max, zip(*found))) or UNKNOWN
 
@@ -441,7 +444,7 @@ def outage_metric(t):
     """It is a lower bound if a fault began or the load ended after 5 s or more of an outage."""
     def is_cut(certain):
         m = 2 * margin(t) * (1 - 2 * certain) + 1e-6 * (1 - 2 * certain)
-        return any(x + m >= 5 and (x + m >= min_outage(t, ops) or n >= 2)
+        return any(x + m >= 5 and (x + m >= min_outage(t, ops, not certain) or n >= 2)
                    for ops in by_workload(t) if successes(t, ops) for x, _, n in fault_free_gaps(t, ops, certain, cut=True))
 
     exact = within(outage(t))
@@ -600,6 +603,32 @@ def a_hang_does_not_raise_its_own_threshold(t, _):
     add_episode(s, 'slow', ['n1'], 2, 10, seconds=18)
     if (found := chaos.run_virtual(s)[1].summary['availability']['outage_s']) < 17:
         yield f'the only client waited for 18 s; found {found}'
+
+
+@prop
+def a_low_rate_tells_a_hang_from_a_slow_service(t, _):
+    if t.s['family'] != 'degraded' or t.s['seed'] % 16 != 6:
+        return
+    for usual, verdict in ((0.001, 'fail'), (4, 'pass')):
+        s = one_server(t, 70)
+        add_workload(s, 'http', ['c1'], 'n1', rate=0.4, clients=20, timeout=30)
+        add_episode(s, 'slow', ['n1'], 20, 35, seconds=15)
+        add_episode(s, 'slow', ['n1'], seconds=usual)
+        found = next(d for d in chaos.run_virtual(s)[1].summary['defaults'] if 'outage' in d['expr'])
+        if found['verdict'] != verdict:
+            yield f"responses of {usual} s took 15 s for a while; found {found['found']}"
+
+
+@prop
+def a_step_in_latency_is_no_late_recovery(t, _):
+    if t.s['family'] != 'degraded' or t.s['seed'] % 16 != 7:
+        return
+    s = one_server(t, 20)
+    add_workload(s, 'http', ['c1'], 'n1', rate=20, clients=20, timeout=5)
+    add_fault(s, 'delay', 5, 2, source='c1', target='n1', latency=0.002)
+    add_episode(s, 'slow', ['n1'], 8, 13, seconds=0.5)
+    if (found := chaos.run_virtual(s)[1].summary['recovery']['time_s']) > 1.6:
+        yield f'responses were missing only until 1.5 s after the heal; found {found}'
 
 
 @prop

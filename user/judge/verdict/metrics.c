@@ -1275,7 +1275,8 @@ const struct metric metric_table[] = {
 	 .get = longest_outage,
 	 .help = "Longest time without a successful operation while no fault was active. "
 		 "Idle time, in which no request is due or in flight for over 250 ms, counts only between two failures. "
-		 "An outage counts if it is as long as ten requests take to be due (in a closed loop, two from 5 s on), or two failed in it. "
+		 "An outage counts if it is as long as ten requests take to be due, or two failed in it. "
+ "Two requests also suffice if it lasts 5 s, and ten times the lower quartile of the service time. "
 		 "It is a lower bound if a fault began or the load ended after 5 s or more of an outage. Requests that time out after the end of the load do not extend it. "
 		 "If even the fastest write or request took 100 ms or more, a gap begins no earlier than that long after a heal, because no response can arrive sooner.",
 	 .needs = {&need_workloads},
@@ -1290,7 +1291,7 @@ const struct metric metric_table[] = {
 	 .field = OF(clients.interrupted),
 	 .at_most = OF(clients.stalled),
 	 .help = "Fraction of the fault-free time that a workload spent in repeated outages. "
-		 "An outage counts if it lasted at least 1 s and ten requests were due in it (in a closed loop, two from 5 s on). "
+		 "An outage counts if it lasted at least 1 s and ten requests were due in it. "
 		 "The longest one is left out, and so is one that directly follows a fault. "
 		 "In a closed loop, a request must have failed in it, or the response before it must have taken 1 s too.",
 	 .needs = {&need_workloads},

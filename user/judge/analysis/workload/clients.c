@@ -7,7 +7,7 @@
  *                outage starts at a success, or when a response can have arrived after the start
  *                of the load or the end of a fault. It ends at the next success, the next fault or
  *                the end of the run. Only its part that is certain counts (demand.h), only if the
- *                workload had a success, and only if it is as long as ten requests (see min_outage())
+ *                workload had a success, and only if it is as long as ten requests (see min_hang())
  *                or two failed in it.
  *                If the clients themselves could not send, nothing is known about the server.
  *                Clients that set their own pace have one only if a request failed or stalled.
@@ -43,6 +43,7 @@
 
 struct outage_state {
 	int64_t min_ns;		 /* a shorter time without a success is not an outage */
+	int64_t min_hang_ns;	 /* min_hang(), which applies to the longest outage */
 	int64_t min_response_ns; /* goodput__min_response_time() */
 	const struct demand *demand;
 	bool tests; /* a test case that fails says little about the time until the next one */
@@ -73,7 +74,7 @@ static void add_outage(const struct windows *faults, int workload, int64_t from,
 		const int64_t ns = window__length(u.certain);
 		const int64_t silent_ns =
 			window__length(window__intersect(x->demand->silent, part));
-		const bool counts = ns >= x->min_ns || (u.failures >= 2 && !x->tests);
+		const bool counts = ns >= x->min_hang_ns || (u.failures >= 2 && !x->tests);
 		const bool is_cut =
 			x->last || (fault && window__length(demand__observed(
 						     x->demand, (struct window){until, to})) > 0);
@@ -138,7 +139,7 @@ static bool is_latency_tail(const struct history_workload *w, const struct outag
 static bool is_mostly_stall(const struct history *h, const struct history_op *o, int64_t from,
 			    const struct outage_state *x)
 {
-	return !x->tried && o->return_ns - from >= x->min_ns &&
+	return !x->tried && o->return_ns - from >= x->min_hang_ns &&
 	       2 * timing__longest_stall(h, o->workload, (struct window){from, o->return_ns}) >
 		       o->return_ns - from;
 }
@@ -170,12 +171,25 @@ static int64_t first_response_due(const struct outage_state *x, const struct his
 		     o->return_ns);
 }
 
-/* A hang lowers the rate of a closed loop, and must not raise its own threshold in that way. */
-static int64_t min_outage(const struct history_workload *w, int64_t interval_ns)
+/*
+ * At a low rate, ten requests take long, and a closed loop that hangs lowers its own rate. So a hang
+ * of 5 s and two requests counts too, if it is ten times the lower quartile of the service time.
+ */
+static int64_t min_hang(const struct history *h, size_t workload, int64_t min_outage_ns)
 {
-	const int64_t ns = OUTAGE_MIN_OPS * interval_ns;
+	_cleanup_free_ struct hist *times = xcalloc(1, sizeof(*times));
+	int64_t ns;
 
-	return w->closed ? CLAMP(RECOVERY_NEVER_NS, 2 * interval_ns, ns) : ns;
+	if (min_outage_ns <= RECOVERY_NEVER_NS || h->workloads[workload].command.exists)
+		return min_outage_ns;
+	for (size_t i = 0; i < h->n_ops; i++) {
+		const struct history_op o = history__op(h, i);
+
+		if (request__series(&o) == 2 * workload && o.outcome == OP_OK)
+			hist__add(times, history_op__service_time(&o));
+	}
+	ns = MAX(RECOVERY_NEVER_NS, 10 * hist__quantile(times, 0.25));
+	return CLAMP(ns, min_outage_ns / OUTAGE_MIN_OPS * 2, min_outage_ns);
 }
 
 static int64_t fault_free_time(const struct windows *faults, struct window w)
@@ -212,9 +226,8 @@ static void find_outages(const struct history *h, const struct timing *t,
 		state[w].demand = demands__of_series(demands, 2 * w);
 		state[w].tests = h->workloads[w].command.tests;
 		state[w].min_response_ns = goodput__min_response_time(h, w);
-		state[w].min_ns = state[w].min_ns
-					  ? min_outage(&h->workloads[w], length / state[w].min_ns)
-					  : 0;
+		state[w].min_ns = state[w].min_ns ? OUTAGE_MIN_OPS * (length / state[w].min_ns) : 0;
+		state[w].min_hang_ns = min_hang(h, w, state[w].min_ns);
 	}
 	for (size_t i = 0; i < h->n_ops; i++) {
 		const struct history_op op = history__op(h, i), *o = &op;

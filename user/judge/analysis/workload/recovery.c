@@ -11,8 +11,8 @@
  * 10 s the recovery is final: what begins later is no longer an effect of the fault.
  *
  * Any busy host pauses now and then. So a service that has recovered, and has served every request
- * since, may exceed the limit by the requests of 1 s, for at most 2 s. In an open loop, that is
- * at least one request.
+ * since, may exceed the limit by the requests of 1 s, in an open loop by at least one. After 2 s, the
+ * deficit must not rise any further.
  *
  * If the run ends first, the recovery time is "never", or a lower bound if that is too soon to tell.
  * If the next fault begins first, the time until then is a lower bound, provided that the service
@@ -370,6 +370,7 @@ struct cusum {
 	double surplus;		      /* successes in excess of @need since it was down */
 	double pause;		      /* by how much a pause may exceed the limit */
 	int64_t within_ns;	      /* when the deficit was last within the limit */
+	double peak;		      /* of the deficit, in CATCH_UP_NS from then */
 	bool doubtful;		      /* the recovery rests on writes that were lost */
 	bool failed;		      /* a request has failed since the heal */
 	bool healthy;		      /* it has recovered, and no request has failed since */
@@ -404,11 +405,15 @@ static void cusum__add(struct cusum *c, const struct goodput_bin *b, int64_t at)
 	c->failed |= b->failed;
 	c->healthy &= !b->failed;
 	c->doubtful |= b->doubtful && !c->healthy;
-	if (fmin(c->deficit, c->deficit + change) <= c->limit)
+	if (fmin(c->deficit, c->deficit + change) <= c->limit) {
 		c->within_ns = at;
+		c->peak = 0;
+	}
+	if (at - c->within_ns <= CATCH_UP_NS)
+		c->peak = fmax(c->peak, c->deficit + change);
 	if (c->deficit + change <= c->limit ||
 	    (c->healthy && c->deficit + change <= c->limit + c->pause &&
-	     at - c->within_ns <= CATCH_UP_NS)) {
+	     c->deficit + change <= c->peak)) {
 		c->deficit = fmax(0, c->deficit + change);
 		if (c->up_ns == HISTORY_NONE && b->served > 0)
 			c->up_ns = at;
