@@ -301,6 +301,10 @@ static int open_workload(struct workload_set *ws, struct active_workload *aw, in
 		cfg.peers = (struct load_peers){ws->cfg->exchange_reads, ws->cfg->lock_reads,
 						ws->cfg->unlock_reads, ws->cfg->exchange_arg};
 		cfg.joined_ns = journal__joined(ws->cfg->journal);
+		cfg.first_fault_ns = ws->cfg->e->duration_ns;
+		for (size_t i = 0; i < ws->cfg->e->n_faults; i++)
+			if (ws->cfg->e->faults[i].at_ns < cfg.first_fault_ns)
+				cfg.first_fault_ns = ws->cfg->e->faults[i].at_ns;
 	}
 	return load__open(&cfg, &aw->load, err);
 }

@@ -225,7 +225,7 @@ static bool await_start(struct load *l, const struct load_worker *p)
 static void prepare_topic(struct load *l, struct load_worker *p)
 {
 	const struct store_spec spec = load__spec(l, p, -1);
-	const int64_t until_ns = clock__now() + TOPIC_READY_NS;
+	const int64_t until_ns = clock__now() + CLAMP(l->cfg.first_fault_ns, 0, TOPIC_READY_NS);
 	struct store *s = store__open(l->ops, &spec);
 	struct response resp;
 
@@ -250,7 +250,7 @@ static void run_clients(void *arg)
 	if (!await_start(l, p))
 		return;
 	if (l->ops && l->ops->prepare && l->cfg.shared_run_id && !l->cfg.peers.exchange &&
-	    !l->cfg.log && !l->started && !l->cfg.joined_ns)
+	    !l->cfg.log && !l->started && !l->cfg.joined_ns && l->cfg.first_fault_ns)
 		prepare_topic(l, p);
 	if (p->skip_overdue)
 		skip_overdue_operations(l, p);

@@ -109,6 +109,7 @@ struct load_config {
 	 * already.
 	 */
 	int64_t ready_by_ns;
+	int64_t first_fault_ns;	 /* run time; in a cluster, no topic is waited for beyond it */
 	const _Atomic int *stop; /* non-zero cancels the polling; may be NULL */
 };
 

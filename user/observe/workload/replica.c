@@ -28,6 +28,7 @@
 #include "observe/workload/replica.h"
 
 #include <stdatomic.h>
+#include <sys/param.h>
 
 #define SAMPLE_EVERY_NS (100 * NS_PER_MS)
 /* With more instances the interval grows, so that all take 50 samples per second at most. */
@@ -58,7 +59,8 @@ struct position {
 	int64_t newest;	    /* the newest value that was found, or NO_VALUE */
 	int64_t missing_ns; /* when the read began that did not find @missing; 0: none is missing */
 	struct write_batch missing;
-	uint64_t audited; /* the writes before this one were read or skipped by the audit */
+	uint64_t audited;   /* the writes before this one were read or skipped by the audit */
+	uint64_t unchecked; /* rewind_audit() has yet to look at the writes before this one */
 };
 
 struct audit {
@@ -305,23 +307,27 @@ static uint64_t audit_backlog(struct replica_reader *r, size_t instance)
 
 /*
  * Look for a range of audited writes of @instance that the replica has lost, at growing distances from
- * the last one, and move the audit back to its start.
+ * the last one, and move the audit back to its start. The next call goes on from @deadline_ns.
  */
 static void rewind_audit(struct replica_reader *r, size_t instance, int64_t deadline_ns)
 {
 	const struct ledger *g = r->load->ledger;
 	struct position *p = &r->positions[instance];
-	uint64_t back = 1, first;
+	uint64_t first;
 
-	for (; back <= p->audited && has(r, ledger__write(g, instance, p->audited - back).value);
-	     back += CLAMP(p->audited / REWIND_PARTS, 1, back))
+	while (p->unchecked && has(r, ledger__write(g, instance, p->unchecked - 1).value)) {
+		const uint64_t step = MIN(p->audited / REWIND_PARTS, p->audited - p->unchecked) + 1;
+
+		p->unchecked -= MIN(step, p->unchecked);
 		if (clock__now() > deadline_ns)
 			return;
-	if (back > p->audited)
+	}
+	if (!p->unchecked)
 		return;
-	first = LOWER_BOUND(p->audited - back, i, has(r, ledger__write(g, instance, i).value));
+	first = LOWER_BOUND(p->unchecked - 1, i, has(r, ledger__write(g, instance, i).value));
 	if (!r->failed)
-		p->audited = first;
+		p->audited = MIN(p->audited, first);
+	p->unchecked = 0;
 }
 
 /* Return the number of reads that the audit can afford in AUDIT_BACKLOG_SAMPLES samples. */
@@ -464,9 +470,12 @@ static bool sample(struct replica_reader *r, bool all)
 	if (++r->samples % SAMPLES_PER_OLDEST == 0)
 		check_oldest(r);
 	update_positions(r, all);
-	if (r->was_down && !r->failed) {
-		for (size_t i = 0; i < r->load->n_instances; i++)
+	if (!r->failed) {
+		for (size_t i = 0; i < r->load->n_instances; i++) {
+			if (r->was_down)
+				r->positions[i].unchecked = r->positions[i].audited;
 			rewind_audit(r, i, start + SAMPLE_EVERY_NS);
+		}
 		/* A server with frequent errors would otherwise never complete a sample. */
 		r->was_down = false;
 	}

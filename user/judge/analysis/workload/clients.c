@@ -629,19 +629,37 @@ static void find_streaks(const struct history *h, const struct timing *t, struct
 	}
 }
 
-/* Returns the median service time of @series under the background faults alone, or INT64_MAX. */
-static int64_t background_baseline(const struct history *h, const struct timing *t, size_t series)
+/* Returns an earlier time with all the background faults of @w and no others. It may be empty. */
+static struct window background_alone(const struct history *h, const struct timing *t,
+				      struct window w)
+{
+	struct window before = {0, 0};
+
+	for (size_t i = 0; i < t->n_inner_heals; i++)
+		if (window__length(window__intersect(t->inner_heals[i].after, w)) > 0)
+			before = t->inner_heals[i].before;
+	before.start_ns += window__length(before) / 2;
+	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++) {
+		const size_t k = windows__after(&f->actual, w.start_ns);
+
+		if (k < f->actual.n && f->actual.v[k].start_ns < w.end_ns)
+			before.start_ns = MAX(before.start_ns, f->actual.v[k].start_ns);
+	}
+	return before;
+}
+
+/* Returns the median service time of @series in @before, or INT64_MAX. */
+static int64_t median_in(const struct history *h, size_t series, struct window before)
 {
 	_cleanup_free_ struct hist *times = xcalloc(1, sizeof(*times));
 
-	for (size_t i = 0; i < h->n_ops && t->n_inner_heals; i++) {
+	for (size_t i = 0; i < h->n_ops; i++) {
 		const struct history_op o = history__op(h, i);
-		const struct window before = t->inner_heals[t->n_inner_heals - 1].before;
 
 		if (o.return_ns >= before.end_ns)
 			break;
 		if (request__series(&o) == series && o.outcome == OP_OK &&
-		    o.invoke_ns >= before.end_ns - window__length(before) / 2)
+		    o.invoke_ns >= before.start_ns)
 			hist__add(times, history_op__service_time(&o));
 	}
 	return times->n >= STREAK_SAMPLES ? hist__quantile(times, 0.5) : INT64_MAX;
@@ -659,7 +677,7 @@ static bool ends_slow(const struct history *h, const struct timing *t, const str
 	const size_t next = windows__after(&t->faults, w.start_ns);
 	const bool masked = next < t->faults.n && t->faults.v[next].start_ns < w.end_ns;
 	const int64_t cut_ns = w.end_ns < c[series].load_end_ns ? w.end_ns : INT64_MAX;
-	int64_t baseline_ns = background_baseline(h, t, series);
+	int64_t baseline_ns = median_in(h, series, background_alone(h, t, w));
 	int64_t n = 0, slow = 0, sum_ns = 0, last_ns = 0, faster_later = 0;
 
 	if (!masked)

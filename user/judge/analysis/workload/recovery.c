@@ -1399,6 +1399,11 @@ static void check_last_heal(const struct history *h, const struct timing *t, str
 			RECOVERY_OBSERVED);
 }
 
+static bool is_nearly_all_shed(struct goodput_sums before, struct goodput_sums after)
+{
+	return after.served * before.due <= (1 - RECOVERED) * before.served * after.due;
+}
+
 /*
  * An expected status such as 429 is no error, but a service that has responded with hardly anything
  * else since the faults has not shown a recovery.
@@ -1407,7 +1412,7 @@ static void check_shedding(const struct history *h, const struct timing *t, size
 			   struct recovery *r)
 {
 	const struct window w = timing__last_healed(t, timing__load_end(h, t, series / 2));
-	struct goodput_sums before = {0}, after = {0};
+	struct goodput_sums before = {0}, after = {0}, healed = {0};
 
 	for (size_t i = 0; i < h->n_ops && window__length(w) > 0; i++) {
 		const struct history_op o = history__op(h, i);
@@ -1418,9 +1423,11 @@ static void check_shedding(const struct history *h, const struct timing *t, size
 			continue;
 		s->due++;
 		s->served += !request__is_shed(&o);
+		if (o.return_ns < w.end_ns)
+			healed = after;
 	}
 	if (!before.due || !after.due || r->time.ns == HISTORY_NEVER || !is_worse(before, after) ||
-	    after.served / after.due > (1 - RECOVERED) * before.served / before.due)
+	    !is_nearly_all_shed(before, healed) || !is_nearly_all_shed(before, after))
 		return;
 	r->shedding = true;
 	record_recovery(r, series, (struct recovery_time){0, true}, r->heal_ns, RECOVERY_OBSERVED);
