@@ -1821,8 +1821,9 @@ static int edge_uses(struct compiler *c, const struct csr *set_groups, const str
 		side_groups(c, set_groups, e->from, not_in_any(c, e, e->to), e->spared);
 	struct group_list to =
 		side_groups(c, set_groups, e->to, not_in_any(c, e, e->from), e->spared);
-	_cleanup_free_ bool *senders = selected_groups(c, set_groups, e, false);
-	_cleanup_free_ bool *receivers = selected_groups(c, set_groups, e, true);
+	/* An edge that only observes is reversed: its senders are the receivers of the fault. */
+	_cleanup_free_ bool *senders = selected_groups(c, set_groups, e, observe_only);
+	_cleanup_free_ bool *receivers = selected_groups(c, set_groups, e, !observe_only);
 	const bool at_sender =
 		c->plan->faults[e->fault].side == CHAOS_AT_SENDER || has_all_egress(c, e);
 	struct placement p = {.edge = e, .observe_only = observe_only};
@@ -2150,6 +2151,7 @@ static int expand_edge(struct compiler *c, const struct csr *set_groups, const s
 	/* Whether a response matches depends on its request, so parse the reverse direction too. */
 	back.from = e->to;
 	back.to = e->from;
+	/* from_pods and to_pods stay, since requests are parsed on the node that acts on the responses. */
 	return edge_uses(c, set_groups, &back, true, u);
 }
 
