@@ -175,8 +175,8 @@ endpoints: {a: @, b: netns:$B}, $cut | host:localhost#$port | tree:$pid#$port
 endpoints: {a: @}, faults: [{at: 1s, from: a, loss: 1%}] | "[::1]:$port" | tree:$pid#$port
 EOF
 like "a loopback address is refused with its position" "^chaos: FILE:3:38: " "$(beside_server "endpoints: {a: 127.0.0.0/8, b: pid:$pid}, $cut" 2>&1)"
-many=$(seq -s ', ' -f "netns:$B#%g" 40)
-like "too many pairs of ports" "1,024 pairs" "$(check_file "endpoints: {a: [${many//$B/$A}], b: [$many]}, $cut" 2>&1)"
+many=$(seq -s ', ' -f "netns:$B#%g" 65)
+like "too many ports" "more than 64 different ports" "$(check_file "endpoints: {a: [${many//$B/$A}], b: [$many]}, $cut" 2>&1)"
 check "another loopback address is accepted" beside_server "endpoints: {a: 127.0.0.2:$port, b: pid:$pid}, $cut"
 check "so is a prefix that includes other addresses" beside_server "endpoints: {a: 0.0.0.0/0#$port, b: pid:$pid}, $cut"
 check "so is 127.0.0.1 outside the faults" beside_server "endpoints: {a: netns:$B, b: pid:$pid, c: 127.0.0.1:$port}, $cut"

@@ -83,6 +83,8 @@ static const struct selection_member **members_of(const struct plan *p, struct e
 	return v;
 }
 
+enum { PORT_CLASSES_MAX = 64 };
+
 /*
  * Selectors with equal ports and protocol form a port class. Returns the first selector of class
  * @nth, or NULL.
@@ -984,16 +986,13 @@ static int check_own_clients(const struct plan *p, size_t i, struct error *err)
 	return 0;
 }
 
-/* The work for an edge grows with the product of the port classes of its ends. */
-static bool has_too_many_ports(const struct plan *p, struct edge_end from, struct edge_end to)
+/* The work for an edge grows with the square of the port classes of each end, and their product. */
+static bool has_too_many_ports(const struct plan *p, struct edge_end end)
 {
-	const size_t pairs_max = 1024;
-	size_t n_from, n_to, classes;
-	_cleanup_free_ const struct selection_member **a = members_of(p, from, &n_from);
-	_cleanup_free_ const struct selection_member **b = members_of(p, to, &n_to);
+	size_t n;
+	_cleanup_free_ const struct selection_member **v = members_of(p, end, &n);
 
-	classes = LOWER_BOUND(n_from, i, port_class(a, n_from, i));
-	return port_class(b, n_to, pairs_max / (classes ?: 1));
+	return port_class(v, n, PORT_CLASSES_MAX);
 }
 
 /* Adds an edge for each pair of port classes of its two ends. */
@@ -1002,7 +1001,7 @@ static int add_edge(const struct plan *p, struct dp_fault *f, struct edge_end fr
 {
 	uint8_t from_proto, to_proto;
 
-	if (has_too_many_ports(p, from, to))
+	if (has_too_many_ports(p, from) || has_too_many_ports(p, to))
 		return -ERANGE;
 	for (size_t i = 0;; i++)
 		for (size_t j = 0;; j++) {
@@ -1078,8 +1077,6 @@ static int add_together(const struct plan *p, struct dp_fault *f, const struct e
 	for (size_t i = 0; i < edges->n; i++)
 		if (edges->v[i].to == EDGE_ANY)
 			named[set.n++] = edges->v[i].from;
-	if (has_too_many_ports(p, set, set))
-		return -ERANGE;
 	members = members_of(p, set, &n);
 	for (size_t i = 0; i < n; i++)
 		*ARRAY_ADD(f->isolated, f->n_isolated) = members[i]->member;
@@ -1155,8 +1152,8 @@ static int build_fault(struct plan *p, size_t i, struct error *err)
 	if (r == -ERANGE)
 		return err__set(
 			err, -EINVAL,
-			"%s:%d:%d: fault `%s`: the selectors of its endpoints have more than 1,024 pairs of different ports; expected fewer, or ranges of ports",
-			at(p, f), f->name);
+			"%s:%d:%d: fault `%s`: the selectors of an endpoint have more than %d different ports; expected fewer, or ranges of ports",
+			at(p, f), f->name, PORT_CLASSES_MAX);
 	if (r == -EPROTO)
 		return err__set(
 			err, -EINVAL,

@@ -261,7 +261,7 @@ static void explain_combination(struct text *w, const struct access *a,
 	else if (n)
 		text__add(w, "`not` excludes all matching pods (%zu)", n);
 	else
-		text__add(w, "each of its conditions is met by a pod, but no pod meets all");
+		text__add(w, "no pod meets all of its conditions");
 }
 
 int resolve__explain_no_match(const struct access *a, const struct endpoint *ep,

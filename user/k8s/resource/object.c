@@ -242,11 +242,8 @@ static int serialize(const json_t *obj, const struct cluster_object *o, char **r
 	_cleanup_free_ char *text = NULL;
 	bool deep = false;
 
-	if (json_object_get(spec, KUBE_TRUNCATED))
-		return err__set(
-			err, -EINVAL,
-			"spec: the limits are 64 KiB, %d values and a depth of %d, without a NUL in a key or an integer beyond 64 bits",
-			KUBE_SPEC_VALUES_MAX, DEPTH_MAX);
+	if (object__check_limits(spec, err))
+		return -EINVAL;
 	if (spec && !json_is_null(spec))
 		json_object_set_new(doc, "spec", normalize(spec, 0, &deep));
 	if (deep)
@@ -362,4 +359,14 @@ int object__load(const json_t *obj, struct cluster_object *ret, struct error *er
 		*ret = o;
 	}
 	return r;
+}
+
+int object__check_limits(const json_t *spec, struct error *err)
+{
+	if (!json_object_get(spec, KUBE_TRUNCATED))
+		return 0;
+	return err__set(
+		err, -EINVAL,
+		"spec: the limits are 64 KiB, %d values and a depth of %d, without a NUL in a key or an integer beyond 64 bits",
+		KUBE_SPEC_VALUES_MAX, DEPTH_MAX);
 }

@@ -54,5 +54,7 @@ bool object__faults_node_traffic(const json_t *obj);
 bool cluster_object__deletes_pods(const struct cluster_object *o, const struct endpoint *ep);
 /* True if @ep also selects pods that have no network, as that of a pod-kill of Chaos Mesh does. */
 bool cluster_object__selects_any_state(const struct cluster_object *o, const struct endpoint *ep);
+/* Returns -EINVAL if @spec was too large to be read in full. */
+int object__check_limits(const json_t *spec, struct error *err);
 
 #endif

@@ -212,8 +212,7 @@ static void test_nothing(void **state)
 	fails(p, "'e': {'pods': {'node': 'n4'}}", "", -ENOENT,
 	      NOTHING("pods:shop (node n4)") "no pod is on node `n4`; expected n1, n2, n3");
 	fails(p, "'e': {'pods': {'node': 'n3'}}", "", -ENOENT,
-	      NOTHING("pods:shop (node n3)") "each of its conditions is met by a pod, but no pod "
-					     "meets all");
+	      NOTHING("pods:shop (node n3)") "no pod meets all of its conditions");
 	fails(p, "'e': {'pods': {'name': 'wep-1'}}", "", -ENOENT,
 	      NOTHING("pod:shop/wep-1") "no pod is named `wep-1`; did you mean `web-1`?");
 	fails(p, "'e': {'pods': {'names': ['other/web-2']}}", "", -ENOENT,

@@ -8,6 +8,7 @@
 #include <ctype.h>
 #include <string.h>
 #include <strings.h>
+#include <sys/stat.h>
 #include <time.h>
 
 #define DAY_S 86400
@@ -218,9 +219,11 @@ static int read_macro(struct cron_parser *t, struct cron *c)
 static bool is_zone(const char *name)
 {
 	char path[128];
+	struct stat st;
 
 	snprintf(path, sizeof(path), ZONES "%s", name);
-	return isalpha((unsigned char)*name) && !strstr(name, "..") && access(path, R_OK) == 0;
+	return isalpha((unsigned char)*name) && !strstr(name, "..") && !stat(path, &st) &&
+	       S_ISREG(st.st_mode);
 }
 
 /* Parse the optional prefix TZ=ZONE or CRON_TZ=ZONE. */

@@ -168,6 +168,9 @@ int schedule__load(const json_t *schedule, struct cron *ret_cron, struct cluster
 	struct cluster_object o;
 	int r;
 
+	r = object__check_limits(spec, err);
+	if (r)
+		return r;
 	r = cron__parse(in_zone ? in_zone : text, ret_cron, err);
 	if (r) {
 		err__prefix(err, "spec.schedule");
