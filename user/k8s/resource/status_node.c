@@ -55,15 +55,24 @@ struct pod_effect {
 	const char *mechanism;
 };
 
-/* True if the fault can affect the pod @instance, which is ENDPOINT or ENDPOINT/POD. */
-static bool names_endpoint(const json_t *fault, const char *instance)
+/*
+ * A pod has an instance, ENDPOINT or ENDPOINT/POD, for each endpoint that selects it. They are the keys
+ * of @instances. Returns true if the fault can affect it.
+ */
+static bool names_endpoint(const json_t *fault, const json_t *instances)
 {
-	const json_t *list = json_object_get(fault, "endpoints"), *name;
-	size_t i, n = strcspn(instance, "/");
+	const json_t *list = json_object_get(fault, "endpoints"), *name, *pod;
+	const char *instance;
+	size_t i;
 
-	json_array_foreach(list, i, name)
-		if (json_string_length(name) == n && !strncmp(json_string_value(name), instance, n))
-			return true;
+	json_object_foreach((json_t *)instances, instance, pod) {
+		const size_t n = strcspn(instance, "/");
+
+		json_array_foreach(list, i, name)
+			if (json_string_length(name) == n &&
+			    !strncmp(json_string_value(name), instance, n))
+				return true;
+	}
 	return false;
 }
 
@@ -87,19 +96,19 @@ bool status__has_hit_processes(const json_t *live)
 	return any;
 }
 
-static void add_fault(struct pod_effect *x, const json_t *fault, const char *instance)
+static void add_fault(struct pod_effect *x, const json_t *fault, const json_t *instances)
 {
 	const json_t *cleared = json_object_get(fault, "cleared_at_s"), *edge;
 	const char *mechanism = json__text(fault, "mechanism", NULL);
-	bool touched = false, named = names_endpoint(fault, instance);
+	bool touched = false, named = names_endpoint(fault, instances);
 	size_t i;
 
 	x->named |= named;
 	json_array_foreach(json_object_get(fault, "edges"), i, edge) {
 		const json_t *first = json_object_get(edge, "first_hit_at_s");
 
-		if (strcmp(json__text(edge, "from", ""), instance) != 0 &&
-		    strcmp(json__text(edge, "to", ""), instance) != 0)
+		if (!json_object_get(instances, json__text(edge, "from", "")) &&
+		    !json_object_get(instances, json__text(edge, "to", "")))
 			continue;
 		touched = true;
 		add_hits(x->hits, edge);
@@ -132,11 +141,23 @@ bool status__instance_flag(const json_t *live, const char *instance, const char 
 	return false;
 }
 
+static bool is_attached(const json_t *live, const json_t *instances)
+{
+	const json_t *p;
+	size_t i;
+
+	json_array_foreach(json_object_get(live, "places"), i, p)
+		if (json_object_get(instances, json__text(p, "place", "")) &&
+		    json_is_true(json_object_get(p, "attached")))
+			return true;
+	return false;
+}
+
 static const char *pod_phase(const struct node_status_input *f, const struct pod_effect *x,
-			     const char *instance)
+			     const json_t *instances)
 {
 	bool hit = json_object_size(x->hits) > 0,
-	     attached = x->deletion || status__instance_flag(f->live, instance, "attached");
+	     attached = x->deletion || is_attached(f->live, instances);
 
 	if (!x->named && !hit && json_array_size(json_object_get(f->live, "faults")))
 		return "Observed";
@@ -163,8 +184,10 @@ static bool is_to_delete(const struct node_status_input *f, const json_t *pod)
 	return false;
 }
 
-static json_t *pod_json(const struct node_status_input *f, const json_t *pod, const char *instance)
+static json_t *pod_json(const struct node_status_input *f, json_t *instances)
 {
+	const char *instance = json_object_iter_key(json_object_iter(instances));
+	const json_t *pod = json_object_get(instances, instance);
 	const bool deletion = is_to_delete(f, pod);
 	struct pod_effect x = {
 		.hits = json_object(), .deletion = deletion, .failed = deletion && f->undeleted};
@@ -174,8 +197,8 @@ static json_t *pod_json(const struct node_status_input *f, const json_t *pod, co
 	size_t i;
 
 	json_array_foreach(json_object_get(f->live, "faults"), i, fault)
-		add_fault(&x, fault, instance);
-	o = json_pack("{s:s,s:s,s:s*,s:o}", "place", instance, "phase", pod_phase(f, &x, instance),
+		add_fault(&x, fault, instances);
+	o = json_pack("{s:s,s:s,s:s*,s:o}", "place", instance, "phase", pod_phase(f, &x, instances),
 		      "mechanism", x.mechanism, "hits", x.hits);
 	if (x.first && timestamp_at(f->start_at_ns, x.first, at, sizeof(at)))
 		json_object_set_new(o, "firstHitAt", json_string(at));
@@ -187,7 +210,9 @@ static json_t *pod_json(const struct node_status_input *f, const json_t *pod, co
 static json_t *pods_json(const struct node_status_input *f)
 {
 	const json_t *endpoint, *pod;
-	json_t *o = json_object();
+	json_auto_t *by_pod = json_object();
+	json_t *o = json_object(), *instances;
+	const char *path;
 	size_t i, k;
 
 	json_array_foreach(json_object_get(f->members, "endpoints"), i, endpoint)
@@ -201,8 +226,12 @@ static json_t *pods_json(const struct node_status_input *f)
 			    !json_is_true(json_object_get(pod, "here")))
 				continue;
 			snprintf(key, sizeof(key), "%s/%s", ns, name);
-			json_object_set_new(o, key, pod_json(f, pod, instance));
+			if (!json_object_get(by_pod, key))
+				json_object_set_new(by_pod, key, json_object());
+			json_object_set(json_object_get(by_pod, key), instance, (json_t *)pod);
 		}
+	json_object_foreach(by_pod, path, instances)
+		json_object_set_new(o, path, pod_json(f, instances));
 	return o;
 }
 

@@ -471,6 +471,26 @@ static void a_pod_whose_processes_were_not_hit_is_not_injected(void **state)
 	}
 }
 
+static void a_pod_shows_the_faults_of_all_its_endpoints(void **state)
+{
+	json_auto_t *m = json(
+		"{'endpoints':[{'pods':[{'namespace':'shop','name':'a','place':'x/a','here':true}]},"
+		"{'pods':[{'namespace':'shop','name':'a','place':'y/a','here':true}]}]}");
+
+	for (const char *step = "xy"; *step; step++) {
+		json_auto_t *l = json(
+			"{'faults':[{'active':true,'endpoints':['%c'],'edges':[{'to':'x/a','reset':3}]}],"
+			"'places':[{'place':'x/a','attached':true},{'place':'y/a','attached':true}]}",
+			*step);
+		json_auto_t *o = status__node(&(struct node_status_input){
+			.phase = NODE_RUNNING, .members = m, .live = l});
+		const json_t *pod = json_object_get(json_object_get(o, "pods"), "shop/a");
+
+		assert_string_equal(json__text(pod, "phase", ""), "Injected");
+		assert_int_equal(json__integer(json_object_get(pod, "hits"), "reset", 0), 3);
+	}
+}
+
 static void accomplished_waits_for_the_verdict(void **state)
 {
 	static const char *const cases[][2] = {
@@ -620,6 +640,7 @@ UNIT_TESTS(cmocka_unit_test(timestamps_round_trip),
 	   cmocka_unit_test(an_adopted_workflow_loses_its_old_times),
 	   cmocka_unit_test(a_run_that_no_node_has_started_is_stalled),
 	   cmocka_unit_test(a_pod_that_awaits_its_deletion_is_not_missing),
+	   cmocka_unit_test(a_pod_shows_the_faults_of_all_its_endpoints),
 	   cmocka_unit_test(accomplished_waits_for_the_verdict),
 	   cmocka_unit_test(a_workflow_has_the_times_of_chaos_mesh),
 	   cmocka_unit_test(only_the_first_agent_writes_the_start),
