@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 120
 #
-# Under a delay, requests cross the FIN of a server that closes idle connections. A GET is sent again, and a POST is not.
+# Under a delay, requests cross the FIN of a server that closes idle connections. A GET is retried, and a POST is not.
 . "$(dirname "$0")/../lib/tap.sh"
 need_root
 for program in /usr/bin/python3 jq nginx openssl; do
