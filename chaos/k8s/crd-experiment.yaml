@@ -4158,7 +4158,7 @@ spec:
                             description: "With kafka: properties of librdkafka for the producers and their consumers. Numbers have no unit. These can be set, if the installed version has them: reconnect.backoff.ms reconnect.backoff.max.ms socket.connection.setup.timeout.ms topic.metadata.refresh.interval.ms topic.metadata.refresh.fast.interval.ms topic.metadata.refresh.sparse topic.metadata.propagation.max.ms metadata.max.age.ms retry.backoff.ms retry.backoff.max.ms connections.max.idle.ms socket.keepalive.enable socket.nagle.disable socket.max.fails socket.send.buffer.bytes socket.receive.buffer.bytes broker.address.ttl broker.address.family client.dns.lookup client.id client.rack metadata.recovery.strategy api.version.request.timeout.ms linger.ms compression.type compression.codec compression.level fetch.wait.max.ms fetch.min.bytes fetch.max.bytes max.partition.fetch.bytes fetch.error.backoff.ms heartbeat.interval.ms max.poll.interval.ms coordinator.query.interval.ms."
                           deduplicate:
                             type: boolean
-                            description: "With a log of nats: each message has a Nats-Msg-Id, so the stream stores a retried one only once. Default: false."
+                            description: "With a set or a log of nats: each message has a Nats-Msg-Id, so the stream stores a retried one only once. Default: false."
                           acks:
                             type: string
                             enum: [all, "1"]

@@ -338,6 +338,7 @@ static const struct field_spec final[] = {
 	 .help = "Each hidden value was stored after one of these. Without them, any value may be hidden."},
 	{"negative_total", INT(-HISTORY_N_MAX, -1), SINCE(2),
 	 .help = "The total of a bank, if it is below zero. `values` is then empty."},
+	{"checksum", COUNT, SINCE(2), .help = "Of the balances of a bank, unless only their total was read."},
 	{"no_replica", BOOL, SINCE(2),
 	 .help = "The read failed because the node is gone or rejects reads, not because of a timeout."},
 	{"popped", BOOL, SINCE(2),

@@ -9,5 +9,7 @@
 #define SETTLE_QUIET_NS (3 * 1000000000LL)
 /* How long a server that does not respond is tried at the end, at least. */
 #define SETTLE_UNRESPONSIVE_NS (10 * 1000000000LL)
+/* This many equal reads in a row show that all servers behind one address agree. */
+#define SETTLE_EQUAL_READS 16
 
 #endif

@@ -13,6 +13,8 @@
  *     has abandoned, or a log lacks a write and may hide its end, for at most 30 s;
  *   - while a server does not respond, for as long as the longest fault, from 10 to 30 s;
  *   - or else for the time that the experiment has as `settle`.
+ * A target may be a load balancer, so its state is confirmed by further reads, for at most a second.
+ * If reads alternate between states, those count as replicas that differ.
  * A node of a cluster cannot compare its replicas with those of other nodes. It waits 30 s for the
  * writes of its own clients, and otherwise until nothing has changed for 3 s. Machines with a
  * coordinator exchange the results of their reads, and so follow the same rules as a single host.
@@ -41,6 +43,7 @@
 #include <sys/mman.h>
 
 #define ATTEMPT_EVERY_NS (500 * NS_PER_MS)
+#define CONFIRM_NS NS_PER_S
 /* The idle timeout of a read. Reading many values may take longer in total. */
 #define IDLE_TIMEOUT_NS (5 * NS_PER_S)
 #define STOP_POLL_NS (50 * NS_PER_MS)
@@ -94,6 +97,7 @@ struct final_reader {
 	int popped_fd;
 	struct values values;	/* used only in the worker */
 	int64_t negative_total; /* of a bank, or 0; used only in the worker */
+	uint32_t checksum;	/* likewise */
 };
 
 static void record(const struct final_reader *rd, const char *why, bool no_replica)
@@ -122,6 +126,8 @@ static void record(const struct final_reader *rd, const char *why, bool no_repli
 					    values__ranges(rd->values.hidden_after));
 	if (!why && rd->negative_total)
 		fields__int(o, "negative_total", rd->negative_total);
+	if (!why && rd->checksum)
+		fields__int(o, "checksum", rd->checksum);
 	if (no_replica)
 		fields__bool(o, "no_replica", true);
 	if (popped)
@@ -230,6 +236,7 @@ static struct response read_store(struct final_reader *rd)
 		resp = object__list(l, s, rd->deadline_ns, &rd->values);
 	if (l->object == OBJECT_BANK && resp.found && resp.value < 0)
 		rd->negative_total = resp.value;
+	rd->checksum = resp.checksum;
 	store__close(s);
 	rd->report->deadline_ns = INT64_MAX;
 	if (rd->popped_fd && share_popped(rd))
@@ -260,7 +267,7 @@ static void read_instance(void *arg)
 	memcpy(report->why, resp.error, sizeof(resp.error));
 	/* A reader that failed may still have received some values. */
 	report->max = values__max(&rd->values);
-	report->digest = values__digest(&rd->values) ^ (uint64_t)rd->negative_total;
+	report->digest = values__digest(&rd->values) ^ (uint64_t)rd->negative_total ^ rd->checksum;
 	report->missing = ok && rd->attempt ? ledger__missing(rd->load->ledger, &rd->values) : 0;
 	report->hidden = rd->values.hidden || rd->values.may_lag;
 	report->result = ok ? COMPLETE : resp.retry_elsewhere ? REJECTED : NO_RESPONSE;
@@ -458,14 +465,20 @@ struct final_state {
 	int64_t missing; /* the most writes that a replica lacks */
 };
 
+/* The complete reads through one instance. */
+struct read_history {
+	uint64_t digests[SETTLE_EQUAL_READS]; /* a ring of the last ones */
+	size_t n, equal;		      /* in all, and at the end */
+	size_t listed;			      /* by the last one */
+	bool alternates;
+};
+
 struct settling {
 	const struct load *load;
 	struct final_reader *readers; /* NULL: it has ended */
-	struct last_read {
-		bool valid;
-		uint64_t digest;
-		size_t listed;
-	} * last; /* by instance */
+	struct read_history *reads;   /* by instance */
+	size_t confirmations;	      /* the reads of needs_confirmation() */
+	int64_t confirming_ns;	      /* when the first of them began */
 	int popped_fd;
 	int64_t first_ns;	  /* when the first attempt ended; the limits count from then */
 	int64_t changed_ns;	  /* when the last attempt ended that saw a change; 0: none did */
@@ -475,16 +488,30 @@ struct settling {
 	struct final_state state;
 };
 
+/* Return whether the read with @digest shows a change. With @may_alternate, an earlier state is none. */
+static bool read_history__add(struct read_history *r, uint64_t digest, bool may_alternate)
+{
+	const bool equal = !r->n || r->digests[(r->n - 1) % SETTLE_EQUAL_READS] == digest;
+	bool recurs = false;
+
+	for (size_t i = 0; may_alternate && !equal && i < r->n && i < SETTLE_EQUAL_READS; i++)
+		recurs |= r->digests[i] == digest;
+	r->digests[r->n++ % SETTLE_EQUAL_READS] = digest;
+	r->equal = equal ? r->equal + 1 : 1;
+	r->alternates = (r->alternates || recurs) && r->equal < SETTLE_EQUAL_READS;
+	return !equal && !recurs;
+}
+
 static struct final_state compare_reads(struct settling *s)
 {
-	const struct last_read *first = NULL;
 	struct final_state x = {.held_back = s->load->ops->requeues &&
 					     ledger__has_indeterminate_pop(s->load->ledger)};
 
 	for (size_t i = 0; i < s->load->n_instances; i++) {
 		const struct final_reader *rd = &s->readers[i];
 		const int64_t missing = rd->report->missing;
-		struct last_read now = {true, rd->report->digest, rd->report->listed};
+		const uint64_t digest = rd->report->digest;
+		struct read_history *reads = &s->reads[i];
 
 		x.remote += rd->owner->instance.remote;
 		if (rd->owner->instance.netns_fd < 0)
@@ -493,16 +520,16 @@ static struct final_state compare_reads(struct settling *s)
 		x.unresponsive += rd->result == NO_RESPONSE;
 		if (rd->result != COMPLETE)
 			continue;
-		x.responded++;
+		if (!x.responded++)
+			x.digest = digest;
 		x.held_back |= rd->report->hidden;
-		if (s->last[i].valid && s->last[i].digest != now.digest) {
+		if (read_history__add(reads, digest,
+				      s->load->object != OBJECT_QUEUE && !rd->report->hidden)) {
 			x.changed = true;
-			x.delivered |= now.listed >= s->last[i].listed;
+			x.delivered |= rd->report->listed >= reads->listed;
 		}
-		s->last[i] = now;
-		first = first ?: &s->last[i];
-		x.digest = first->digest;
-		x.differ |= first->digest != now.digest;
+		reads->listed = rd->report->listed;
+		x.differ |= digest != x.digest || reads->alternates;
 		x.missing = missing > x.missing ? missing : x.missing;
 	}
 	return x;
@@ -647,7 +674,7 @@ static void settling__end(struct settling *s)
 	if (s->popped_fd > 0)
 		close(s->popped_fd);
 	free_readers(s->readers, s->load->n_instances);
-	free(s->last);
+	free(s->reads);
 	s->readers = NULL;
 }
 
@@ -660,7 +687,7 @@ static int settling__init(struct settling *s, const struct load *l, int64_t back
 	s->load = l;
 	s->backoff_end_ns = backoff_end_ns;
 	s->readers = alloc_readers(l->n_instances);
-	s->last = xcalloc(l->n_instances, sizeof(*s->last));
+	s->reads = xcalloc(l->n_instances, sizeof(*s->reads));
 	if (l->object != OBJECT_QUEUE || !l->ops->drains || !l->n_instances)
 		return 0;
 	spec = load__spec(l, l->instances, -1);
@@ -670,8 +697,24 @@ static int settling__init(struct settling *s, const struct load *l, int64_t back
 	return s->popped_fd < 0 || fcntl(s->popped_fd, F_SETFL, O_APPEND) < 0 ? -errno : 0;
 }
 
-/* Evaluate the attempt that began at @ns. Returns true if another one must follow. */
-static bool settling__update(struct settling *s, int64_t ns, int64_t settle_ns)
+/* Return whether the state that the attempt at @ns has shown may be that of only some servers. */
+static bool needs_confirmation(struct settling *s, int64_t ns)
+{
+	const struct final_state *x = &s->state;
+
+	if (!s->load->cfg.w.target || s->load->object == OBJECT_QUEUE || x->differ ||
+	    !x->responded || x->remote || x->unresponsive || ns - s->first_ns >= SETTLE_MAX_NS)
+		return false;
+	s->confirming_ns = s->confirming_ns ?: ns;
+	s->confirmations += x->responded;
+	return s->confirmations < SETTLE_EQUAL_READS &&
+	       clock__now() - s->confirming_ns < CONFIRM_NS;
+}
+
+enum next_read { READ_NEVER, READ_LATER, READ_NOW };
+
+/* Evaluate the attempt that began at @ns. */
+static enum next_read settling__update(struct settling *s, int64_t ns, int64_t settle_ns)
 {
 	const int64_t now = clock__now();
 	const char *why;
@@ -687,20 +730,22 @@ static bool settling__update(struct settling *s, int64_t ns, int64_t settle_ns)
 	why = waits_for(s, ns, settle_ns);
 	if (why) {
 		show_progress(s, why, settle_ns >= 0 ? settle_ns : SETTLE_MAX_NS);
-		return true;
+		return READ_LATER;
 	}
+	if (settle_ns < 0 && needs_confirmation(s, ns))
+		return READ_NOW;
 	record_settled(s, ns, settle_ns);
 	settling__end(s);
-	return false;
+	return READ_NEVER;
 }
 
-/* Read all workloads that have not settled. Returns true if one of them must be read again. */
-static bool read_unsettled(struct settling *v, size_t n, int attempt, int64_t settle_ns,
-			   const _Atomic int *stop)
+/* Read all workloads that have not settled. Returns when one of them must be read again. */
+static enum next_read read_unsettled(struct settling *v, size_t n, int attempt, int64_t settle_ns,
+				     const _Atomic int *stop)
 {
 	/* A client program may take long to start. */
 	const int64_t timeout = (attempt > 1 ? 2 : 1) * IDLE_TIMEOUT_NS, start = clock__now();
-	bool again = false;
+	enum next_read again = READ_NEVER;
 
 	for (struct settling *s = v; s < v + n; s++)
 		if (s->readers)
@@ -708,9 +753,12 @@ static bool read_unsettled(struct settling *v, size_t n, int attempt, int64_t se
 	for (struct settling *s = v; s < v + n; s++)
 		if (s->readers)
 			end_all(s->load, s->readers, stop);
-	for (struct settling *s = v; s < v + n && !(stop && *stop); s++)
-		if (s->readers)
-			again |= settling__update(s, start, settle_ns);
+	for (struct settling *s = v; s < v + n && !(stop && *stop); s++) {
+		const enum next_read own =
+			s->readers ? settling__update(s, start, settle_ns) : READ_NEVER;
+
+		again = own > again ? own : again;
+	}
 	return again;
 }
 
@@ -723,9 +771,12 @@ int load__settle(struct load *const *loads, size_t n, int64_t settle_ns, int64_t
 
 	for (size_t i = 0; i < n && !r; i++)
 		r = settling__init(&v[i], loads[i], backoff_end_ns);
-	for (int attempt = 1; !r && read_unsettled(v, n, attempt, settle_ns, stop); attempt++) {
-		due = cadence__next(due, ATTEMPT_EVERY_NS, clock__now());
-		if (pause_until(due, stop))
+	for (int attempt = 1; !r; attempt++) {
+		const enum next_read next = read_unsettled(v, n, attempt, settle_ns, stop);
+
+		if (next == READ_LATER)
+			due = cadence__next(due, ATTEMPT_EVERY_NS, clock__now());
+		if (next == READ_NEVER || pause_until(due, stop))
 			break;
 	}
 	for (size_t i = 0; i < n; i++) {

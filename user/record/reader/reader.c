@@ -912,6 +912,7 @@ static void parse_final(struct event_parser *ep, struct history *h, const json_t
 	f->duplicates = parse_ranges(event__json(ep, o, "duplicates"), &f->n_duplicates);
 	f->hidden = event__string(ep, o, "hidden");
 	f->hidden_after = parse_ranges(event__json(ep, o, "hidden_after"), &f->n_hidden_after);
+	f->checksum = event__int(ep, o, "checksum");
 	total = event__int(ep, o, "negative_total");
 	if (total != HISTORY_NONE && !f->n_ranges) {
 		free(f->ranges);

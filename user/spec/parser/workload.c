@@ -1004,7 +1004,7 @@ static const struct option_def workload_options[] = {
 	      .forms = FORM_NAMED, .example = "{reconnect.backoff.max.ms: 10000}",
 	      .help = "With kafka: properties of librdkafka for the producers and their consumers. Numbers have no unit. These can be set, if the installed version has them: " CLIENT_PROPERTIES "."),
 	FIELD("deduplicate", BOOL, workload, topic.deduplicate, .def = "false",
-	      .help = "With a log of nats: each message has a Nats-Msg-Id, so the stream stores a retried one only once."),
+	      .help = "With a set or a log of nats: each message has a Nats-Msg-Id, so the stream stores a retried one only once."),
 	FIELD("acks", CUSTOM, workload, topic.acks, .parse = read_word, .unit = "acks",
 	      .choices = acks_values, .def = "all",
 	      .help = "With kafka: a write is acknowledged when all in-sync replicas have it (all), or the leader (1)."),
@@ -1284,8 +1284,9 @@ static void check_workload_system(struct reader *r, const struct yaml_node *n,
 		reader__reject_key(
 			r, n, "consistency",
 			"does not apply to the checks lock and log, whose clients do not read");
-	if (s && system__has(s->options, "deduplicate") && !is_check(w, "log"))
-		reader__reject_key(r, n, "deduplicate", "only applies to check log");
+	if (s && system__has(s->options, "deduplicate") && !is_check(w, "set") &&
+	    !is_check(w, "log"))
+		reader__reject_key(r, n, "deduplicate", "only applies to the checks set and log");
 	if (s && system__has(s->options, "topic") && !is_check(w, "set") && !is_check(w, "log"))
 		reader__reject_key(
 			r, n, "topic",

@@ -46,6 +46,7 @@ static void add_value(const char *text, size_t len, struct match_result *match)
 {
 	_cleanup_free_ char *number = xstrndup(text, len);
 	long double balance, whole;
+	uint64_t cents;
 	char *end;
 
 	/* A balance in floating point may have an exponent, such as 1.0E+09. */
@@ -55,6 +56,10 @@ static void add_value(const char *text, size_t len, struct match_result *match)
 		match->bad_value = true;
 		return;
 	}
+	/* Replicas that apply transfers in another order have other rounding errors. */
+	cents = (uint64_t)llroundl(balance * 100);
+	match->checksum += (uint32_t)(cents * cents * (cents + 1));
+	match->n_summed++;
 	match->fraction += (double)modfl(balance, &whole);
 	match->value += (int64_t)whole + llround(match->fraction);
 	match->fraction -= round(match->fraction);

@@ -25,8 +25,10 @@ struct match_result {
 	int64_t value;
 	struct values *all; /* collects all values; NULL = only the first one is needed */
 	bool sums;	    /* @value is the sum of all values, which may be negative */
-	double fraction;    /* what the sum has beyond @value, from -0.5 to 0.5 */
-	int error;	    /* -EMSGSIZE from adding to @all, or -ETIME from a pattern */
+	size_t n_summed;
+	uint32_t checksum; /* of those values, in any order */
+	double fraction;   /* what the sum has beyond @value, from -0.5 to 0.5 */
+	int error;	   /* -EMSGSIZE from adding to @all, or -ETIME from a pattern */
 	/* If set, the whole output of a command, or the body of an HTTP response, is added to it. */
 	struct text *response;
 	bool start_suffices; /* set by the caller: a response above the limit is judged by its start */

@@ -132,6 +132,7 @@ static void custom_execute(void *store, const struct request *rq, struct respons
 	} else if (!none && match.has_value) {
 		resp->value = resp->token = match.value;
 		resp->found = true;
+		resp->checksum = match.n_summed > 1 ? match.checksum ?: 1 : 0;
 	} else if (rq->action == ACTION_ACQUIRE) {
 		response__fail(resp, OUTCOME_UNKNOWN, CAUSE_WRONG_RESPONSE,
 			       "no fencing token: %.80s", match.line);

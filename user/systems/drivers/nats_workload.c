@@ -100,7 +100,7 @@ static bool nats_settings(void *store, struct settings *ret)
 
 	settings__add(ret, "stream", spec->topic->name ? SETTING_FILE : SETTING_DRIVER, "%s",
 		      n->stream);
-	if (spec->log)
+	if (spec->object == OBJECT_SET)
 		settings__add_option(ret, "deduplicate", spec->topic->deduplicate ? "true" : NULL,
 				     "false");
 	if (nats__connect(n, &resp))
@@ -478,9 +478,6 @@ static void nats_list(void *store, struct values *ret, struct response *resp)
 	} while (count && offset < total);
 	if (offset < total)
 		response__errno(resp, -EPROTO, false);
-	/* To a set, the messages of a retried add are one value. */
-	if (!n->store.spec.log)
-		values__forget_duplicates(ret);
 }
 
 /* --- the store -------------------------------------------------------------------------------- */

@@ -398,6 +398,22 @@ static void delete_first(struct sql_store *s, const char *select, struct sql_res
 		resp->value = NO_VALUE;
 }
 
+/* The weights make a transfer between any two accounts change the sum. */
+static void read_checksum(struct sql_store *s, struct response *resp)
+{
+	struct sql_result res = {.is_signed = true};
+	struct response sum = {.value = NO_VALUE};
+	char name[201];
+
+	step(s, &res, &sum,
+	     "SELECT SUM(MOD(v, 65521) * MOD(k * k * k, 65519)) FROM chaos_data WHERE workload = '%s'",
+	     quoted(s->store.spec.name, name));
+	if (sum.outcome != OUTCOME_OK)
+		*resp = sum;
+	else
+		resp->checksum = (uint32_t)sum.value ?: 1;
+}
+
 void sql__execute(void *store, const struct request *rq, struct response *resp)
 {
 	struct sql_store *s = store;
@@ -420,6 +436,9 @@ void sql__execute(void *store, const struct request *rq, struct response *resp)
 		s->run(s, sql, &res, resp);
 		respond_as_replica(&created, &res, resp);
 	}
+	if (rq->object == OBJECT_BANK && s->store.draining && resp->outcome == OUTCOME_OK &&
+	    resp->found)
+		read_checksum(s, resp);
 	if (rq->action == ACTION_POP && s->dialect == SQL_MYSQL)
 		delete_first(s, sql, &res, resp);
 	if (rq->action == ACTION_CAS && resp->outcome == OUTCOME_OK && !res.changed)

@@ -340,19 +340,21 @@ static json_t *flapping(int until_ms)
 				"{\"name\":\"set\",\"system\":\"etcd\",\"check\":\"set\",\"nodes\":[\"n1\"]}"});
 	for (int v = 1; v <= 4; v++)
 		ev__add(&e, "n1", v, 1000, 1010, "ok");
-	for (int i = 0, ms = 30000; ms <= 36000; i++, ms += 500)
+	for (int i = 0, ms = 30000; ms <= 40000; i++, ms += 500)
 		ev__final(&e, "n1", i, ms, true, i % 2 && ms < until_ms ? "[1,3]" : "[1,4]");
-	return ev__complete(&e, 37000);
+	return ev__complete(&e, 41000);
 }
 
 static void the_last_of_contradicting_reads_proves_nothing(void **state)
 {
-	_cleanup_json_ json_t *s = flapping(36000), *t = flapping(32000);
+	_cleanup_json_ json_t *s = flapping(36000), *t = flapping(32000), *u = flapping(40000);
 
 	(void)state;
 	assert_number(s, "writes.lost", 0);
 	assert_string_at(t, "verdict", "pass");
 	assert_string_at(s, "verdict", "unknown");
+	assert_string_at(u, "verdict", "fail");
+	assert_number(u, "writes.unreplicated", 1);
 }
 
 static json_t *n1_is_unresponsive(bool n2_leads)

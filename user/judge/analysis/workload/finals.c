@@ -10,6 +10,7 @@
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 #include "lib/memory.h"
+#include "systems/settle.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -77,12 +78,9 @@ void range_set__free(struct range_set *s)
 
 /* ---- the final state ---- */
 
-/* A replica has settled if it has lost nothing for this long. */
-#define STABLE_NS (3 * NS_PER_S)
-
 bool finals__agree(const struct history_final *a, const struct history_final *b)
 {
-	return a->ok && b->ok && a->n_ranges == b->n_ranges &&
+	return a->ok && b->ok && a->checksum == b->checksum && a->n_ranges == b->n_ranges &&
 	       !memcmp(a->ranges, b->ranges, a->n_ranges * sizeof(*a->ranges));
 }
 
@@ -342,28 +340,35 @@ static void add_hidden(const struct history *h, const struct history_final *f, s
 }
 
 /*
- * If a value of @last, the last read of a node, had come and gone shortly before, its reads may go to
- * several servers. The read that lacks it then counts as one of another replica.
+ * If the reads of a node, which end with @last, have returned to an earlier state, they go to several
+ * servers. Each recent state then counts as a replica.
  */
-static void add_flapping(const struct history *h, const struct history_final *last,
-			 struct finals *x)
+static void add_alternating(const struct history *h, const struct history_final *last,
+			    struct finals *x)
 {
-	_cleanup_(range_set__free) struct range_set seen = {0};
+	const struct history_final *v[SETTLE_EQUAL_READS] = {last};
+	size_t n = 1, equal = 1, changes = 0;
+	bool alternates = false;
 
-	for (const struct history_final *f = h->finals; f < last; f++) {
-		_cleanup_(range_set__free) struct range_set own = {0};
+	for (const struct history_final *f = last; n < ARRAY_SIZE(v) && f-- > h->finals;)
+		if (f->workload == last->workload && f->node == last->node && f->ok && !f->hidden)
+			v[n++] = f;
+	for (size_t i = 1; i < n; i++) {
+		const bool changed = !finals__agree(v[i - 1], v[i]);
 
-		if (f->workload != last->workload || f->node != last->node || !f->ok || f->popped ||
-		    f->hidden)
-			continue;
-		range_set__add(&own, f->ranges, f->n_ranges);
-		range_set__intersect(&own, last->ranges, last->n_ranges);
-		range_set__add(&seen, own.v, own.n);
-		if (last->t_ns - f->t_ns >= STABLE_NS ||
-		    range_set__size(&own) == range_set__size(&seen))
-			continue;
-		range_set__intersect(&x->all, own.v, own.n);
-		x->differ = x->changing = true;
+		changes += changed;
+		equal += !changes;
+		for (size_t k = 0; changed && k + 1 < i; k++)
+			alternates |= finals__agree(v[k], v[i]);
+	}
+	if (!alternates)
+		return;
+	/* The servers may just have converged, or a single one may have reloaded its data. */
+	x->changing |= changes <= 2 || last->t_ns - v[equal - 1]->t_ns >= SETTLE_QUIET_NS / 2;
+	for (size_t i = equal; i < n && (i == equal || last->t_ns - v[i]->t_ns < SETTLE_QUIET_NS);
+	     i++) {
+		add_replica(x, v[i], last);
+		range_set__add(&x->duplicates, v[i]->duplicates, v[i]->n_duplicates);
 	}
 }
 
@@ -396,11 +401,12 @@ void finals__compute(const struct history *h, size_t workload, const struct clai
 			continue;
 		}
 		first = first ?: f;
+		ret->only_total &= f->checksum == HISTORY_NONE;
 		add_hidden(h, f, ret);
 		add_replica(ret, f, first);
 		ret->overlapped |= is_overlapped(h, f);
-		if (!strcmp(w->check, "set"))
-			add_flapping(h, f, ret);
+		if (strcmp(w->check, "queue") != 0 && !f->hidden)
+			add_alternating(h, f, ret);
 		range_set__add(&ret->duplicates, f->duplicates, f->n_duplicates);
 	}
 	/* The host whose record is missing may have had a replica. */

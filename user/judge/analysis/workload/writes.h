@@ -35,7 +35,7 @@ struct writes {
 	int64_t set_acked;			   /* acknowledged adds to sets */
 	struct workload_writes *workloads;
 	size_t n_workloads;
-	size_t n_replicated;	    /* sets and queues that were read through several nodes */
+	size_t n_replicated; /* sets, queues and banks that were read through several nodes */
 	struct workload_writes all; /* totals */
 	bool lost_is_lower_bound,
 		vanished_is_lower_bound; /* the totals leave out what is not proved */
