@@ -31,7 +31,7 @@ struct tcp_listener {
 struct listen_sample {
 	const char *node; /* tcp_listener.name */
 	uint16_t port;
-	uint32_t queue, backlog;
+	uint32_t queue, backlog;   /* if connections wait, only their listeners count */
 	uint64_t overflows, drops; /* since listen_monitor__add() */
 };
 

@@ -9,11 +9,12 @@
  * Poisson arrivals at the baseline rate.
  *
  *   reconnect flood   a burst after any heal, at a service whose requests failed during the fault,
- *                     that also stands out from the attempts during the fault; or a burst within
- *                     5 s after many established connections closed at once. Bursts that also occur
+ *                     that also stands out from the attempts during the fault; or a burst when
+ *                     many connections that closed at once come back. Bursts that also occur
  *                     without a fault, such as those of a periodic job, do not count. Neither does
  *                     a rate that stays high while the requests succeed, nor the backlog of a
- *                     client that has waited for one request
+ *                     client that has waited for one request. A burst long after a heal may
+ *                     have any cause, and makes the kind unknown
  *   connection storm  an accept queue became full during a surge of connections, while the server
  *                     was responding. The queue of a server that hangs fills at any rate
  */
@@ -419,13 +420,34 @@ static void check_mass_close(const struct history *h, struct herd *x, const stru
 		at += closed.width_ns;
 	before = (struct window){at + closed.width_ns - SHORT_NS, at + closed.width_ns};
 	after = (struct window){at, at + AFTER_CLOSE_NS};
+	/* The clients may all wait for longer before they reconnect. */
+	while (bin_at(&closed, after.end_ns) < closed.n &&
+	       sum_in(&c->herd, after) -
+			       c->baseline * (double)(window__length(after) / closed.width_ns) <
+		       most / 2)
+		after.end_ns += window__length(after);
 	peak = peak_in(&c->herd, after);
 	if (most - sum_in(&c->all, before) < FAILURES_MIN || !is_burst(c, peak) ||
 	    !exceeds(peak, mean_in(&c->herd, after), 1.5, 4) || recurs(c, after, peak))
 		return;
-	text__add(&t, "%.0f connections closed at once at %s, and within 5 s ", most,
-		  as_time(at).v);
+	text__add(&t, "%.0f connections closed at once at %s, and within %.0f s ", most,
+		  as_time(at).v, SECONDS(window__length(after)));
 	add_peak(h, x, c, after, c->m->baseline.per_s, SIGN_RECONNECTS, &t);
+}
+
+static void check_late_burst(const struct timing *t, struct herd *x, const struct connections *c)
+{
+	for (size_t i = 0; i < t->faults.n; i++) {
+		const int64_t next_ns =
+			i + 1 < t->faults.n ? t->faults.v[i + 1].start_ns : x->run.end.end_ns;
+		const struct window w = {episodes__heal(t->faults.v[i], next_ns).end_ns, next_ns};
+		const double peak = peak_in(&c->herd, w);
+
+		if (w.start_ns > c->calm.end_ns && is_burst(c, peak) &&
+		    exceeds(peak, mean_in(&c->herd, w), 3, 5) && !recurs(c, w, peak))
+			x->kind_unknown =
+				"a service got a burst of connections long after a heal, and the traffic does not show whether they were reconnects";
+	}
 }
 
 /* ---- connection storm ---- */
@@ -565,6 +587,7 @@ void connections__find(const struct history *h, const struct timing *t, struct h
 		c.baseline = mean_in(&c.all, c.m->windows->baseline);
 		c.calm = find_calm(h, x, c.m);
 		check_heals(h, t, x, &c);
+		check_late_burst(t, x, &c);
 		if (!c.m->service)
 			continue;
 		check_mass_close(h, x, &c);

@@ -30,6 +30,7 @@
  * peak is subtracted. Connections that stay open may only refill a pool. They count if the keys are
  * known, if they carried requests, if about as many clients were waiting for the cache, and if most
  * requests of the baseline were hits.
+ * Other fetches on open connections cannot be counted, so a spike of their packets makes the kind unknown.
  * If several services show a stampede, the one with the most fetches is reported.
  */
 #include "judge/analysis/herd/stampede.h"
@@ -50,14 +51,16 @@
 #define FETCHES_MIN 3
 #define FETCHES_PER_S_MIN 4
 #define SPIKE 5
+#define FRAGMENTS_MAX 10 /* the keys of the origin that one key of the cache may need */
 #define BINS_MAX 1000000
 #define REDIS_PORT 6379
 #define MEMCACHED_PORT 11211
-/* Fewer packets in the baseline, about ten requests, do not show what a node forwards. */
-#define BASELINE_PACKETS_MIN 30
+/* Fewer packets in the baseline do not show what a node forwards. */
+#define BASELINE_PACKETS_MIN 10
 
 struct conn_series {
 	int64_t *opened, *closed, *bytes, *data;
+	int64_t *retransmits;
 	int64_t *responded, *waited_us; /* BINS_FIRST_BYTE_N and BINS_FIRST_BYTE_US */
 	size_t n;
 	int64_t width_ns;
@@ -69,6 +72,7 @@ static void conn_series__free(struct conn_series *f)
 	free(f->closed);
 	free(f->bytes);
 	free(f->data);
+	free(f->retransmits);
 	free(f->responded);
 	free(f->waited_us);
 }
@@ -92,6 +96,7 @@ static void conn_series__collect(const struct history *h, const struct timing *t
 	f->closed = xcalloc(f->n, sizeof(*f->closed));
 	f->bytes = xcalloc(f->n, sizeof(*f->bytes));
 	f->data = xcalloc(f->n, sizeof(*f->data));
+	f->retransmits = xcalloc(f->n, sizeof(*f->retransmits));
 	f->responded = xcalloc(f->n, sizeof(*f->responded));
 	f->waited_us = xcalloc(f->n, sizeof(*f->waited_us));
 	for (size_t i = 0; i < h->n_bins; i++) {
@@ -103,41 +108,52 @@ static void conn_series__collect(const struct history *h, const struct timing *t
 		bins__add(b, BINS_CLOSED, f->width_ns, f->closed, f->n);
 		bins__add(b, BINS_BYTES, f->width_ns, f->bytes, f->n);
 		bins__add(b, BINS_DATA_PACKETS, f->width_ns, f->data, f->n);
+		bins__add(b, BINS_RETRANSMITS, f->width_ns, f->retransmits, f->n);
 		bins__add(b, BINS_FIRST_BYTE_N, f->width_ns, f->responded, f->n);
 		bins__add(b, BINS_FIRST_BYTE_US, f->width_ns, f->waited_us, f->n);
 	}
 }
 
-static double packets_in(const struct history_bins *b, struct window w)
+/* Earlier versions did not record which packets have a payload. */
+static enum bins_count request_counter(const struct history *h)
+{
+	for (size_t i = 0; i < h->n_bins; i++)
+		if (h->bins[i].counts[BINS_DATA_PACKETS])
+			return BINS_DATA_PACKETS;
+	return BINS_PACKETS;
+}
+
+static double packets_in(const struct history_bins *b, enum bins_count counter, struct window w)
 {
 	double n = 0;
 
-	for (size_t k = 0; b->counts[BINS_PACKETS] && k < b->n; k++) {
+	for (size_t k = 0; b->counts[counter] && k < b->n; k++) {
 		const int64_t t = b->start_ns + (int64_t)k * b->bin_ns;
 
 		if (t >= w.start_ns && t < w.end_ns)
-			n += (double)b->counts[BINS_PACKETS][k];
+			n += (double)b->counts[counter][k];
 	}
 	return n;
 }
 
 struct forwarding {
-	double received, sent; /* packets */
+	double received, sent; /* packets with payload, since an idle pool sends TCP keepalives */
 };
 
 /* All servers on the port of @up count, because a load balancer divides its requests among them. */
 static struct forwarding forwarding_in(const struct history *h, const struct history_bins *up,
 				       const struct history_bins *down, struct window w)
 {
+	const enum bins_count counter = request_counter(h);
 	struct forwarding f = {0};
 
 	for (size_t i = 0; i < h->n_bins; i++) {
 		const struct history_bins *b = &h->bins[i];
 
 		if (bins__same_service(b, down))
-			f.received += packets_in(b, w);
+			f.received += packets_in(b, counter, w);
 		else if (b->client == up->client && b->port == up->port && b->proto == up->proto)
-			f.sent += packets_in(b, w);
+			f.sent += packets_in(b, counter, w);
 	}
 	return f;
 }
@@ -213,7 +229,8 @@ struct open_peak {
 
 ORDER_VALUES(by_int, int64_t);
 
-static void find_peak(const struct conn_series *f, struct open_peak *ret)
+/* The cold start of a cache, before @from_ns, is no effect of the run. */
+static void find_peak(const struct conn_series *f, int64_t from_ns, struct open_peak *ret)
 {
 	_cleanup_free_ int64_t *open = xcalloc(f->n + 1, sizeof(*open));
 	struct open_peak c = {0};
@@ -225,7 +242,7 @@ static void find_peak(const struct conn_series *f, struct open_peak *ret)
 		now = open[i] - f->closed[i];
 		/* A negative balance is connections that were open before the record started. */
 		lowest = now < lowest ? now : lowest;
-		if (open[i] > c.open) {
+		if (open[i] > c.open && (int64_t)i * f->width_ns >= from_ns) {
 			c.open = open[i];
 			c.bin = i;
 		}
@@ -446,6 +463,73 @@ static bool may_be_sequential(const struct conn_series *up, const struct open_pe
 	       waited_ns < (FETCHES_MIN - 1) * up->width_ns;
 }
 
+/*
+ * In a stampede, each request causes a fetch until the first one has its response. Returns whether the
+ * fetches died down well before that, as they do once all keys of the origin are being fetched,
+ * or were too brief to tell.
+ */
+static bool may_be_fan_out(const struct history *h, const struct conn_series *up,
+			   const struct open_peak *c)
+{
+	size_t first = c->rise_bin + !up->opened[c->rise_bin], end = c->bin, middle;
+	int64_t requests[2] = {0};
+	struct history_op a;
+
+	while (end < up->n && !up->closed[end])
+		end++;
+	/* Connections that stay open do not show when their fetches ended. */
+	if (end == up->n)
+		end = c->bin + 1;
+	middle = (first + end + 1) / 2;
+	for (size_t i = 0; i < h->n_attempts; i++) {
+		const size_t bin =
+			history__attempt(h, i, &a) ? (size_t)(a.invoke_ns / up->width_ns) : end;
+
+		requests[bin >= middle] += bin >= first && bin < end;
+	}
+	return end - first <= 2 || 2 * sum(up->opened, middle, end, up->n) * requests[0] <
+					   sum(up->opened, first, middle, up->n) * requests[1];
+}
+
+/* Returns the second of @w in which the most packets with payload were sent, without retransmissions. */
+static struct window busiest_second(const struct conn_series *up, struct window w,
+				    int64_t *ret_packets)
+{
+	struct window most = {0, 0};
+
+	*ret_packets = 0;
+	for (int64_t ns = w.start_ns; ns < w.end_ns; ns += up->width_ns) {
+		const struct window second =
+			window__intersect(w, (struct window){ns, ns + NS_PER_S});
+		const size_t from = (size_t)(ns / up->width_ns),
+			     to = (size_t)(second.end_ns / up->width_ns);
+		const int64_t n =
+			sum(up->data, from, to, up->n) - sum(up->retransmits, from, to, up->n);
+
+		if (n > *ret_packets) {
+			*ret_packets = n;
+			most = second;
+		}
+	}
+	return most;
+}
+
+/* A pool or HTTP/2 needs no new connections for a stampede, so only the packets rise. */
+static bool may_hide_stampede(const struct history *h, const struct timing *t, int cache,
+			      const struct conn_series *up, struct window baseline)
+{
+	int64_t packets, usual, keys;
+	const struct window w =
+		busiest_second(up, (struct window){baseline.end_ns, t->end_ns}, &packets);
+
+	busiest_second(up, baseline, &usual);
+	if (packets < 2 * SPIKE || packets < 3 * usual ||
+	    2 * sum(up->closed, (size_t)(w.start_ns / up->width_ns), up->n, up->n) >= packets)
+		return false;
+	keys = distinct_keys(h, cache, w);
+	return keys > 0 && packets - own_backlog(h, cache, w) > 2 * keys;
+}
+
 struct stampede {
 	int64_t fetches;
 	struct open_peak peak;
@@ -499,7 +583,11 @@ static void evaluate(const struct history *h, const struct timing *t, const stru
 
 	conn_series__collect(h, t, edge, edge->client, &up);
 	conn_series__collect(h, t, service, ALL_CLIENTS, &in);
-	find_peak(&up, &c);
+	if (has_hits(h, edge->client, &up, baseline) &&
+	    may_hide_stampede(h, t, edge->client, &up, baseline))
+		best->doubt =
+			"a cache sent far more to its origin than usual, on open connections, and the traffic does not show how many fetches were in flight";
+	find_peak(&up, baseline.start_ns, &c);
 	fetches = c.open - c.min;
 	if (fetches < FETCHES_MIN || fetches <= best->fetches)
 		return;
@@ -536,6 +624,11 @@ static void evaluate(const struct history *h, const struct timing *t, const stru
 			"a service got more connections at once than the cache got requests, so each request may need several keys of it";
 		return;
 	}
+	if (fetches <= FRAGMENTS_MAX * keys && may_be_fan_out(h, &up, &c)) {
+		best->doubt =
+			"a service got several connections at once for each key of a cache, but they were not seen to grow with the requests, so each key may need several of the service";
+		return;
+	}
 	if (keys <= 0 && h->n_attempts && 2 * most_reads_waiting(h, rise) < fetches) {
 		best->doubt =
 			"a service got many connections at once, but few reads were waiting for them, so the traffic does not show that they were fetches of a cache";
@@ -546,6 +639,14 @@ static void evaluate(const struct history *h, const struct timing *t, const stru
 	describe(h, edge->client, up_name, &c, peak.start_ns, keys, times, &best->text);
 }
 
+/* A TCP service has one metric for its bytes, and before it one for its new connections, if any. */
+static bool is_first_of_service(const struct herd *x, const struct herd_metric *m)
+{
+	return m->service &&
+	       (m->connects || (m->has_requests && (m == x->v || !m[-1].service ||
+						    m[-1].bins.first != m->bins.first)));
+}
+
 /* Evaluates the client of @edge, which uses service @up, if it is a cache for some service. */
 static void check_cache(const struct history *h, const struct timing *t, const struct herd *x,
 			const struct herd_metric *up, const struct history_bins *edge,
@@ -554,7 +655,7 @@ static void check_cache(const struct history *h, const struct timing *t, const s
 	for (size_t d = 0; d < x->n; d++) {
 		const struct herd_metric *down = &x->v[d];
 
-		if (down == up || !down->service || !down->connects ||
+		if (down == up || !is_first_of_service(x, down) ||
 		    h->bins[down->bins.first].server != edge->client ||
 		    are_peers(h, edge->client, edge->server, &h->bins[down->bins.first]) ||
 		    forwards_most(h, t, x, edge, &h->bins[down->bins.first]))
@@ -571,7 +672,7 @@ void stampede__find(const struct history *h, const struct timing *t, struct herd
 		const struct herd_metric *up = &x->v[u];
 		_cleanup_free_ bool *seen = xcalloc(h->nodes.n + 1, sizeof(*seen));
 
-		for (size_t i = up->bins.first; up->service && up->connects && i < up->bins.last;
+		for (size_t i = up->bins.first; is_first_of_service(x, up) && i < up->bins.last;
 		     i++) {
 			const struct history_bins *edge = &h->bins[i];
 
