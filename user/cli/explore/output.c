@@ -8,6 +8,7 @@
 
 #include "cli/cli.h"
 #include "cli/explore/cmd_explore.h"
+#include "explore/links/links.h"
 #include "explore/variant.h"
 #include "judge/analysis/format.h"
 #include "judge/verdict/verdict.h"
@@ -199,8 +200,21 @@ static bool has_servers(const struct experiment *e)
 	return false;
 }
 
-static void warn_of_lengths(const struct experiment *e)
+/* With @links, the expectations about links are evaluated. */
+static void warn_of_ignored(const struct experiment *e, bool links)
 {
+	for (size_t i = 0; i < e->n_guards; i++)
+		if (!variant__can_evaluate(e->guards[i].text, true))
+			fprintf(stderr,
+				"chaos: warning: the guard `%s` is ignored: it is about a fault of the file\n",
+				e->guards[i].text);
+	for (size_t i = 0; i < e->n_expect; i++) {
+		const bool of_link = links__is_expectation(e->expect[i].text);
+
+		if (of_link ? !links : !variant__can_evaluate(e->expect[i].text, true))
+			fprintf(stderr, "chaos: warning: `%s` is ignored: it is about a %s\n",
+				e->expect[i].text, of_link ? "link" : "fault of the file");
+	}
 	for (size_t i = 0; i < e->n_expect; i++)
 		if (variant__can_evaluate(e->expect[i].text, true) &&
 		    !variant__can_expect(e->expect[i].text, true))
@@ -232,11 +246,7 @@ int cli__explore_search(const struct experiment *e, const struct explore_options
 			e->file);
 	if (e->n_faults && !cli_quiet)
 		printf("The faults of %s are ignored\n", e->file);
-	for (size_t i = 0; i < e->n_expect && !cli_quiet; i++)
-		if (!variant__can_evaluate(e->expect[i].text, true))
-			printf("`%s` is ignored: it is about a link, or a fault of the file\n",
-			       e->expect[i].text);
-	warn_of_lengths(e);
+	warn_of_ignored(e, false);
 	if (explore__reuses_labs(e, o) && !cli_quiet)
 		printf("The servers of a trial that passes are used again; --fresh starts new ones each time\n");
 
@@ -446,7 +456,7 @@ static void print_table(const json_t *links)
 		printf(ROW, name, table_cell(link, "cut"), table_cell(link, "delay"),
 		       table_cell(link, "reset"));
 		if (retries >= 2)
-			printf(", retry amplification %.0fx", retries);
+			printf(", retry amplification %dx", (int)retries);
 		printf("\n");
 	}
 }
@@ -467,7 +477,7 @@ int cli__explore_links(const struct experiment *e, const struct explore_options 
 	if (mkdir(runs, 0777) < 0)
 		return cli__error(EXIT_USAGE, "%s: %s%s", runs, strerror(errno),
 				  errno == EEXIST ? "; choose another directory with --out" : "");
-	warn_of_lengths(e);
+	warn_of_ignored(e, true);
 	r = explore__links(e, o, json ? NULL : print_link, &summary, &err);
 	if (summary && json) {
 		cli__print_json(summary);

@@ -872,6 +872,17 @@ json_t *link__not_tested(const char *fault, const char *reason)
 	return o;
 }
 
+void link__mark_intermittent(json_t *trial, const json_t *failed)
+{
+	_cleanup_free_ char *reason =
+		xasprintf("it passed when it was repeated, but runs/%s had failed: %s",
+			  json__text(failed, "run", ""), json__text(failed, "reason", ""));
+
+	set_verdict(trial, VERDICT_UNKNOWN, reason);
+	if (!link__has_served_users(failed))
+		json_object_set_new(trial, "user", json_string(link_impact_names[IMPACT_UNKNOWN]));
+}
+
 bool link__fails_without_fault(const json_t *summary, const json_t *control)
 {
 	const json_t *now = json_array_get(json_object_get(summary, "phases"), 0);

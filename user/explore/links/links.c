@@ -125,20 +125,28 @@ json_t *links__find(const struct history *h, const char *user)
 	return found;
 }
 
-bool link__connects_per_request(const json_t *link, const struct history *h)
+/* Return the sum of @counter for @link in the run @h, before @until_ns. */
+static double count_on(const json_t *link, const struct history *h, enum bins_count counter,
+		       int64_t until_ns)
 {
-	double connections = 0;
+	double n = 0;
 
-	for (const struct history_bins *b = h->bins; b < h->bins + h->n_bins; b++) {
+	for (const struct history_bins *b = h->bins; b && b < h->bins + h->n_bins; b++) {
 		if (b->client == HISTORY_OTHER || b->server == HISTORY_OTHER ||
 		    strcmp(h->nodes.v[h->endpoint_of[b->client]], json__text(link, "from", "")) !=
 			    0 ||
 		    strcmp(h->nodes.v[h->endpoint_of[b->server]], json__text(link, "to", "")) != 0)
 			continue;
-		for (size_t i = 0; b->counts[BINS_SYN] && i < b->n; i++)
-			connections += (double)b->counts[BINS_SYN][i];
+		for (size_t i = 0; b->counts[counter] && i < b->n; i++)
+			if (b->start_ns + (int64_t)i * b->bin_ns < until_ns)
+				n += (double)b->counts[counter][i];
 	}
-	return h->n_ops && connections >= 0.9 * (double)h->n_ops;
+	return n;
+}
+
+bool link__connects_per_request(const json_t *link, const struct history *h)
+{
+	return h->n_ops && count_on(link, h, BINS_SYN, INT64_MAX) >= 0.9 * (double)h->n_ops;
 }
 
 /* ---- the faults ---- */
@@ -150,6 +158,18 @@ bool link__connects_per_request(const json_t *link, const struct history *h)
 /* A run needs more than 5 s after the heal to say that a service never recovered. */
 #define RECOVERY_MIN_NS (5500 * NS_PER_MS)
 #define DELAY "200ms"
+
+bool link__is_bypassed(const json_t *link, const struct history *h, const struct history *usual)
+{
+	enum { PACKETS_MIN = 20 };
+	/* Neither a cold start nor a periodic job is in both intervals. */
+	const double first = count_on(link, usual, BINS_PACKETS, BASELINE_NS);
+	const double second = count_on(link, usual, BINS_PACKETS, 2 * BASELINE_NS) - first;
+	const double expected = first < second ? first : second;
+
+	return expected >= PACKETS_MIN &&
+	       3 * count_on(link, h, BINS_PACKETS, BASELINE_NS) < expected;
+}
 
 /* Faults from which connections recover at once come first, since the services may be shared. */
 enum link_fault { LINK_RESET, LINK_DELAY, LINK_CUT, LINK_FAULTS };

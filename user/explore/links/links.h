@@ -63,6 +63,12 @@ json_t *links__find(const struct history *h, const char *user);
 /* Return whether, in the run @h without faults, @link had a new connection for each request. */
 bool link__connects_per_request(const json_t *link, const struct history *h);
 
+/*
+ * Return whether @link had lost most of the traffic of the run @usual before the fault of the trial @h,
+ * as when a load balancer has ejected its server.
+ */
+bool link__is_bypassed(const json_t *link, const struct history *h, const struct history *usual);
+
 /* Return the number of trials of @link. Each has one fault. */
 size_t link__trials(const json_t *link);
 /* Return the name of the fault of trial @i. */
@@ -82,6 +88,8 @@ json_t *link__judge(const struct history *h, const json_t *summary,
 		    const struct history *control_history, const json_t *control);
 /* Return an element of `faults` for a trial that could not be run, because of @reason. */
 json_t *link__not_tested(const char *fault, const char *reason);
+/* Make the verdict of @trial unknown, which has passed although its earlier attempt @failed has not. */
+void link__mark_intermittent(json_t *trial, const json_t *failed);
 
 /*
  * Return whether significantly more requests failed before any fault of the run @summary than in

@@ -33,6 +33,7 @@ struct link_trial {
 	int attempts;
 	bool users_served; /* at the end of the last attempt */
 	bool extended;	   /* this attempt has more time for a recovery */
+	json_t *failed;	   /* the first attempt that failed on a host that was not overloaded */
 	bool done;
 };
 
@@ -54,6 +55,8 @@ static void sweep__reset(struct sweep *s)
 {
 	pool__free(s->pool);
 	free(s->yaml);
+	for (size_t i = 0; i < s->n_trials; i++)
+		json_decref(s->trials[i].failed);
 	free(s->trials);
 	json_decref(s->summary);
 	json_decref(s->control_summary);
@@ -260,6 +263,13 @@ static json_t *judge_trial(struct sweep *s, const struct link_trial *t,
 
 	if (!load_history(s, name_of(t, name, sizeof(name)), res, &h, &err) && h->n_faults) {
 		o = link__judge(h, res->summary, s->control, s->control_summary);
+		if (!s->e->has_lab && summary__verdict(o) == VERDICT_PASS &&
+		    link__is_bypassed(t->link, h, s->probe ?: s->control))
+			json_object_update_new(
+				o,
+				link__not_tested(
+					link__fault_name(t->link, t->fault),
+					"the link had far less traffic than at the start of the sweep, as after a failover; use a lab, or `chaos run` with this fault"));
 		json_object_set_new(o, "run", json_string(name));
 		if (json__integer(o, "waited", 0) &&
 		    link__connects_per_request(t->link, s->probe ?: s->control))
@@ -282,6 +292,21 @@ static bool is_slow_since(const json_t *o, const json_t *earlier)
 					     (int64_t)(before_ms * NS_PER_MS));
 }
 
+static bool has_failed(const struct pool_result *res)
+{
+	struct trial_result result;
+
+	trial_result__from_summary(res->summary, res->status, true, &result);
+	return result.verdict == RESULT_FAIL;
+}
+
+/* Return whether the longer run @res recovered so slowly that a normal one has merely lacked the time. */
+static bool explains_failure(const struct link_trial *t, const struct pool_result *res)
+{
+	return t->extended && json__number(json_object_get(res->summary, "recovery"), "time_s",
+					   0) >= SECONDS(RECOVERY_NEVER_NS) / 2;
+}
+
 /* Store the result of a trial. Returns whether the trial is to be repeated. */
 static bool process_trial(struct sweep *s, const struct pool_result *res)
 {
@@ -301,6 +326,11 @@ static bool process_trial(struct sweep *s, const struct pool_result *res)
 	if (summary__verdict(o) != VERDICT_UNKNOWN || json_array_size(killed) ||
 	    summary__verdict(json_array_get(faults, t->fault)) != VERDICT_FAIL)
 		json_array_set(faults, t->fault, o);
+	/* A race need not occur in each attempt. */
+	if (t->failed && summary__verdict(o) == VERDICT_PASS && !explains_failure(t, res))
+		link__mark_intermittent(o, t->failed);
+	else if (summary__verdict(o) == VERDICT_FAIL && has_failed(res) && !t->failed)
+		t->failed = json_incref(o);
 	json_array_foreach(killed, i, x)
 		json_object_set(s->killed, json__text(x, "node", ""), json_true());
 	t->done = json_array_size(killed) || !may_be_overload(res) || t->attempts >= REPEATS ||

@@ -390,6 +390,11 @@ void trial_result__from_summary(const json_t *summary, int status, bool only_fau
 				      ""));
 	else
 		read_failed(summary, only_faults, &s);
+	/* The rest of the run might have made up for poor availability. */
+	if (is_aborted(summary) && s.availability_only) {
+		s = (struct trial_result){.verdict = RESULT_UNKNOWN, .fingerprint = HASH_INIT};
+		snprintf(s.reason, sizeof(s.reason), "%s", first_string(summary, "findings", ""));
+	}
 	utf8__trim(s.reason); /* JSON needs valid UTF-8 */
 	s.level = (unsigned int)(json__text(split, "level", "L0")[1] - '0') % 10;
 	s.no_baseline = json_array_size(json_object_get(summary, "faults")) &&

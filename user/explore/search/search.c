@@ -647,6 +647,16 @@ static int explain_no_result(const struct trials *t, size_t n_trials, struct err
 		"all trials were inconclusive; more time (--for) or less load on this host (--jobs 1) may help");
 }
 
+/* No load of the host explains wrong data, so one run on fresh servers proves the violation. */
+static bool has_wrong_data(const struct trials *t, const struct search_findings *found)
+{
+	for (size_t i = 0; i < found->n; i++)
+		if (!found->v[i].violation.availability &&
+		    count(t, &found->v[i], &found->v[i].trial).full_failures)
+			return true;
+	return false;
+}
+
 /* The phases of a search in order: control run, trials, result. */
 static int run_phases(struct trials *t, struct search_result *ret, struct error *err)
 {
@@ -677,6 +687,8 @@ static int run_phases(struct trials *t, struct search_result *ret, struct error 
 		ret->outcome = SEARCH_FOUND;
 	else if (!trials_err && first_failed_control(t, first_id))
 		fail_control(t, first_failed_control(t, first_id), ret);
+	else if (has_wrong_data(t, &found))
+		ret->outcome = SEARCH_FOUND;
 	else if (!trials_err && ret->n_trials == ret->n_inconclusive)
 		return explain_no_result(t, ret->n_trials, err);
 	return trials_err;

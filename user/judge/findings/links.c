@@ -106,9 +106,9 @@ static void retry_storm(struct finding *f)
 	name_trial(f, "Load amplification: in", most);
 	finding__add(
 		f,
-		", %.*s calls %s at least %.0f times as often per request, by retries or cache misses",
+		", %.*s calls %s at least %d times as often per request, by retries or cache misses",
 		at ? (int)(at - calls) : 0, calls, at ? at + 1 : "",
-		finding__number(f, ".retries"));
+		(int)finding__number(f, ".retries"));
 }
 
 /* A kill, or a service that never came back, has a finding of its own. */
