@@ -463,7 +463,8 @@ def a_fault_that_follows_the_heal_is_no_slow_convergence(t, _):
     add_store(random.Random(s['seed']), s, 2)
     s['duration'] = 12
     add_fault(s, 'partition', 1, 2, sides=isolate(s, 'n1'))
-    add_fault(s, 'pause', 3, 5, target='n1')
+    add_episode(s, 'lag', s['servers'], 0, 12, seconds=1)
+    add_fault(s, 'pause', random.Random(s['seed']).choice([3, 3.5]), 5, target='n1')
     summary = chaos.run_virtual(s)[1].summary
     if summary['availability']['replicas_equal_s'] > 4 and summary['bounds'].get('availability.replicas_equal_s') != 'at most':
         yield f"replicas_equal is {summary['availability']['replicas_equal_s']} s"

@@ -56,18 +56,29 @@ static int64_t due_during(const struct history_probe *p, const struct history_pr
 	return p->every_ns > 0 ? MAX((a->t_ns - a->send_ns) / p->every_ns, 1) : 1;
 }
 
-/* Returns whether faults began while @p ran, but none between its @first and its @last result. */
-static bool precedes_faults(const struct history *h, const struct history_probe *p,
-			    const struct history_probe_result *first,
-			    const struct history_probe_result *last)
+/*
+ * Returns whether faults began while @p ran, but its @n results @v fall into none of them. For a
+ * fault of less than a second, any later result will do.
+ */
+static bool misses_faults(const struct history *h, const struct history_probe *p,
+			  const struct history_probe_result *v, size_t n)
 {
-	int64_t first_ns = INT64_MAX;
+	bool due = false;
 
-	for (size_t i = 0; i < h->n_faults; i++)
-		if (h->faults[i].actual.n && h->faults[i].actual.v[0].start_ns > first->t_ns)
-			first_ns = MIN(first_ns, h->faults[i].actual.v[0].start_ns);
-	return !p->successes && last->t_ns < first_ns &&
-	       first_ns < MIN(p->until_ns, h->last_ns) - NS_PER_S;
+	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++)
+		for (size_t k = 0; k < f->actual.n; k++) {
+			const struct window w = f->actual.v[k];
+			const size_t next = LOWER_BOUND(n, i, v[i].t_ns < w.start_ns);
+
+			if (w.start_ns <= v->t_ns ||
+			    w.start_ns >= MIN(p->until_ns, h->last_ns) - NS_PER_S)
+				continue;
+			if (next < n &&
+			    (v[next].send_ns <= w.end_ns || window__length(w) < NS_PER_S))
+				return false;
+			due = true;
+		}
+	return due && !p->successes;
 }
 
 /* Counts the results of one node, starting at index @i. Returns the index after them. */
@@ -140,19 +151,20 @@ struct probe_totals probes__totals(const struct history *h, size_t probe)
 	/* The successes that a probe lacks may be in a part of the record that is missing. */
 	const bool ended = h->last_ns >= p->until_ns && !history__is_incomplete(h);
 	struct probe_totals t = {0};
-	bool too_early = true;
+	bool missed_faults = true;
 
 	for (size_t i = 0; i < h->n_probe_results;)
 		if (h->probe_results[i].probe == (int)probe) {
 			const struct history_probe_result *first = &h->probe_results[i];
 
 			i = count_node(h, p, i, ended, &t);
-			too_early &= precedes_faults(h, p, first, &h->probe_results[i - 1]);
+			missed_faults &=
+				misses_faults(h, p, first, (size_t)(&h->probe_results[i] - first));
 		} else {
 			i++;
 		}
-	t.too_early = t.samples && too_early;
-	t.pending |= t.too_early;
+	t.missed_faults = t.samples && missed_faults;
+	t.pending |= t.missed_faults;
 	return t;
 }
 

@@ -635,6 +635,25 @@ static void describe_causes(struct finding *f)
 	free(c.v);
 }
 
+/* Without this, a pass would seem to show that the service deduplicates retries. */
+static void describe_unretried(struct finding *f)
+{
+	int64_t n = 0;
+
+	for (size_t i = 0; i < f->h->n_ops; i++) {
+		const struct history_op o = history__op(f->h, i);
+		const struct history_workload *w = &f->h->workloads[o.workload];
+
+		n += o.kind == OP_ADD && o.outcome == OP_UNKNOWN && !w->is_set && w->retry &&
+		     strcmp(w->retry, "none") != 0;
+	}
+	if (n)
+		finding__add(
+			f,
+			". %s not retried after an unknown outcome; to test idempotency, use `check: set`",
+			as_plural(n, "write was", "writes were").v);
+}
+
 static void failed_requests(struct finding *f)
 {
 	const int64_t failed = finding__count(f, "requests.failed");
@@ -648,6 +667,7 @@ static void failed_requests(struct finding *f)
 		     f->a->requests.all.would_fail ? " with those that replicas declined meanwhile"
 						   : "");
 	describe_causes(f);
+	describe_unretried(f);
 }
 
 static void wrong_responses(struct finding *f)

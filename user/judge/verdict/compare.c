@@ -563,6 +563,9 @@ static void compare_groups(const struct compare_row *row, const double *a, size_
 
 	c->p = compare__rank_test(a, n, b, m);
 	c->noise = fmax(a[n - 1] - a[0], b[m - 1] - b[0]);
+	/* If the groups are far apart, runs that are even higher must not hide that. */
+	if (row->metric->by_default && fmax(a[0], b[0]) > 2 * fmin(a[n - 1], b[m - 1]))
+		c->noise = fmin(c->noise, 2 * fmin(a[n - 1], b[m - 1]));
 	c->noise = fmax(c->noise, smallest_effect(row->metric, c, false));
 	if (min_p > ALPHA) {
 		c->call = "unknown";
@@ -1006,7 +1009,7 @@ static json_t *verdicts(const struct compare_side *s)
 }
 
 static enum verdict verdict_of(const struct compare_side *before, const struct compare_side *after,
-			       size_t regressions)
+			       size_t regressions, bool inconclusive)
 {
 	/* A fix may involve a trade-off, and the expectations decide whether that is acceptable. */
 	if (count_verdict(before, VERDICT_FAIL) == before->n &&
@@ -1015,16 +1018,16 @@ static enum verdict verdict_of(const struct compare_side *before, const struct c
 	if (regressions || (count_verdict(before, VERDICT_PASS) == before->n &&
 			    count_verdict(after, VERDICT_FAIL)))
 		return VERDICT_FAIL;
-	if (count_verdict(before, VERDICT_UNKNOWN) || count_verdict(after, VERDICT_UNKNOWN))
+	if (inconclusive || count_verdict(before, VERDICT_UNKNOWN) ||
+	    count_verdict(after, VERDICT_UNKNOWN))
 		return VERDICT_UNKNOWN;
 	return VERDICT_PASS;
 }
 
-/* A median that has grown this much must not be hidden just because its noise is unknown. */
-static bool is_large_but_unknown(const struct compare_row *row, const struct comparison *c)
+/* A value that has grown this much must not be hidden just because its noise is unknown. */
+static bool is_large_but_unknown(const struct comparison *c)
 {
-	return row->phases[1] && row->metric->quantile == 0.5 && !strcmp(c->call, "unknown") &&
-	       c->after > 5 * c->before && c->after > c->before + 10;
+	return !strcmp(c->call, "unknown") && c->after > 5 * c->before && c->after > c->before + 10;
 }
 
 json_t *compare__runs(const struct compare_side *before, const struct compare_side *after)
@@ -1034,6 +1037,7 @@ json_t *compare__runs(const struct compare_side *before, const struct compare_si
 	json_t *numbers = json_array(), *warnings = json_array();
 	json_t *worse = json_array(), *better = json_array();
 	_cleanup_free_ struct comparison *c = NULL;
+	bool inconclusive = false;
 
 	for (size_t i = 0; i < rows.runs; i++)
 		read_summary(&rows, i,
@@ -1046,23 +1050,31 @@ json_t *compare__runs(const struct compare_side *before, const struct compare_si
 	add_expectations(worse, before, after);
 	add_expectations(better, after, before);
 	for (size_t i = 0; i < rows.n; i++) {
+		const struct metric *m = rows.v[i].metric;
+		const bool violations = m->by_default && m->unit == UNIT_COUNT;
+
 		if (!strcmp(c[i].call, "regression"))
 			add_area(worse, rows.v[i].path);
 		if (!strcmp(c[i].call, "improvement"))
 			add_area(better, rows.v[i].path);
-		if (is_large_but_unknown(&rows.v[i], &c[i]))
+		if (is_large_but_unknown(&c[i]) &&
+		    (violations || (rows.v[i].phases[1] && m->quantile == 0.5)))
 			json_array_append_new(
 				warnings,
 				json_sprintf(
-					"%s rose from %.3g ms to %.0f ms, but that is inconclusive: %s",
+					violations
+						? "%s rose from %.0f to %.0f, but that is inconclusive: %s"
+						: "%s rose from %.3g ms to %.0f ms, but that is inconclusive: %s",
 					rows.v[i].path, c[i].before, c[i].after, c[i].reason));
+		inconclusive |= violations && is_large_but_unknown(&c[i]);
 		json_array_append_new(numbers, row_json(&rows.v[i], before, after, &c[i]));
 	}
 	warn(warnings, before, after);
-	return json_pack("{s:s,s:{s:o,s:o},s:o,s:o,s:o,s:i,s:i,s:o,s:o,s:o}", "verdict",
-			 verdict__name(verdict_of(before, after, json_array_size(worse))),
-			 "verdicts", "before", verdicts(before), "after", verdicts(after), "before",
-			 names(before), "after", names(after), "warnings", warnings, "regressions",
-			 (int)json_array_size(worse), "improvements", (int)json_array_size(better),
-			 "regressed", worse, "improved", better, "numbers", numbers);
+	return json_pack(
+		"{s:s,s:{s:o,s:o},s:o,s:o,s:o,s:i,s:i,s:o,s:o,s:o}", "verdict",
+		verdict__name(verdict_of(before, after, json_array_size(worse), inconclusive)),
+		"verdicts", "before", verdicts(before), "after", verdicts(after), "before",
+		names(before), "after", names(after), "warnings", warnings, "regressions",
+		(int)json_array_size(worse), "improvements", (int)json_array_size(better),
+		"regressed", worse, "improved", better, "numbers", numbers);
 }

@@ -275,9 +275,9 @@ static bool has_replicas(const struct metric_at *at)
 }
 
 const struct evidence need_replicas = {
-	.name = "a set or a queue with several replicas",
+	.name = "a set, a queue or a bank with several replicas",
 	.holds = has_replicas,
-	.why = "no set or queue has several replicas",
+	.why = "no set, queue or bank has several replicas",
 	.optional = true,
 };
 
@@ -595,8 +595,8 @@ static void describe_pending_probe(const struct metric_at *at, struct text *t)
 			t,
 			": it failed for the time of %lld requests, but could not send enough of them to reach `failures`; use a `timeout` no longer than `every`",
 			(long long)totals.due);
-	else if (totals.too_early)
-		text__add(t, ": it has no result since a fault began; use a shorter `every`");
+	else if (totals.missed_faults)
+		text__add(t, ": it has no result during a fault; use a shorter `every`");
 	else if (totals.ends_failing)
 		text__add(
 			t,

@@ -131,7 +131,7 @@ static const struct {
 	/* test: silent_before_the_start */
 	{.rule = "Run time starts when every server that is probed or used has responded once, or after 5 s. The findings name those that did not."},
 	/* test: each_attempt_may_take_effect */
-	{.rule = "Each attempt that may have taken effect is checked as a separate operation."},
+	{.rule = "Each attempt that may have taken effect is checked as a separate operation. After an unknown outcome, `retry` repeats only HTTP requests, reads, and additions to a set."},
 	/* test: a_refused_attempt_starts_no_lease */
 	{.rule = "A lease starts with the attempt that acquired the lock."},
 	/* test: final_reads_and_refusals */

@@ -30,6 +30,7 @@
 #include "lib/memory.h"
 
 #include <string.h>
+#include <sys/param.h>
 
 #define RESOLUTION_NS NS_PER_S
 /* A replica that responds is sampled more often than this. */
@@ -319,19 +320,21 @@ static bool may_block_replication(const struct history_fault *f)
 }
 
 /*
- * Returns whether a fault that went on after @heal may be why a replica converged only at @converged.
- * One that the replica has caught up under did not block it.
+ * Returns from when on another fault may be why a replica converged only at @converged, or
+ * HISTORY_NEVER. One that the replica has caught up under did not block it.
  */
-static bool may_be_blocked(const struct history *h, int64_t heal, int64_t converged)
+static int64_t blocked_from(const struct history *h, int64_t heal, int64_t converged)
 {
+	int64_t from_ns = HISTORY_NEVER;
+
 	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++) {
 		const size_t k = windows__after(&f->actual, heal + SILENCE_NS);
 
-		if (k < f->actual.n && f->actual.v[k].start_ns < heal + SILENCE_NS &&
-		    f->actual.v[k].end_ns <= converged && may_block_replication(f))
-			return true;
+		if (k < f->actual.n && f->actual.v[k].end_ns <= converged &&
+		    may_block_replication(f))
+			from_ns = MIN(from_ns, f->actual.v[k].start_ns);
 	}
-	return false;
+	return from_ns;
 }
 
 /* @v has the @n observations of one replica. @settled: what it lacks at the end will not arrive. */
@@ -357,11 +360,11 @@ static void replica_convergence(const struct history *h, const struct observatio
 		while (has < n && v[has].has_until_ns < heal)
 			has++;
 		converged = has < n ? v[has].t_ns : HISTORY_NEVER;
-		add_convergence(e, heal,
-				after && !may_be_blocked(h, heal, converged)
-					? v[after - 1].lacked_ns
-					: HISTORY_NONE,
-				converged);
+		add_convergence(
+			e, heal,
+			after ? MIN(v[after - 1].lacked_ns, blocked_from(h, heal, converged))
+			      : HISTORY_NONE,
+			converged);
 		if (has < n && v[has].source == SEEN_BY_FINAL_READ)
 			raise_to(&e->by_final_ns, v[has].t_ns - heal);
 		if (n && after == n && v[n - 1].source == SEEN_BY_FINAL_READ && settled)
