@@ -78,6 +78,18 @@ store crash set 'ln -f in out; until [ -s in ]; do sleep 0.1; done; sleep 8; exi
 duration=5s store behind set \
 	'until [ -s in ]; do sleep 0.1; done; n=0; while sleep 0.6; do n=$((n + 1)); head -$n in > next; mv next out; done' \
 	"$add, $list"
+# Every third list of the target comes from a server that lacks two writes.
+options='target: a' store balanced set 'sleep 1000' "${add/\/out/\/in}"', list: {sh: true, value: "^([0-9]+)$", ok: ^end,
+    command: "echo >> ${dir}/out; tail -n +$(($(wc -l < ${dir}/out) % 3 ? 1 : 3)) ${dir}/in; echo end"}'
+for accounts in same:'130 70' differ:'60 140'; do
+	start "bank-${accounts%:*}" <<END
+  duration: 2s
+  settle: 4s
+  lab: {nodes: {a: {run: sleep 1000, files: {bank: 70 130}}, b: {run: sleep 1000, files: {bank: ${accounts#*:}}}}}
+  systems: [{name: files, workload: {bank: {transfer: {command: echo ok, ok: ok}, read: {command: 'cat \${dir}/bank', value: '([0-9]+)'}}}}]
+  observe: {workloads: [{name: w, system: files, check: bank, accounts: 2, endpoints: [a, b], rate: 5/s, timeout: 10s}]}
+END
+done
 # It cannot be read from 24 s to 42 s, like a server whose peer waits for a retransmission. With so long a fault, the run
 # tries until 51 s; without one, until 36 s.
 start silent <<END
@@ -165,6 +177,9 @@ holds unsampled "they can be turned off" '.reads.sampling == 0 and .bounds["read
 check "unguarded: a guard that needs them then aborts the run" grep -q 'guards can no longer be evaluated' "$tmp/unguarded.out"
 holds refills "old writes that are missing for 4 s are stale" '.reads.max_staleness_s > 4'
 holds snapshot "so are those that a restart has dropped" '.reads.max_staleness_s > 11'
+holds balanced "the servers behind a target are compared" '.verdict != "pass" and .writes.lost == 0 and .writes.diverged != false'
+holds bank-same "the order of balances does not matter" '.writes.diverged == false'
+holds bank-differ "an equal total does not hide other balances" '.verdict == "fail" and .writes.diverged'
 holds slow "settle waits longer" '.verdict == "pass" and .writes.lost == 0'
 holds late "a loss late in the settle time is no pause between batches" '.verdict == "fail" and .writes.lost == 2'
 holds crash "a server that crashes while the run settles fails it" '.verdict == "fail" and .servers.crashed == 1'

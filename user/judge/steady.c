@@ -100,43 +100,21 @@ static bool roles_are_steady(const struct analysis *a, int64_t since_ns)
 	return any_leader;
 }
 
-/*
- * Returns whether most responses of @series since @since_ns were slow. The metric of slowdowns
- * excuses them just after a fault, so only a longer run tells whether they last.
- */
-static bool is_still_slow(const struct analysis *a, size_t series, int64_t since_ns)
-{
-	int64_t fastest_ns = INT64_MAX, excess = 0;
-
-	for (size_t i = 0; i < a->h->n_ops; i++) {
-		const struct history_op o = history__op(a->h, i);
-
-		if (request__series(&o) != series || o.outcome != OP_OK)
-			continue;
-		if (history_op__service_time(&o) < fastest_ns)
-			fastest_ns = history_op__service_time(&o);
-		if (o.return_ns >= since_ns)
-			excess +=
-				clients__is_slow(history_op__service_time(&o), fastest_ns) ? 1 : -1;
-	}
-	return excess > 0;
-}
-
 static bool clients_are_steady(const struct analysis *a, int64_t since_ns)
 {
 	const struct recovery_time *time = &a->recovery.time;
 	const struct history *h = a->h;
 
-	/* A command may have more to do. Each workload has a series of writes and one of reads. */
+	/* A command may have more to do. */
 	for (size_t i = 0; i < h->n_workloads; i++)
-		if (h->workloads[i].command.exists || is_still_slow(a, 2 * i, since_ns) ||
-		    is_still_slow(a, 2 * i + 1, since_ns))
+		if (h->workloads[i].command.exists)
 			return false;
 	for (size_t i = 0; i < h->n_ops; i++)
 		if (request__has_failed(a->outcomes.result[i]) &&
 		    history__op(h, i).return_ns >= since_ns)
 			return false;
-	return time->ns != HISTORY_NONE && time->ns != HISTORY_NEVER && !time->at_least;
+	return time->ns != HISTORY_NONE && time->ns != HISTORY_NEVER && !time->at_least &&
+	       !a->clients.slow_at_least;
 }
 
 static bool probes_are_steady(const struct history *h, int64_t since_ns)

@@ -583,6 +583,30 @@ def lasting_harm_passes_under_no_schedule(t, _):
 
 
 @prop
+def the_shape_of_the_load_decides_no_verdict(t, _):
+    """Whatever the clients, the response times and the faults, a healthy service does not fail, and a broken one does not pass."""
+    if t.real or t.s['family'] != 'sparse':
+        return
+    pick, s = random.Random(t.s['seed']).choice, one_server(t, 0)
+    w = add_workload(s, pick(['http', 'kv']), ['c1'], 'n1', mode=pick(['open', 'closed']), rate=pick([1, 2, 5, 10]),
+                     arrival=pick(['even', 'poisson']), think=pick([0.3, 1]), clients=pick([1, 2, 4]), timeout=pick([0.5, 2, 10]),
+                     connections=pick(['keep', 'new']))
+    link, at = {'source': 'c1', 'target': 'n1'}, pick([2, 3, 5, 10])
+    kinds = {'partition': {'sides': isolate(s, 'n1')}, 'pause': {'target': 'n1'}, 'kill': {'target': 'n1'},
+             'delay': {**link, 'latency': 0.3}, 'loss': {**link, 'probability': 0.3}}
+    for _ in range(pick([1, 2, 3])):
+        kind = pick(sorted(kinds))
+        heal = at + add_fault(s, kind, at, pick([1, 3, 6]), **kinds[kind])['for']
+        at = heal + pick([0, 1, 3, 8])
+    s['duration'] = heal + pick([6, 10, 15])
+    if harm := pick([None, None, 'hang', 'errors']):
+        add_episode(s, harm, ['n1'], heal - 0.5)
+    add_episode(s, 'slow', ['n1'], seconds=0.15, ratio=pick([0, 0.02, 0.2, 1]))
+    if (verdict := chaos.run_virtual(s)[1].summary['verdict']) == ('pass' if harm else 'fail'):
+        yield f"{verdict} for {harm}: {w}, {s['duration']} s, {s['faults']}"
+
+
+@prop
 def time_without_load_dilutes_no_outages(t, _):
     if t.s['family'] != 'degraded' or t.s['seed'] % 16 != 4:
         return

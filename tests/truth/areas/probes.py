@@ -101,13 +101,13 @@ def failing_fast_is_no_worse_than_hanging(t, run):
 
 
 @prop
-def results_from_before_the_faults_prove_nothing(t, _):
+def results_from_outside_the_faults_prove_nothing(t, _):
     if t.real or t.s['family'] != 'health' or not t.s['probes'] or t.s['seed'] % 8 != 1:
         return
     s = copy.deepcopy(t.s)
     s.update(duration=16, script=[], faults=[], impairments=[], expect=[], allow=[])
     s['probes'][0]['every'] = 10
-    add_fault(s, 'pause', 12, 2, target='n1')
+    add_fault(s, 'pause', 12 if s['seed'] % 16 == 1 else 4, 2, target='n1')
     if verdict := chaos.run_virtual(s)[1].summary['probes'][0]['verdict']:
         yield f'the probe has the verdict {verdict}'
 

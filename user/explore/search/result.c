@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "explore/search/result.h"
 
-#include "judge/analysis/workload/clients.h"
 #include "judge/verdict/expect.h"
 #include "judge/verdict/metrics.h"
 #include "judge/verdict/verdict.h"
@@ -225,19 +224,6 @@ static bool misses_recovery(const json_t *list)
 	return false;
 }
 
-/* The verdict excuses slow responses just after a fault, so only a longer run tells if they last. */
-static bool ends_slow(const json_t *summary)
-{
-	const json_t *phases = json_object_get(summary, "phases"),
-		     *first = json_array_get(phases, 0),
-		     *last = json_array_get(phases, json_array_size(phases) - 1);
-	const double before_ms = json__number(first, "p50_ms", 0);
-
-	return before_ms && !json_array_size(json_object_get(first, "faults")) &&
-	       clients__is_slow((int64_t)(json__number(last, "p50_ms", 0) * NS_PER_MS),
-				(int64_t)(before_ms * NS_PER_MS));
-}
-
 /* A time without a value is usually that of a reaction to a fault, such as an election. */
 static bool may_need_fault(const char *expr)
 {
@@ -390,11 +376,6 @@ void trial_result__from_summary(const json_t *summary, int status, bool only_fau
 				      ""));
 	else
 		read_failed(summary, only_faults, &s);
-	/* The rest of the run might have made up for poor availability. */
-	if (is_aborted(summary) && s.availability_only) {
-		s = (struct trial_result){.verdict = RESULT_UNKNOWN, .fingerprint = HASH_INIT};
-		snprintf(s.reason, sizeof(s.reason), "%s", first_string(summary, "findings", ""));
-	}
 	utf8__trim(s.reason); /* JSON needs valid UTF-8 */
 	s.level = (unsigned int)(json__text(split, "level", "L0")[1] - '0') % 10;
 	s.no_baseline = json_array_size(json_object_get(summary, "faults")) &&
@@ -407,8 +388,7 @@ void trial_result__from_summary(const json_t *summary, int status, bool only_fau
 				       is_lasting(json__text(r, "expr", ""));
 	s.unrecovered = !is_aborted(summary) &&
 			(misses_recovery(json_object_get(summary, "expectations")) ||
-			 misses_recovery(json_object_get(summary, "defaults")) ||
-			 (s.verdict == RESULT_PASS && ends_slow(summary)));
+			 misses_recovery(json_object_get(summary, "defaults")));
 	json_array_foreach(json_object_get(json_object_get(summary, "servers"), "exits"), i, r)
 		s.server_exited |= !json__text(r, "fault", NULL);
 	s.may_be_late = has_lost_last_writes(summary);

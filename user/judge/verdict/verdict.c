@@ -547,19 +547,14 @@ static void check_vacuous(const struct judgement *x, struct evaluation *j)
 	}
 }
 
-static bool has_impairment(const struct judgement *x, enum impairment_kind kind)
-{
-	for (size_t i = 0; x->a && i < x->a->h->n_impairments; i++)
-		if (x->a->h->impairments[i].kind == kind)
-			return true;
-	return false;
-}
-
 /* A fault may have hit more servers than the experiment says, or lasted longer. */
 static bool was_too_strong(const struct judgement *x)
 {
-	return has_impairment(x, IMPAIRMENT_NODES_DISAGREED) ||
-	       has_impairment(x, IMPAIRMENT_NOT_RESTARTED);
+	for (size_t i = 0; x->a && i < x->a->h->n_impairments; i++)
+		if (x->a->h->impairments[i].kind == IMPAIRMENT_NODES_DISAGREED ||
+		    x->a->h->impairments[i].kind == IMPAIRMENT_NOT_RESTARTED)
+			return true;
+	return false;
 }
 
 /*
@@ -580,7 +575,6 @@ static bool is_exempt(const struct judgement *x, const struct evaluation *j)
  * The rest of a run that was cut short could have changed a ratio, a rate or a percentile of all its
  * requests, or raised a count. If it has also lost a machine, what happened there could explain any
  * value, also once its record has been fetched: it does not say why the machine was lost.
- * A guard that fires ends a run on purpose, so the ratios until then count.
  */
 static bool is_premature(const struct judgement *x, const struct evaluation *j)
 {
@@ -595,8 +589,6 @@ static bool is_premature(const struct judgement *x, const struct evaluation *j)
 		return false;
 	if (m->unit == UNIT_COUNT)
 		return j->value.number < j->e->number;
-	if (!strcmp(x->a->h->end.status, "aborted") && !has_impairment(x, IMPAIRMENT_GUARD_LOST))
-		return false;
 	return m->scope != SCOPE_RUN && m->quantile != 1 &&
 	       (m->unit == UNIT_RATIO || m->unit == UNIT_PER_S || m->unit == UNIT_MS);
 }

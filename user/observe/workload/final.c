@@ -83,7 +83,8 @@ struct final_reader {
 	const struct load *load;
 	const struct load_worker *owner;
 	int64_t deadline_ns;
-	int attempt;	 /* 0: before the start; it is not recorded */
+	int attempt;   /* 0: before the start; it is not recorded */
+	bool confirms; /* an earlier read is final if this one fails, so a failure is not recorded */
 	bool unlocked;	 /* it reads a queue that another host may be using at the same time */
 	int64_t from_ns; /* run time at which it began, if @unlocked */
 	struct worker worker;
@@ -106,7 +107,7 @@ static void record(const struct final_reader *rd, const char *why, bool no_repli
 	const bool popped = rd->popped_fd && l->cfg.shared_run_id;
 	json_t *o;
 
-	if (!l->journal || !rd->attempt || rd->owner->instance.remote)
+	if (!l->journal || !rd->attempt || rd->owner->instance.remote || (why && rd->confirms))
 		return;
 	o = json_object();
 	fields__string(o, "workload", l->cfg.w.name);
@@ -394,6 +395,7 @@ static void start_all(const struct load *l, struct final_reader *readers, int at
 			.attempt = attempt,
 			.popped_fd = popped_fd,
 			.deadline_ns = clock__now() + timeout_ns,
+			.confirms = readers[i].confirms,
 			.report = readers[i].report,
 			.values = {.idle_timeout_ns = IDLE_TIMEOUT_NS},
 		};
@@ -523,8 +525,7 @@ static struct final_state compare_reads(struct settling *s)
 		if (!x.responded++)
 			x.digest = digest;
 		x.held_back |= rd->report->hidden;
-		if (read_history__add(reads, digest,
-				      s->load->object != OBJECT_QUEUE && !rd->report->hidden)) {
+		if (read_history__add(reads, digest, s->load->object != OBJECT_QUEUE)) {
 			x.changed = true;
 			x.delivered |= rd->report->listed >= reads->listed;
 		}
@@ -717,9 +718,16 @@ enum next_read { READ_NEVER, READ_LATER, READ_NOW };
 static enum next_read settling__update(struct settling *s, int64_t ns, int64_t settle_ns)
 {
 	const int64_t now = clock__now();
+	struct final_state state;
 	const char *why;
+	bool confirms;
 
-	s->state = compare_reads(s);
+	state = compare_reads(s);
+	/* The extra reads may have met a rate limit. */
+	if (s->readers->confirms && state.responded < s->state.responded && !state.changed)
+		s->confirmations = SETTLE_EQUAL_READS;
+	else
+		s->state = state;
 	add_peers(s->load, s->popped_fd > 0, &s->state);
 	s->first_ns = s->first_ns ?: now;
 	if (s->state.changed) {
@@ -728,11 +736,14 @@ static enum next_read settling__update(struct settling *s, int64_t ns, int64_t s
 		s->changed_ns = now;
 	}
 	why = waits_for(s, ns, settle_ns);
+	confirms = !why && settle_ns < 0 && needs_confirmation(s, ns);
+	for (size_t i = 0; i < s->load->n_instances; i++)
+		s->readers[i].confirms = confirms;
 	if (why) {
 		show_progress(s, why, settle_ns >= 0 ? settle_ns : SETTLE_MAX_NS);
 		return READ_LATER;
 	}
-	if (settle_ns < 0 && needs_confirmation(s, ns))
+	if (confirms)
 		return READ_NOW;
 	record_settled(s, ns, settle_ns);
 	settling__end(s);

@@ -1110,9 +1110,9 @@ static const struct cel_rule workload_policy[] = {
 	{"self.system == 'grpc' || self.method.matches(r'^[^a-z]') && self.method.matches(r'^" TOKEN_REGEX "$') && size(self.method) <= 32"
 	 " && (self.method != 'HEAD' || !" CEL_HAS("'body', 'ok'") ")",
 	 "`method` is not valid; expected e.g. GET, and no `body` or `ok` with HEAD"},
-	{"[{'accounts': 'bank', 'balance': 'bank', 'lease': 'lock', 'hold': 'lock', 'lock_delay': 'lock', 'health_checks': 'lock', 'resource': 'lock', 'keys': 'none', 'read_from': 'session bank', 'deduplicate': 'log', 'sample_replicas': 'set'}]"
+	{"[{'accounts': 'bank', 'balance': 'bank', 'lease': 'lock', 'hold': 'lock', 'lock_delay': 'lock', 'health_checks': 'lock', 'resource': 'lock', 'keys': 'none', 'read_from': 'session bank', 'deduplicate': 'set log', 'sample_replicas': 'set'}]"
 	 ".all(m, m.all(k, !(k in self) || " CHECK " in m[k].split(' ')))",
-	 "a key does not apply to this `check`: bank has accounts, balance and read_from; session has read_from; lock has lease, hold, lock_delay, health_checks and resource; log has deduplicate; set has sample_replicas; none has keys"},
+	 "a key does not apply to this `check`: bank has accounts, balance and read_from; session has read_from; lock has lease, hold, lock_delay, health_checks and resource; log has deduplicate; set has deduplicate and sample_replicas; none has keys"},
 	{CEL_IF("'reads'", CHECK " != 'log'"), "`reads` does not apply to the producers of a log"},
 	{CEL_IF("'ordered'", "has(self.consumes) || " CHECK " == 'queue'"), "`ordered` only applies to check queue, and to a workload with `consumes`"},
 	{CEL_IF("'reads'", "!(" CHECK " in ['queue', 'lock']) || !string(self.reads).matches('^[0.]*[1-9]')"), "`reads` does not apply to the checks queue and lock"},

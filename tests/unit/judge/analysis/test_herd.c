@@ -769,6 +769,28 @@ static void batches_are_not_a_retry_period(void **state)
 	}
 }
 
+static int reopen_late(int i)
+{
+	return i == 270 ? 100 : i % 2;
+}
+
+/* Only connections that had closed show that the burst consists of reconnects. */
+static void a_late_burst_is_never_no_herd(void **state)
+{
+	(void)state;
+	for (int closed = 0; closed < 2; closed++) {
+		_cleanup_json_ json_t *s = NULL;
+		struct ev_record e;
+
+		start_with_partition(&e, NULL);
+		bins(&e, (struct herd_series){"n1", "n2", 80, 100, 300, reopen_late, reopen_late,
+					      closed ? close_all : NULL});
+		s = ev__until(&e, 30000, "end");
+		assert_string_equal(json_string_value(at(s, "herd.kind")) ?: "unknown",
+				    closed ? "reconnect flood" : "unknown");
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -797,6 +819,7 @@ int main(void)
 		cmocka_unit_test(vanished_load_is_not_metastable),
 		cmocka_unit_test(a_repeating_fault_is_not_a_retry_period),
 		cmocka_unit_test(batches_are_not_a_retry_period),
+		cmocka_unit_test(a_late_burst_is_never_no_herd),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -462,6 +462,35 @@ static void repeated_stampedes(void **state)
 	assert_true(any_contains(at(s, "herd.evidence"), "words", "8080 open at once"));
 }
 
+/* Each of three keys may have needed four of the twelve fetches. */
+static void fragments_of_pages_prove_no_stampede(void **state)
+{
+	_cleanup_json_ json_t *s = NULL;
+	struct ev_record e;
+
+	(void)state;
+	fetches(&e, true, 3);
+	s = ev__summary(&e);
+	assert_true(json_is_null(at(s, "herd.kind")));
+}
+
+static void a_pool_may_hide_a_stampede(void **state)
+{
+	_cleanup_json_ json_t *s = NULL;
+	struct ev_record e;
+
+	(void)state;
+	start_with_partition(&e, NULL);
+	bins(&e, (struct herd_series){"n1", "n2", 80, 100, 300, .bytes = downstream,
+				      .packets = downstream, .data = downstream});
+	bins(&e, (struct herd_series){"n2", "n3", 8080, 100, 300, .bytes = upstream,
+				      .packets = downstream, .data = upstream});
+	for (int i = 0; i < 700; i++)
+		request(&e, i, 0, i * 40, i * 40, i * 40 + 5, "ok", ",\"key\":0");
+	s = ev__until(&e, 30000, "end");
+	assert_true(json_is_null(at(s, "herd.kind")));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -481,6 +510,8 @@ int main(void)
 		cmocka_unit_test(a_failover_is_not_a_stampede),
 		cmocka_unit_test(repeated_stampedes),
 		cmocka_unit_test(a_stampede_behind_persistent_connections),
+		cmocka_unit_test(fragments_of_pages_prove_no_stampede),
+		cmocka_unit_test(a_pool_may_hide_a_stampede),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

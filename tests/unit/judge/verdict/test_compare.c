@@ -534,6 +534,23 @@ static void false_positives_are_rare(void **state)
 	assert_true(false_positives <= 32);
 }
 
+static void a_wide_spread_hides_no_loss(void **state)
+{
+	_cleanup_(cleanup_runs) struct compared_runs a = {0}, b = {0};
+	_cleanup_json_ json_t *single = NULL, *groups = NULL;
+
+	(void)state;
+	for (int i = 0; i < 4; i++) {
+		add(&a, 5, !i);
+		add(&b, 5, 120 >> i);
+		single = single ?: compare(&a, &b);
+	}
+	groups = compare(&a, &b);
+	assert_string_not_equal(json_string_value(at(single, "verdict")), "pass");
+	assert_int_not_equal(json_array_size(at(single, "warnings")), 0);
+	assert_outcome(groups, "writes.lost", "regression", NULL);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -550,6 +567,7 @@ int main(void)
 		cmocka_unit_test(changed_expectations),
 		cmocka_unit_test(bounds_never_and_unknown_runs),
 		cmocka_unit_test(false_positives_are_rare),
+		cmocka_unit_test(a_wide_spread_hides_no_loss),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

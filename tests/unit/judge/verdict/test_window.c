@@ -441,6 +441,23 @@ static void a_fault_is_not_blamed_for_its_neighbour(void **state)
 	assert_string_at(first, "expectations.1.found", "0 %");
 }
 
+static void an_abort_fails_no_lower_limit(void **state)
+{
+	_cleanup_json_ json_t *s = NULL;
+	struct ev_record e;
+
+	(void)state;
+	ev__run(&e, (struct ev_run){.expect = "\"requests.sent >= 200\", \"requests.sent <= 20\""});
+	for (int ms = 100; ms < 5000; ms += 100)
+		ev__add(&e, "n1", ms, ms, ms + 5, "ok");
+	ev__armed(&e, "cut", 4000);
+	ev__cleared(&e, "cut", 5000, 5);
+	ev__end(&e, 5000, "aborted", 0);
+	s = ev__summary(&e);
+	assert_string_at(s, "expectations.0.verdict", "unknown");
+	assert_string_at(s, "expectations.1.verdict", "fail");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -455,6 +472,7 @@ int main(void)
 		cmocka_unit_test(a_value_has_the_unit_of_its_path),
 		cmocka_unit_test(every_number_has_a_metric),
 		cmocka_unit_test(every_number_of_a_cluster_too),
+		cmocka_unit_test(an_abort_fails_no_lower_limit),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -401,6 +401,12 @@ static void check_heals(const struct history *h, const struct timing *timing, st
 	add_peak(h, x, c, best.heal, best.usual_per_s, best.sign, &t);
 }
 
+static double surplus_in(const struct connections *c, struct window w)
+{
+	return sum_in(&c->all, w) -
+	       c->baseline * (double)(bin_at(&c->all, w.end_ns) - bin_at(&c->all, w.start_ns));
+}
+
 /*
  * Finds the bin in which the most connections of a service closed, and a flood after it.
  * Connections that had just been opened do not count: they closed normally after one response.
@@ -420,18 +426,19 @@ static void check_mass_close(const struct history *h, struct herd *x, const stru
 		at += closed.width_ns;
 	before = (struct window){at + closed.width_ns - SHORT_NS, at + closed.width_ns};
 	after = (struct window){at, at + AFTER_CLOSE_NS};
-	/* The clients may all wait for longer before they reconnect. */
-	while (bin_at(&closed, after.end_ns) < closed.n &&
-	       sum_in(&c->herd, after) -
-			       c->baseline * (double)(window__length(after) / closed.width_ns) <
-		       most / 2)
-		after.end_ns += window__length(after);
+	/* If they all wait for longer, about as many must come back at once. */
+	for (struct window w = after;
+	     surplus_in(c, w) < most / 4 && bin_at(&closed, w.end_ns) < closed.n;) {
+		w = (struct window){w.end_ns - NS_PER_S, w.end_ns + AFTER_CLOSE_NS};
+		if (fabs(surplus_in(c, w) - most) < most / 4)
+			after = w;
+	}
 	peak = peak_in(&c->herd, after);
 	if (most - sum_in(&c->all, before) < FAILURES_MIN || !is_burst(c, peak) ||
 	    !exceeds(peak, mean_in(&c->herd, after), 1.5, 4) || recurs(c, after, peak))
 		return;
 	text__add(&t, "%.0f connections closed at once at %s, and within %.0f s ", most,
-		  as_time(at).v, SECONDS(window__length(after)));
+		  as_time(at).v, SECONDS(after.end_ns - at));
 	add_peak(h, x, c, after, c->m->baseline.per_s, SIGN_RECONNECTS, &t);
 }
 

@@ -47,6 +47,7 @@
 
 #include <math.h>
 #include <stdlib.h>
+#include <sys/param.h>
 
 #define FETCHES_MIN 3
 #define FETCHES_PER_S_MIN 4
@@ -472,7 +473,7 @@ static bool may_be_fan_out(const struct history *h, const struct conn_series *up
 			   const struct open_peak *c)
 {
 	size_t first = c->rise_bin + !up->opened[c->rise_bin], end = c->bin, middle;
-	int64_t requests[2] = {0};
+	double requests[2] = {0};
 	struct history_op a;
 
 	while (end < up->n && !up->closed[end])
@@ -487,8 +488,9 @@ static bool may_be_fan_out(const struct history *h, const struct conn_series *up
 
 		requests[bin >= middle] += bin >= first && bin < end;
 	}
-	return end - first <= 2 || 2 * sum(up->opened, middle, end, up->n) * requests[0] <
-					   sum(up->opened, first, middle, up->n) * requests[1];
+	return end - first <= 2 ||
+	       2 * (double)sum(up->opened, middle, end, up->n) * requests[0] <
+		       (double)sum(up->opened, first, middle, up->n) * requests[1];
 }
 
 /* Returns the second of @w in which the most packets with payload were sent, without retransmissions. */
@@ -498,7 +500,7 @@ static struct window busiest_second(const struct conn_series *up, struct window 
 	struct window most = {0, 0};
 
 	*ret_packets = 0;
-	for (int64_t ns = w.start_ns; ns < w.end_ns; ns += up->width_ns) {
+	for (int64_t ns = w.start_ns; ns < w.end_ns; ns += MAX(up->width_ns, HERD_BIN_NS)) {
 		const struct window second =
 			window__intersect(w, (struct window){ns, ns + NS_PER_S});
 		const size_t from = (size_t)(ns / up->width_ns),
@@ -519,8 +521,9 @@ static bool may_hide_stampede(const struct history *h, const struct timing *t, i
 			      const struct conn_series *up, struct window baseline)
 {
 	int64_t packets, usual, keys;
-	const struct window w =
-		busiest_second(up, (struct window){baseline.end_ns, t->end_ns}, &packets);
+	const struct window w = busiest_second(
+		up, (struct window){t->faults.n ? MAX(t->first_fault_ns, 0) : t->end_ns, t->end_ns},
+		&packets);
 
 	busiest_second(up, baseline, &usual);
 	if (packets < 2 * SPIKE || packets < 3 * usual ||
@@ -587,7 +590,7 @@ static void evaluate(const struct history *h, const struct timing *t, const stru
 	    may_hide_stampede(h, t, edge->client, &up, baseline))
 		best->doubt =
 			"a cache sent far more to its origin than usual, on open connections, and the traffic does not show how many fetches were in flight";
-	find_peak(&up, baseline.start_ns, &c);
+	find_peak(&up, MIN(baseline.start_ns, x->run.fault.start_ns), &c);
 	fetches = c.open - c.min;
 	if (fetches < FETCHES_MIN || fetches <= best->fetches)
 		return;

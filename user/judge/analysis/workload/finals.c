@@ -78,6 +78,9 @@ void range_set__free(struct range_set *s)
 
 /* ---- the final state ---- */
 
+/* Reads that are this close have followed each other without a pause, so all of them are final. */
+#define CONFIRMED_NS (250 * NS_PER_MS)
+
 bool finals__agree(const struct history_final *a, const struct history_final *b)
 {
 	return a->ok && b->ok && a->checksum == b->checksum && a->n_ranges == b->n_ranges &&
@@ -356,6 +359,8 @@ static void add_alternating(const struct history *h, const struct history_final 
 	for (size_t i = 1; i < n; i++) {
 		const bool changed = !finals__agree(v[i - 1], v[i]);
 
+		if (last->t_ns - v[i]->t_ns < CONFIRMED_NS)
+			range_set__add(&x->duplicates, v[i]->duplicates, v[i]->n_duplicates);
 		changes += changed;
 		equal += !changes;
 		for (size_t k = 0; changed && k + 1 < i; k++)
