@@ -81,6 +81,9 @@ duration=5s store behind set \
 # Every third list of the target comes from a server that lacks two writes.
 options='target: a' store balanced set 'sleep 1000' "${add/\/out/\/in}"', list: {sh: true, value: "^([0-9]+)$", ok: ^end,
     command: "echo >> ${dir}/out; tail -n +$(($(wc -l < ${dir}/out) % 3 ? 1 : 3)) ${dir}/in; echo end"}'
+# One read in seven goes to a server that has only the first ten writes.
+duration=12s options='target: a' store uneven set 'ln -f in out; sleep 1000' \
+	"${add/'grep -sx ${value} ${dir}/out'/'echo >> ${dir}/n; head -$(($(wc -l < ${dir}/n) % 7 ? 999 : 10)) ${dir}/in | grep -x ${value}'}, $list"
 for accounts in same:'130 70' differ:'60 140'; do
 	start "bank-${accounts%:*}" <<END
   duration: 2s
@@ -178,6 +181,7 @@ check "unguarded: a guard that needs them then aborts the run" grep -q 'guards c
 holds refills "old writes that are missing for 4 s are stale" '.reads.max_staleness_s > 4'
 holds snapshot "so are those that a restart has dropped" '.reads.max_staleness_s > 11'
 holds balanced "the servers behind a target are compared" '.verdict != "pass" and .writes.lost == 0 and .writes.diverged != false'
+holds uneven "a server that few reads reach is stale too" '.reads.max_staleness_s > 2 and .bounds["reads.max_staleness_s"] == "at least"'
 holds bank-same "the order of balances does not matter" '.writes.diverged == false'
 holds bank-differ "an equal total does not hide other balances" '.verdict == "fail" and .writes.diverged'
 holds slow "settle waits longer" '.verdict == "pass" and .writes.lost == 0'

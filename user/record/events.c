@@ -382,6 +382,7 @@ static const struct field_spec replica[] = {
 	{"lacks_from_ns", TIME, .help = "When the oldest write that it lacked was acknowledged."},
 	{"lacks", VALUE, SINCE(2), .help = "The value of that write."},
 	{"lacked_ns", TIME, .help = "When the read began that did not find that write."},
+	{"uneven", BOOL, SINCE(2), .help = "An old write was found and was then missing again, as behind a load balancer."},
 	{"found", VALUE, .help = "A value that it had, whose write got no response."},
 	{"reads", COUNT, SINCE(2), .help = "The reads that chaos has sent to it since the previous sample."},
 	{0},

@@ -13,8 +13,8 @@
  *     has abandoned, or a log lacks a write and may hide its end, for at most 30 s;
  *   - while a server does not respond, for as long as the longest fault, from 10 to 30 s;
  *   - or else for the time that the experiment has as `settle`.
- * A target may be a load balancer, so its state is confirmed by further reads, for at most a second.
- * If reads alternate between states, those count as replicas that differ.
+ * A target may be a load balancer, so its state is confirmed by further reads, for at most a second
+ * unless it is known to be one. If reads alternate between states, those count as replicas that differ.
  * A node of a cluster cannot compare its replicas with those of other nodes. It waits 30 s for the
  * writes of its own clients, and otherwise until nothing has changed for 3 s. Machines with a
  * coordinator exchange the results of their reads, and so follow the same rules as a single host.
@@ -703,13 +703,13 @@ static bool needs_confirmation(struct settling *s, int64_t ns)
 {
 	const struct final_state *x = &s->state;
 
-	if (!s->load->cfg.w.target || s->load->object == OBJECT_QUEUE || x->differ ||
+	if (!load__may_be_balanced(s->load) || s->load->object == OBJECT_QUEUE || x->differ ||
 	    !x->responded || x->remote || x->unresponsive || ns - s->first_ns >= SETTLE_MAX_NS)
 		return false;
 	s->confirming_ns = s->confirming_ns ?: ns;
 	s->confirmations += x->responded;
 	return s->confirmations < SETTLE_EQUAL_READS &&
-	       clock__now() - s->confirming_ns < CONFIRM_NS;
+	       (s->load->common->balanced || clock__now() - s->confirming_ns < CONFIRM_NS);
 }
 
 enum next_read { READ_NEVER, READ_LATER, READ_NOW };

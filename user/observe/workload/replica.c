@@ -16,6 +16,9 @@
  * every fifth sample also reads the oldest write. It may also have loaded a snapshot, so after an
  * error, some writes that the audit had passed are read again.
  *
+ * Behind a load balancer, few reads may reach the server that lags. So a write that has arrived late
+ * is read again in the next samples.
+ *
  * A sample also looks for a value whose write got no response. Once read, it must not disappear.
  */
 #include "lib/algo/binary_search.h"
@@ -51,6 +54,10 @@
 /* The reads that confirm an arrival at a target, and at one that is known to be several servers. */
 #define CONFIRMATIONS 2
 #define CONFIRMATIONS_BALANCED 16
+/* The samples that repeat them. A server that gets a tenth of all reads escapes once in 150 times. */
+#define RECHECK_SAMPLES 24
+/* A shorter lag of one of several servers is within the resolution of the samples. */
+#define UNEVEN_NS (500 * NS_PER_MS)
 
 /* What the replica is known to have of the writes of one instance. */
 struct position {
@@ -81,11 +88,13 @@ struct replica_reader {
 	uint64_t samples;
 	int64_t reads; /* since the last sample that was recorded */
 	struct audit audit;
-	int64_t read_ns;    /* when the last read began */
-	int64_t latency_ns; /* of the last read */
-	bool balanced;	    /* a write that had arrived was missing again at once */
-	bool failed;	    /* a read of this sample has failed */
-	bool was_down;	    /* it may have restarted since the last sample */
+	int64_t read_ns;	    /* when the last read began */
+	int64_t latency_ns;	    /* of the last read */
+	struct acked_write arrived; /* late, and is read again in @rechecks more samples */
+	int rechecks;
+	bool uneven;   /* in this sample, an old write was found and was missing again */
+	bool failed;   /* a read of this sample has failed */
+	bool was_down; /* it may have restarted since the last sample */
 	bool rate_limited;
 	bool unavailable;	/* the last read got the HTTP status 503 */
 	int64_t unavailable_ns; /* when that last began */
@@ -122,29 +131,44 @@ static bool has(struct replica_reader *r, int64_t value)
 	return !r->failed && resp.found;
 }
 
+/* The same for @w, which it had. */
+static bool still_has(struct replica_reader *r, struct acked_write w)
+{
+	if (has(r, w.value) || r->failed)
+		return !r->failed;
+	r->load->common->balanced = true;
+	r->uneven |= r->read_ns - w.acked_ns > UNEVEN_NS;
+	return false;
+}
+
 /*
- * The same for a @value that was missing. A target may be a load balancer, which sends one read to a
+ * The same for @w, which was missing. A target may be a load balancer, which sends one read to a
  * server that has it while another still lacks it.
  */
-static bool has_arrived(struct replica_reader *r, int64_t value)
+static bool has_arrived(struct replica_reader *r, struct acked_write w)
 {
 	const int64_t start = clock__now();
-	const int n = r->balanced ? CONFIRMATIONS_BALANCED : CONFIRMATIONS;
+	const int n = r->load->common->balanced ? CONFIRMATIONS_BALANCED : CONFIRMATIONS;
 
-	if (!has(r, value))
+	if (!has(r, w.value))
 		return false;
-	for (int i = 0; r->load->cfg.w.target && i < n && clock__now() - start < SAMPLE_EVERY_NS;
-	     i++)
-		if (!has(r, value)) {
-			r->balanced |= !r->failed;
+	if (!load__may_be_balanced(r->load))
+		return true;
+	for (int i = 0; i < n && clock__now() - start < SAMPLE_EVERY_NS; i++)
+		if (!still_has(r, w))
 			return false;
-		}
+	if (!r->rechecks || w.acked_ns <= r->arrived.acked_ns) {
+		r->arrived = w;
+		r->rechecks = RECHECK_SAMPLES;
+	}
 	return true;
 }
 
 static bool has_at(struct replica_reader *r, const struct position *p, int64_t value)
 {
-	return value == p->missing.value ? has_arrived(r, value) : has(r, value);
+	return value == p->missing.value
+		       ? has_arrived(r, (struct acked_write){value, p->missing.last_ns})
+		       : has(r, value);
 }
 
 /* Read batch @i of @instance. If it is missing, it is stored in @p->missing. */
@@ -378,7 +402,7 @@ static bool has_awaited_write(struct replica_reader *r)
 
 	if (!a->missing_ns)
 		return true;
-	if (has_arrived(r, a->missing.value)) {
+	if (has_arrived(r, a->missing)) {
 		note_visibility(r, a->instance, a->missing_ns - a->missing.acked_ns);
 		a->missing_ns = 0;
 	} else if (!r->failed) {
@@ -421,6 +445,22 @@ static void audit(struct replica_reader *r)
 	}
 }
 
+/* If the write that has arrived late is missing again, the audit waits for it. */
+static void recheck(struct replica_reader *r, int64_t deadline_ns)
+{
+	struct audit *a = &r->audit;
+
+	if (!r->rechecks || (a->missing_ns && a->missing.acked_ns <= r->arrived.acked_ns))
+		return;
+	r->rechecks--;
+	for (int i = 0; i < CONFIRMATIONS && clock__now() + r->latency_ns < deadline_ns; i++)
+		if (!still_has(r, r->arrived) && !r->failed) {
+			a->missing = r->arrived;
+			a->missing_ns = r->read_ns;
+			return;
+		}
+}
+
 static void add_missing(json_t *o, struct acked_write w, int64_t missing_ns, int64_t t0)
 {
 	fields__int(o, "lacks_from_ns", w.acked_ns - t0);
@@ -456,6 +496,8 @@ static void record(const struct replica_reader *r, int64_t start_ns, int64_t fou
 			    behind->missing_ns, t0);
 	if (found != NO_VALUE)
 		fields__int(o, "found", found);
+	if (r->uneven)
+		fields__bool(o, "uneven", true);
 	fields__int(o, "reads", r->reads);
 	journal__append(l->journal, EVENT_REPLICA, now, o);
 }
@@ -480,6 +522,7 @@ static bool sample(struct replica_reader *r, bool all)
 		r->was_down = false;
 	}
 	audit(r);
+	recheck(r, start + SAMPLE_EVERY_NS);
 	if (r->failed)
 		return false;
 	value = ledger__next_indeterminate(r->load->ledger, &r->indeterminate);
@@ -489,6 +532,7 @@ static bool sample(struct replica_reader *r, bool all)
 		value = NO_VALUE;
 	record(r, start, value);
 	r->reads = 0;
+	r->uneven = false;
 	return true;
 }
 

@@ -87,6 +87,7 @@ struct load_shared {
 	_Atomic int64_t last_acked; /* value that was acknowledged last; -1 = none yet */
 	/* the longest delay until an acknowledged write was visible on the same server */
 	_Atomic int64_t visibility_ns;
+	_Atomic bool balanced; /* a sample has shown that one address is several servers */
 	_Atomic int64_t unrecorded_reads; /* of replica.c, after the last sample of each instance */
 };
 
@@ -142,5 +143,11 @@ struct request_variables load__variables(const struct load *l, const struct load
 struct store_spec load__spec(const struct load *l, const struct load_worker *p, int client);
 /* Call tls__open_files() for those stores, in a worker. */
 int load__open_tls(const struct load_worker *p, struct error *err);
+
+/* Return whether the clients use one address, which may be that of a load balancer. */
+static inline bool load__may_be_balanced(const struct load *l)
+{
+	return l->cfg.w.target || l->n_instances == 1;
+}
 
 #endif

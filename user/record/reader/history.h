@@ -394,6 +394,7 @@ struct history_consumer_event {
 
 /* How far a replica lagged behind the acknowledged writes to a set. In file order. */
 struct history_replica_sample {
+	bool uneven; /* an old write was found, and was missing again, as with several servers */
 	int64_t t_ns;
 	int workload, node;
 	int64_t has_until_ns; /* it had all writes that were acknowledged before this */

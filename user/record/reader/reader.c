@@ -1003,6 +1003,7 @@ static void parse_replica(struct event_parser *ep, struct history *h, const json
 	s->known_until_ns = event__int(ep, o, "known_until_ns");
 	s->lacks_from_ns = event__int(ep, o, "lacks_from_ns");
 	s->lacked_ns = event__int(ep, o, "lacked_ns");
+	s->uneven = event__bool(ep, o, "uneven");
 	s->lacks = event__int(ep, o, "lacks");
 	s->found = event__int(ep, o, "found");
 	s->reads = event__int(ep, o, "reads");

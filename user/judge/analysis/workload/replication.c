@@ -49,6 +49,7 @@ struct observation {
 	int64_t lacked_ns, lacks_from_ns;
 	int64_t stale_from_ns; /* like lacks_from_ns, but for the writes that are not lost */
 	int64_t relay_ns; /* the writes of other machines in this long before t_ns were unknown */
+	bool uneven;	  /* see struct history_replica_sample */
 };
 
 struct observations {
@@ -175,6 +176,7 @@ static struct observation observe_sample(const struct history *h, const struct f
 	return (struct observation){
 		.node = s->node,
 		.source = SEEN_BY_SAMPLE,
+		.uneven = s->uneven,
 		.t_ns = s->t_ns,
 		.has_until_ns = covers_all ? s->has_until_ns - skew : HISTORY_NONE,
 		.lacked_ns = lacks ? s->lacked_ns : s->t_ns,
@@ -450,13 +452,16 @@ static bool ends_falling_behind(const struct observation *v, size_t n, int64_t s
 	       llabs(staleness_at(last) - staleness_ns) < RESOLUTION_NS;
 }
 
-/* Returns whether a client has missed a write in @w that an earlier sample had shown to be there. */
+/* Returns whether a read has missed a write in @w that an earlier sample had shown to be there. */
 static bool contradicts_samples(const struct observation *v, size_t n, const struct windows *w)
 {
 	int64_t has_until_ns = HISTORY_NONE;
 
 	for (const struct observation *o = v; o < v + n; o++)
-		if (o->source == SEEN_BY_SAMPLE)
+		if (o->uneven && o->stale_from_ns != HISTORY_NEVER &&
+		    last_within(w, o->t_ns, o->t_ns) != HISTORY_NONE)
+			return true;
+		else if (o->source == SEEN_BY_SAMPLE)
 			has_until_ns = o->has_until_ns;
 		else if (o->source == SEEN_BY_CLIENT && o->stale_from_ns < has_until_ns &&
 			 last_within(w, o->t_ns, o->t_ns) != HISTORY_NONE)
@@ -497,7 +502,8 @@ static void analyze_set(const struct history *h, const struct writes *w, int wor
 				n && (ends_stuck(all.v + i, n, e->staleness.lower) ||
 				      ends_falling_behind(all.v + i, n, e->staleness.lower));
 		}
-		if (n && h->workloads[workload].target >= 0 &&
+		if (n &&
+		    (h->workloads[workload].target >= 0 || h->workloads[workload].nodes.n == 1) &&
 		    contradicts_samples(all.v + i, n, e->windows))
 			e->staleness.upper = HISTORY_T_MAX;
 		if (all.n && x->is_replica[node])
