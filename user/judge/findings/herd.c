@@ -12,7 +12,8 @@ static void herd_kind(struct finding *f)
 	static const char *const what[] = {
 		[HERD_STAMPEDE] =
 			"Cache stampede: many requests from a cache to its origin were in flight at once",
-		[HERD_FLOOD] = "Reconnect flood: a burst of new connections followed a failure",
+		[HERD_FLOOD] =
+			"Reconnect flood: a burst of new connections followed a failure or a mass close",
 		[HERD_CONNECTIONS] =
 			"Connection storm: new connections arrived faster than they were accepted",
 		[HERD_RETRIES] =

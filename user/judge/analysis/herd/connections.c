@@ -426,8 +426,10 @@ static void check_mass_close(const struct history *h, struct herd *x, const stru
 		at += closed.width_ns;
 	before = (struct window){at + closed.width_ns - SHORT_NS, at + closed.width_ns};
 	after = (struct window){at, at + AFTER_CLOSE_NS};
-	/* If they all wait for longer, about as many must come back at once. */
+	/* If a fault has closed them and they all wait for longer, about as many must come back at once. */
 	for (struct window w = after;
+	     windows__overlap(&x->run.active,
+			      (struct window){at - NS_PER_S, at + 2 * closed.width_ns}) &&
 	     surplus_in(c, w) < most / 4 && bin_at(&closed, w.end_ns) < closed.n;) {
 		w = (struct window){w.end_ns - NS_PER_S, w.end_ns + AFTER_CLOSE_NS};
 		if (fabs(surplus_in(c, w) - most) < most / 4)

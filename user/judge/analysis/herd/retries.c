@@ -331,7 +331,8 @@ static enum herd_sign service_sign(const struct history *h, struct herd *x,
 	if (!failing && load_only_moved(h, e, m))
 		return HERD_SIGNS;
 	if (syn < least) {
-		if (!service__has_peers(h, m->bins))
+		/* The services of a call chain may share a port too. */
+		if (!service__has_peers(h, m->bins) || (own.all && !own.direct))
 			x->kind_unknown =
 				"a service got more requests during the fault, but its traffic does not show whether they were retries";
 		return HERD_SIGNS;
@@ -395,6 +396,6 @@ void retries__find(const struct history *h, const struct timing *t, struct herd 
 			if (check_workload(h, t, x, &x->v[i], &x->episodes.v[k]))
 				break;
 	for (size_t i = 0; !stampede && i < x->n; i++)
-		if (x->v[i].service && x->v[i].connects)
+		if (x->v[i].is_first)
 			check_service(h, x, &x->v[i]);
 }

@@ -438,11 +438,15 @@ static bool fetched_more(const struct conn_series *up, const struct open_peak *c
 {
 	const size_t from = (size_t)(baseline.start_ns / up->width_ns),
 		     to = (size_t)(baseline.end_ns / up->width_ns);
+	const int64_t *usual = up->opened;
 	double expected;
 
 	if (baseline.start_ns < 0 || window__length(baseline) < HERD_BASELINE_MIN_NS || to <= from)
 		return true;
-	expected = (double)sum(up->opened, from, to, up->n) / (double)(to - from) *
+	/* A pool needs no new connection for a fetch. */
+	if (sum(up->data, from, to, up->n) > SPIKE * sum(up->opened, from, to, up->n))
+		usual = up->data;
+	expected = (double)sum(usual, from, to, up->n) / (double)(to - from) *
 		   (double)(c->bin - c->rise_bin);
 	return (double)sum(up->opened, c->rise_bin + 1, c->bin + 1, up->n) >=
 	       expected + 4 * sqrt(expected);
@@ -520,16 +524,21 @@ static struct window busiest_second(const struct conn_series *up, struct window 
 static bool may_hide_stampede(const struct history *h, const struct timing *t, int cache,
 			      const struct conn_series *up, struct window baseline)
 {
-	int64_t packets, usual, keys;
+	int64_t packets, usual, keys, earlier;
 	const struct window w = busiest_second(
 		up, (struct window){t->faults.n ? MAX(t->first_fault_ns, 0) : t->end_ns, t->end_ns},
 		&packets);
 
 	busiest_second(up, baseline, &usual);
-	if (packets < 2 * SPIKE || packets < 3 * usual ||
-	    2 * sum(up->closed, (size_t)(w.start_ns / up->width_ns), up->n, up->n) >= packets)
+	if (packets < 2 * SPIKE || packets < 3 * usual)
 		return false;
 	keys = distinct_keys(h, cache, w);
+	earlier = sum(up->data, 0, (size_t)(t->first_fault_ns / up->width_ns), up->n);
+	/* Keys that have needed fewer fetches so far may share one of the origin. */
+	if (earlier && 2 * earlier < keys)
+		keys = earlier;
+	else if (2 * sum(up->closed, (size_t)(w.start_ns / up->width_ns), up->n, up->n) >= packets)
+		return false;
 	return keys > 0 && packets - own_backlog(h, cache, w) > 2 * keys;
 }
 
@@ -589,7 +598,7 @@ static void evaluate(const struct history *h, const struct timing *t, const stru
 	if (has_hits(h, edge->client, &up, baseline) &&
 	    may_hide_stampede(h, t, edge->client, &up, baseline))
 		best->doubt =
-			"a cache sent far more to its origin than usual, on open connections, and the traffic does not show how many fetches were in flight";
+			"a cache sent far more to its origin than usual, and the traffic does not show how many fetches were in flight for one key";
 	find_peak(&up, MIN(baseline.start_ns, x->run.fault.start_ns), &c);
 	fetches = c.open - c.min;
 	if (fetches < FETCHES_MIN || fetches <= best->fetches)
@@ -642,14 +651,6 @@ static void evaluate(const struct history *h, const struct timing *t, const stru
 	describe(h, edge->client, up_name, &c, peak.start_ns, keys, times, &best->text);
 }
 
-/* A TCP service has one metric for its bytes, and before it one for its new connections, if any. */
-static bool is_first_of_service(const struct herd *x, const struct herd_metric *m)
-{
-	return m->service &&
-	       (m->connects || (m->has_requests && (m == x->v || !m[-1].service ||
-						    m[-1].bins.first != m->bins.first)));
-}
-
 /* Evaluates the client of @edge, which uses service @up, if it is a cache for some service. */
 static void check_cache(const struct history *h, const struct timing *t, const struct herd *x,
 			const struct herd_metric *up, const struct history_bins *edge,
@@ -658,7 +659,7 @@ static void check_cache(const struct history *h, const struct timing *t, const s
 	for (size_t d = 0; d < x->n; d++) {
 		const struct herd_metric *down = &x->v[d];
 
-		if (down == up || !is_first_of_service(x, down) ||
+		if (down == up || !down->is_first ||
 		    h->bins[down->bins.first].server != edge->client ||
 		    are_peers(h, edge->client, edge->server, &h->bins[down->bins.first]) ||
 		    forwards_most(h, t, x, edge, &h->bins[down->bins.first]))
@@ -675,8 +676,7 @@ void stampede__find(const struct history *h, const struct timing *t, struct herd
 		const struct herd_metric *up = &x->v[u];
 		_cleanup_free_ bool *seen = xcalloc(h->nodes.n + 1, sizeof(*seen));
 
-		for (size_t i = up->bins.first; is_first_of_service(x, up) && i < up->bins.last;
-		     i++) {
+		for (size_t i = up->bins.first; up->is_first && i < up->bins.last; i++) {
 			const struct history_bins *edge = &h->bins[i];
 
 			if (edge->client < 0 || seen[edge->client])
