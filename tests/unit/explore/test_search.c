@@ -725,22 +725,19 @@ static void test_runs_that_need_more_time(void **state)
 {
 	static const struct {
 		const char *verdict, *bound;
-		double last_p50_ms;
 		bool unrecovered;
 	} cases[] = {
-		{"pass", NULL, 2, false},
-		{"pass", NULL, 400, true},
-		{"unknown", "at least", 2, true},
-		{"unknown", NULL, 2, false},
+		{"pass", NULL, false},
+		{"unknown", "at least", true},
+		{"unknown", NULL, false},
 	};
 
 	(void)state;
 	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
 		json_auto_t *summary = json_pack(
-			"{s:s,s:s,s:[{s:s,s:s,s:s*}],s:[{s:f},{s:f}]}", "status", "complete",
-			"verdict", cases[i].verdict, "defaults", "expr",
-			"availability.leaderless <= 10s", "verdict", cases[i].verdict, "bound",
-			cases[i].bound, "phases", "p50_ms", 1.0, "p50_ms", cases[i].last_p50_ms);
+			"{s:s,s:s,s:[{s:s,s:s,s:s*}]}", "status", "complete", "verdict",
+			cases[i].verdict, "defaults", "expr", "availability.leaderless <= 10s",
+			"verdict", cases[i].verdict, "bound", cases[i].bound);
 		struct trial_result s;
 
 		trial_result__from_summary(summary, 0, true, &s);

@@ -932,6 +932,11 @@ json_t *link__judge(const struct history *h, const json_t *summary,
 		o = link__not_tested(f->name, "no request succeeded before the fault");
 	} else if (link__fails_without_fault(summary, control)) {
 		o = link__not_tested(f->name, "more requests than usual failed before the fault");
+	} else if (!strcmp(h->end.status, "aborted")) {
+		/* The fault has ended early, so a timeout would look like a hang. */
+		o = link__not_tested(f->name, h->end.reason);
+		if (summary__verdict(summary) == VERDICT_FAIL)
+			judge_run(o, summary, control);
 	} else {
 		_cleanup_free_ char *late = find_late_workload(&x);
 

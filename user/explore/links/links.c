@@ -161,14 +161,16 @@ bool link__connects_per_request(const json_t *link, const struct history *h)
 
 bool link__is_bypassed(const json_t *link, const struct history *h, const struct history *usual)
 {
-	enum { PACKETS_MIN = 20 };
+	enum { PACKETS_MIN = 8 };
+	/* The handshakes of health checks would outweigh the calls. */
+	const enum bins_count counter =
+		strcmp(json__text(link, "proto", ""), "udp") ? BINS_DATA_PACKETS : BINS_PACKETS;
 	/* Neither a cold start nor a periodic job is in both intervals. */
-	const double first = count_on(link, usual, BINS_PACKETS, BASELINE_NS);
-	const double second = count_on(link, usual, BINS_PACKETS, 2 * BASELINE_NS) - first;
+	const double first = count_on(link, usual, counter, BASELINE_NS);
+	const double second = count_on(link, usual, counter, 2 * BASELINE_NS) - first;
 	const double expected = first < second ? first : second;
 
-	return expected >= PACKETS_MIN &&
-	       3 * count_on(link, h, BINS_PACKETS, BASELINE_NS) < expected;
+	return expected >= PACKETS_MIN && 2 * count_on(link, h, counter, BASELINE_NS) < expected;
 }
 
 /* Faults from which connections recover at once come first, since the services may be shared. */

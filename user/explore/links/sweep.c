@@ -104,23 +104,21 @@ static int load_history(struct sweep *s, const char *name, const struct pool_res
 			    : err__set(err, -EIO, "%s", res->message);
 }
 
+static struct trial_result result_of(const struct pool_result *res)
+{
+	struct trial_result result;
+
+	trial_result__from_summary(res->summary, res->status, true, &result);
+	return result;
+}
+
 /* An overloaded host can make a correct system slow, but never makes it lose data. */
 static bool may_be_overload(const struct pool_result *res)
 {
-	struct trial_result result;
+	const struct trial_result result = result_of(res);
 
-	trial_result__from_summary(res->summary, res->status, true, &result);
 	return result.verdict != RESULT_PASS &&
 	       (result.verdict != RESULT_FAIL || result.availability_only);
-}
-
-/* The verdict excuses slow responses just after a fault, so only a longer run tells if they last. */
-static bool needs_longer_run(const struct pool_result *res)
-{
-	struct trial_result result;
-
-	trial_result__from_summary(res->summary, res->status, true, &result);
-	return result.verdict != RESULT_FAIL && result.unrecovered;
 }
 
 /* ---- link discovery ---- */
@@ -292,19 +290,24 @@ static bool is_slow_since(const json_t *o, const json_t *earlier)
 					     (int64_t)(before_ms * NS_PER_MS));
 }
 
-static bool has_failed(const struct pool_result *res)
-{
-	struct trial_result result;
-
-	trial_result__from_summary(res->summary, res->status, true, &result);
-	return result.verdict == RESULT_FAIL;
-}
-
 /* Return whether the longer run @res recovered so slowly that a normal one has merely lacked the time. */
 static bool explains_failure(const struct link_trial *t, const struct pool_result *res)
 {
 	return t->extended && json__number(json_object_get(res->summary, "recovery"), "time_s",
-					   0) >= SECONDS(RECOVERY_NEVER_NS) / 2;
+					   0) >= SECONDS(RECOVERY_NEVER_NS) - 1;
+}
+
+/* A trial with wrong data is not repeated, so it may have been too short for the recovery. */
+static void report_wrong_data(const struct link_trial *t, const struct pool_result *res, json_t *o)
+{
+	const struct trial_result result = result_of(res);
+
+	if (summary__verdict(o) != VERDICT_FAIL || result.verdict != RESULT_FAIL ||
+	    result.availability_only || json_array_size(json_object_get(o, "killed")))
+		return;
+	json_object_set_new(o, "reason", json_string(result.reason));
+	if (!t->extended && !t->users_served)
+		json_object_set_new(o, "user", json_string(link_impact_names[IMPACT_UNKNOWN]));
 }
 
 /* Store the result of a trial. Returns whether the trial is to be repeated. */
@@ -312,11 +315,13 @@ static bool process_trial(struct sweep *s, const struct pool_result *res)
 {
 	struct link_trial *t = &s->trials[res->id];
 	json_t *faults = json_object_get(t->link, "faults");
+	const struct trial_result result = result_of(res);
 	json_auto_t *o = judge_trial(s, t, res);
 	const json_t *killed = json_object_get(o, "killed"), *x;
 	size_t i;
 
 	t->users_served = link__has_served_users(o);
+	report_wrong_data(t, res, o);
 	if (!s->e->has_lab && summary__verdict(o) == VERDICT_PASS &&
 	    is_slow_since(o, json_array_get(faults, t->fault)))
 		json_object_update_new(
@@ -329,17 +334,21 @@ static bool process_trial(struct sweep *s, const struct pool_result *res)
 	/* A race need not occur in each attempt. */
 	if (t->failed && summary__verdict(o) == VERDICT_PASS && !explains_failure(t, res))
 		link__mark_intermittent(o, t->failed);
-	else if (summary__verdict(o) == VERDICT_FAIL && has_failed(res) && !t->failed)
+	else if (summary__verdict(o) == VERDICT_FAIL && result.verdict == RESULT_FAIL && !t->failed)
 		t->failed = json_incref(o);
 	json_array_foreach(killed, i, x)
 		json_object_set(s->killed, json__text(x, "node", ""), json_true());
 	t->done = json_array_size(killed) || !may_be_overload(res) || t->attempts >= REPEATS ||
 		  (t->extended && !t->users_served);
-	if (!t->extended && !json_array_size(killed) && needs_longer_run(res)) {
+	/* Only a longer run can show that users never come back. */
+	if (!t->extended && !json_array_size(killed) &&
+	    (result.verdict != RESULT_FAIL || result.availability_only) &&
+	    ((json_object_get(o, "asked") && !t->users_served) ||
+	     result.verdict == RESULT_UNKNOWN)) {
 		t->extended = true;
 		t->done = false;
 	}
-	t->extended |= json_object_get(o, "asked") && !t->users_served;
+	t->done |= !strcmp(json__text(res->summary, "status", ""), "aborted");
 	t->attempts += !t->done;
 	return !t->done;
 }
