@@ -726,8 +726,8 @@ defect('recovery: a service that never came back has a recovery time', WORKLOAD 
        'if (!last && is_still_down(&c, ', family='comeback', caught_by='recovery.time_s')
 defect('recovery: the next fault ends an outage', WORKLOAD + 'recovery.c', 'b.v[i].down_ns >= TAIL_MIN_NS', 'b.v[i].down_ns < 0',
        family='repeated', caught_by='a_service_that_is_down_between_faults_never_recovered')
-defect('requests: a wrong response during a fault passes', 'user/judge/verdict/evidence.c', 'return at->a->requests.wrong;',
-       'return !at;', family='wrong_bodies', caught_by='a_wrong_response_fails_the_run')
+defect('requests: a wrong response during a fault passes', 'user/judge/verdict/evidence.c', 'return at->a->requests.wrong &&',
+       'return !at &&', family='wrong_bodies', caught_by='a_wrong_response_fails_the_run')
 defect('requests: clients that hang count only at their timeout', 'user/judge/analysis/workload/recovery.c',
        'o->scheduled_ns > FINAL_NS / 2', 'o->scheduled_ns > FINAL_NS * 9', family='comeback',
        caught_by='clients_that_hang_beyond_the_run_have_not_recovered')

@@ -123,8 +123,10 @@ static bool is_near_fault(const struct windows *faults, const struct history_pro
 	return k < faults->n && faults->v[k].start_ns <= x->t_ns;
 }
 
-static void judge_always(const struct windows *faults, struct invariant *inv, struct evaluations e)
+static void judge_always(const struct history *h, const struct windows *faults,
+			 struct invariant *inv, struct evaluations e)
 {
+	const struct history_fault *missed = probes__missed_fault(h, inv->probe, e.v, e.n);
 	bool saw_fault = !faults->n;
 	int64_t missing = 0;
 
@@ -148,6 +150,12 @@ static void judge_always(const struct windows *faults, struct invariant *inv, st
 			xasprintf(
 				"invariant `%s` had no result during any fault; it may need a shorter `every`",
 				inv->probe->name));
+	else if (missed)
+		set_unknown(
+			inv,
+			xasprintf(
+				"invariant `%s` was not evaluated during fault `%s`; use a shorter `every`",
+				inv->probe->name, missed->name));
 }
 
 static bool is_under_load(const struct history *h, const struct timing *t, int64_t t_ns)
@@ -344,7 +352,7 @@ static void judge_node(const struct history *h, const struct timing *t, struct i
 			    xasprintf("invariant `%s` has no result%s: %.200s", inv->probe->name,
 				      probes__location(h, inv->probe, last->node).v, last->error));
 	if (inv->probe->purpose == PURPOSE_ALWAYS)
-		judge_always(&t->faults, inv, e);
+		judge_always(h, &t->faults, inv, e);
 	else if (inv->probe->purpose == PURPOSE_WITHIN)
 		judge_within(h, t, inv, e);
 	else if (final && is_wrong(last))

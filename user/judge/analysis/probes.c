@@ -24,6 +24,9 @@
 /* A probe that was sent during a fault ends after it, and TCP may still be backing off. */
 #define AFTER_FAULT_NS (5 * NS_PER_S)
 
+/* A probe with an interval of a second may miss a shorter fault. */
+#define BRIEF_FAULT_NS (1500 * NS_PER_MS)
+
 static bool near_fault(const struct history *h, int64_t t_ns)
 {
 	for (size_t i = 0; i < h->n_faults; i++) {
@@ -56,29 +59,27 @@ static int64_t due_during(const struct history_probe *p, const struct history_pr
 	return p->every_ns > 0 ? MAX((a->t_ns - a->send_ns) / p->every_ns, 1) : 1;
 }
 
-/*
- * Returns whether faults began while @p ran, but its @n results @v fall into none of them. For a
- * fault of less than a second, any later result will do.
- */
-static bool misses_faults(const struct history *h, const struct history_probe *p,
-			  const struct history_probe_result *v, size_t n)
+const struct history_fault *probes__missed_fault(const struct history *h,
+						 const struct history_probe *p,
+						 const struct history_probe_result *v, size_t n)
 {
-	bool due = false;
+	const int64_t until_ns = MIN(p->until_ns, h->last_ns) - NS_PER_S;
 
-	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++)
+	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++) {
+		bool due = false, seen = false;
+
 		for (size_t k = 0; k < f->actual.n; k++) {
 			const struct window w = f->actual.v[k];
 			const size_t next = LOWER_BOUND(n, i, v[i].t_ns < w.start_ns);
 
-			if (w.start_ns <= v->t_ns ||
-			    w.start_ns >= MIN(p->until_ns, h->last_ns) - NS_PER_S)
-				continue;
-			if (next < n &&
-			    (v[next].send_ns <= w.end_ns || window__length(w) < NS_PER_S))
-				return false;
-			due = true;
+			due |= w.start_ns > v->t_ns && w.start_ns < until_ns;
+			seen |= next < n && (v[next].send_ns <= w.end_ns ||
+					     window__length(w) < BRIEF_FAULT_NS || f->command);
 		}
-	return due && !p->successes;
+		if (due && !seen)
+			return f;
+	}
+	return NULL;
 }
 
 /* Counts the results of one node, starting at index @i. Returns the index after them. */
@@ -159,7 +160,9 @@ struct probe_totals probes__totals(const struct history *h, size_t probe)
 
 			i = count_node(h, p, i, ended, &t);
 			missed_faults &=
-				misses_faults(h, p, first, (size_t)(&h->probe_results[i] - first));
+				!p->successes &&
+				probes__missed_fault(h, p, first,
+						     (size_t)(&h->probe_results[i] - first));
 		} else {
 			i++;
 		}

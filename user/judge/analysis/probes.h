@@ -17,7 +17,7 @@ struct probe_totals {
 	bool failed;
 	bool conclusive;	 /* it has failed, and not merely for lack of a response */
 	bool pending;		 /* some node has neither passed nor failed */
-	bool missed_faults;	 /* it has no result during the faults that it was to observe */
+	bool missed_faults;	 /* it has no result during a fault that it was to observe */
 	bool ends_failing;	 /* the last result at some node is a failure */
 	bool unavailable;	 /* it got a status 5xx, 408 or 429, or no result, during a fault */
 	const char *error;	 /* of the last failure */
@@ -32,6 +32,13 @@ struct probe_location {
 /* Returns " on NODE" for a message about @p, or "" if it runs in only one instance. */
 struct probe_location probes__location(const struct history *h, const struct history_probe *p,
 				       int node);
+/*
+ * Returns a fault that began while @p ran, and during which it has none of its @n results @v, or NULL.
+ * For a brief fault or an action, any later result will do.
+ */
+const struct history_fault *probes__missed_fault(const struct history *h,
+						 const struct history_probe *p,
+						 const struct history_probe_result *v, size_t n);
 struct probe_totals probes__totals(const struct history *h, size_t probe);
 /* Returns the member "probes" of summary.json (new reference). */
 json_t *probes__json(const struct history *h);

@@ -668,6 +668,10 @@ static void failed_requests(struct finding *f)
 						   : "");
 	describe_causes(f);
 	describe_unretried(f);
+	if (f->a->requests.only_unmatched)
+		finding__add(
+			f,
+			". Output that matches no pattern may be an error message or wrong data; to rule it out, match the errors with `fail` and expect `requests.wrong == 0`");
 }
 
 static void wrong_responses(struct finding *f)
@@ -675,7 +679,7 @@ static void wrong_responses(struct finding *f)
 	const struct requests *r = &f->a->requests;
 	const int64_t n = finding__count(f, "requests.wrong");
 
-	if (n)
+	if (n && !r->only_unmatched)
 		finding__add(
 			f, "%s%s %s%s", r->wrong_at_least ? "At least " : "",
 			as_plural(n, "response had", "responses had").v,

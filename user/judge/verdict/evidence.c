@@ -343,7 +343,7 @@ const struct evidence need_requests = {
 /* The record does not say which workloads check the body, so only a wrong one shows that. */
 static bool has_wrong_response(const struct metric_at *at)
 {
-	return at->a->requests.wrong;
+	return at->a->requests.wrong && !at->a->requests.only_unmatched;
 }
 
 const struct evidence need_wrong_response = {

@@ -50,13 +50,13 @@ static const struct {
 	/* test: the_start_up_is_no_stall */
 	{.rule = "The wait for the consumers' first message does not count as a stall for up to 30 s, or until a fault begins."},
 	/* test: a_wrong_response_fails_the_run */
-	{.rule = "No response with a success status has a wrong body, not even during a fault."},
+	{.rule = "No response with a success status has a wrong body, not even during a fault. Without HTTP, output of a custom system that matches no pattern may be an error message, so it only gives an upper bound of `requests.wrong`."},
 	/* test: defaults_fail_a_run_without_expectations */
 	{.rule = "Two simultaneous leaders do not both accept writes (the level is below L3)."},
 	/* test: one_term_has_one_leader */
 	{.rule = "A term has at most one leader, no matter how far apart in time two claims are."},
 	/* test: a_failed_probe_fails_the_run */
-	{.rule = "Every probe passes."},
+	{.rule = "Every probe passes. It needs a result during each fault of 1.5 s or more that begins while it runs."},
 	/* test: no_response_proves_no_violation */
 	{.rule = "A probe that fails for lack of a response, during a fault or from the start, makes the run unknown instead. So does one that stays below `failures` only because a request that hung delayed the next ones."},
 	/* test: no_response_proves_no_violation */
@@ -99,7 +99,7 @@ static const struct {
 	/* test: a_slow_closed_loop_recovers */
 	{.rule = "A closed loop was slower after the last heal, but had too few responses for that to be significant."},
 	/* test: a_command_that_misses_the_faults */
-	{.rule = "The command of a workload missed all faults, although `at` and `for` allowed it to overlap one."},
+	{.rule = "The command of a workload missed all faults, although `at` and `for` allowed it to overlap one. Or its results stopped during a fault, without a failure."},
 	/* test: results_that_cannot_be_parsed */
 	{.rule = "Results of a command could not be parsed. Or its JUnit XML has failed tests although it exited with status 0, and no expectation limits the failed requests."},
 	/* test: a_command_whose_requests_hang */

@@ -358,6 +358,58 @@ static int64_t hanging_ns(const struct history *h, size_t workload)
 	return silent_ns > longest_ns + SHUTDOWN_NS ? silent_ns : 0;
 }
 
+/* Random arrivals leave out this many requests in a row once in e^10 times. */
+#define SILENT_REQUESTS 10
+
+/*
+ * A command reports a request only when it ends. Returns whether it had none in flight for the middle
+ * half of @fault, unlike at any time before the faults, and no failure from which it may have backed off.
+ */
+static bool is_silent_in(const struct history *h, const struct timing *t, size_t workload,
+			 struct window fault)
+{
+	const struct window active = h->workloads[workload].active;
+	const struct window w = {fault.start_ns + window__length(fault) / 4,
+				 fault.end_ns - window__length(fault) / 4};
+	int64_t last_ns = active.start_ns;
+	double before = 0;
+
+	if (active.start_ns >= t->first_fault_ns || active.end_ns < fault.end_ns ||
+	    window__length(fault) < NS_PER_S)
+		return false;
+	for (size_t i = 0; i < h->n_ops; i++) {
+		const struct history_op o = history__op(h, i);
+
+		if ((size_t)o.workload != workload)
+			continue;
+		if (o.scheduled_ns < w.end_ns &&
+		    o.return_ns > (o.outcome == OP_OK ? w.start_ns : t->first_fault_ns))
+			return false;
+		if (o.return_ns >= t->first_fault_ns)
+			continue;
+		if (o.return_ns - last_ns > window__length(w) / 2)
+			return false;
+		last_ns = o.return_ns;
+		before++;
+	}
+	return t->first_fault_ns - last_ns <= window__length(w) / 2 &&
+	       before * (double)window__length(fault) >=
+		       SILENT_REQUESTS * (double)(t->first_fault_ns - active.start_ns);
+}
+
+static void check_silence(const struct history *h, const struct timing *t, size_t workload,
+			  struct evidence_gaps *d)
+{
+	const struct history_workload *w = &h->workloads[workload];
+
+	for (size_t i = 0; w->command.exists && !w->command.tests && i < h->n_faults; i++)
+		if (h->faults[i].actual.n && is_silent_in(h, t, workload, h->faults[i].actual.v[0]))
+			add_reason(
+				d->workloads, "",
+				"the command of workload `%s` reported no request for most of fault `%s`, so they may have hung; report each with its `duration`, and give it a timeout",
+				w->name, h->faults[i].name);
+}
+
 /*
  * A command has its own schedule, so it may miss the faults, which still hit the packets of others.
  * One without results may only prepare the data for another workload.
@@ -374,6 +426,7 @@ static void check_commands(const struct history *h, const struct timing *t, stru
 		const bool reported = window__exists(w->active);
 		const int64_t silent_ns = hanging_ns(h, i);
 
+		check_silence(h, t, i, d);
 		if (silent_ns) {
 			add_reason(
 				d->workloads, "",
@@ -587,7 +640,7 @@ static bool is_premature(const struct judgement *x, const struct evaluation *j)
 		return true;
 	if (j->e->phase == IN_BASELINE)
 		return false;
-	if (m->unit == UNIT_COUNT)
+	if (m->unit == UNIT_COUNT || m->samples == SAMPLES_GOODPUT_AFTER)
 		return j->value.number < j->e->number;
 	return m->scope != SCOPE_RUN && m->quantile != 1 &&
 	       (m->unit == UNIT_RATIO || m->unit == UNIT_PER_S || m->unit == UNIT_MS);

@@ -147,6 +147,16 @@ static void a_command_whose_requests_hang(void **state)
 	assert_verdict(slows_down(250, ",\"allow\":[\"recovery.time\"]", ""), "pass", "");
 	assert_verdict(slows_down(250, "", JUNIT), "pass", "");
 
+	/* Only a failure explains why it is silent during the fault. */
+	for (int failed = 0; failed < 2; failed++) {
+		start(&e, COMMAND(""), "", 20000);
+		operations(&e, 0, 10000, 50, NULL);
+		operation(&e, 10050, 5, failed ? "refused" : NULL);
+		operations(&e, 20000, 29000, 50, NULL);
+		assert_verdict(finish(&e, 0, 29000, 0, ""), failed ? "pass" : "unknown",
+			       failed ? "" : "they may have hung");
+	}
+
 	/* A burst at the start, and a ramp at the end, are no hang. */
 	start(&e, COMMAND(""), "", 20000);
 	operations(&e, 0, 1000, 2, NULL);

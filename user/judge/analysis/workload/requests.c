@@ -25,6 +25,7 @@
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 #include "lib/memory.h"
+#include "systems/system.h"
 
 #include <math.h>
 #include <stdio.h>
@@ -153,6 +154,15 @@ static bool is_declared_wrong(const struct history *h, const struct history_op *
 	       !c->junit;
 }
 
+/* Programs such as curl and dig also print the errors of a server and exit with status 0. */
+static bool is_unmatched_output(const struct history *h, const struct history_op *o)
+{
+	const struct history_workload *w = &h->workloads[o->workload];
+
+	return o->cause == CAUSE_WRONG_RESPONSE && o->kind == OP_REQUEST && !o->status &&
+	       !w->command.exists && w->system && !system__find(w->system);
+}
+
 /* Returns whether a connection to the server of @o, which is attempt @i, failed right after it. */
 static bool precedes_connection_failure(const struct history *h, size_t i,
 					const struct history_op *o)
@@ -215,14 +225,16 @@ static bool may_modify(const struct history_fault *f, const struct history_op *o
 /* A body that a fault may have changed on its way to the client proves nothing about the service. */
 static void count_wrong(const struct history *h, struct requests *r)
 {
-	int64_t modified = 0;
+	int64_t modified = 0, unmatched = 0;
 	struct history_op o;
 
 	for (size_t i = 0; i < h->n_attempts; i++) {
 		bool maybe_modified;
 
-		if (!history__attempt(h, i, &o) ||
-		    !(has_wrong_body(&o) || is_declared_wrong(h, &o)))
+		if (!history__attempt(h, i, &o))
+			continue;
+		unmatched += is_unmatched_output(h, &o);
+		if (!has_wrong_body(&o) && !is_declared_wrong(h, &o))
 			continue;
 		r->wrong_declared |= is_declared_wrong(h, &o);
 		maybe_modified = request__may_be_truncated(h, i, &o);
@@ -231,6 +243,8 @@ static void count_wrong(const struct history *h, struct requests *r)
 		modified += maybe_modified;
 		r->wrong += !maybe_modified;
 	}
+	r->only_unmatched = unmatched && !modified && !r->wrong;
+	modified += unmatched;
 	r->wrong_at_least = modified && r->wrong;
 	r->wrong_at_most = modified && !r->wrong;
 	r->wrong = r->wrong ?: modified;

@@ -40,6 +40,7 @@ struct requests {
 	int64_t wrong_body;		    /* failed with a 2xx status, for their content */
 	int64_t wrong;			    /* such responses, also those that were retried */
 	bool wrong_at_least, wrong_at_most; /* a fault may have modified some of them, or all */
+	bool only_unmatched; /* all of them are output of a custom system that matches no pattern */
 	bool wrong_declared; /* @wrong includes what a command has reported as wrong */
 	struct error_excess excess;
 };

@@ -125,6 +125,8 @@ static void report_conflict(const struct check_op *ops, const struct zone *a, co
 		at = t != T_INF && t > at ? t : at;
 	}
 	key_result__add(ret, at, core, n);
+	/* All stale reads of one value count as one. */
+	ret->at_least |= first_after(ops, a, b->f) != a->ops[a->n - 1];
 }
 
 ORDER_BY(by_f, struct zone, f, s);
