@@ -383,7 +383,8 @@ static bool is_silent_in(const struct history *h, const struct timing *t, size_t
 		if ((size_t)o.workload != workload)
 			continue;
 		if (o.scheduled_ns < w.end_ns &&
-		    o.return_ns > (o.outcome == OP_OK ? w.start_ns : t->first_fault_ns))
+		    o.return_ns >
+			    (o.outcome == OP_OK ? w.start_ns : fault.start_ns - EFFECT_MAX_NS))
 			return false;
 		if (o.return_ns >= t->first_fault_ns)
 			continue;
@@ -393,7 +394,7 @@ static bool is_silent_in(const struct history *h, const struct timing *t, size_t
 		before++;
 	}
 	return t->first_fault_ns - last_ns <= window__length(w) / 2 &&
-	       before * (double)window__length(fault) >=
+	       before * (double)window__length(w) >=
 		       SILENT_REQUESTS * (double)(t->first_fault_ns - active.start_ns);
 }
 

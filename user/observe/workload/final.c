@@ -69,9 +69,9 @@ enum result {
 /* This is in memory shared with the worker. */
 struct read_report {
 	_Atomic int result;
-	_Atomic bool misconfigured;  /* the server cannot be prepared as the experiment says */
-	_Atomic bool hidden;	     /* see values.hidden and values.may_lag */
-	_Atomic int64_t deadline_ns; /* by which a driver must have returned, or INT64_MAX */
+	_Atomic bool misconfigured;   /* the server cannot be prepared as the experiment says */
+	_Atomic bool hidden, may_lag; /* as in struct values */
+	_Atomic int64_t deadline_ns;  /* by which a driver must have returned, or INT64_MAX */
 	_Atomic int64_t max, missing;
 	_Atomic size_t listed;	   /* the values, including those of earlier runs */
 	_Atomic size_t duplicates; /* of those, the ones that it has more than once */
@@ -270,7 +270,8 @@ static void read_instance(void *arg)
 	report->max = values__max(&rd->values);
 	report->digest = values__digest(&rd->values) ^ (uint64_t)rd->negative_total ^ rd->checksum;
 	report->missing = ok && rd->attempt ? ledger__missing(rd->load->ledger, &rd->values) : 0;
-	report->hidden = rd->values.hidden || rd->values.may_lag;
+	report->hidden = rd->values.hidden;
+	report->may_lag = rd->values.may_lag;
 	report->result = ok ? COMPLETE : resp.retry_elsewhere ? REJECTED : NO_RESPONSE;
 }
 
@@ -524,8 +525,9 @@ static struct final_state compare_reads(struct settling *s)
 			continue;
 		if (!x.responded++)
 			x.digest = digest;
-		x.held_back |= rd->report->hidden;
-		if (read_history__add(reads, digest, s->load->object != OBJECT_QUEUE)) {
+		x.held_back |= rd->report->hidden || rd->report->may_lag;
+		if (read_history__add(reads, digest,
+				      s->load->object != OBJECT_QUEUE && !rd->report->hidden)) {
 			x.changed = true;
 			x.delivered |= rd->report->listed >= reads->listed;
 		}
@@ -723,10 +725,9 @@ static enum next_read settling__update(struct settling *s, int64_t ns, int64_t s
 	bool confirms;
 
 	state = compare_reads(s);
-	/* The extra reads may have met a rate limit. */
-	if (s->readers->confirms && state.responded < s->state.responded && !state.changed)
-		s->confirmations = SETTLE_EQUAL_READS;
-	else
+	/* The extra reads may meet a rate limit, or a server that is down. */
+	if (!s->readers->confirms || state.responded >= s->state.responded || state.changed ||
+	    state.differ)
 		s->state = state;
 	add_peers(s->load, s->popped_fd > 0, &s->state);
 	s->first_ns = s->first_ns ?: now;

@@ -455,6 +455,9 @@ static void recheck(struct replica_reader *r, int64_t deadline_ns)
 	r->rechecks--;
 	for (int i = 0; i < CONFIRMATIONS && clock__now() + r->latency_ns < deadline_ns; i++)
 		if (!still_has(r, r->arrived) && !r->failed) {
+			/* The write at which it was waiting is read again later. */
+			if (a->missing_ns && r->positions[a->instance].audited)
+				r->positions[a->instance].audited--;
 			a->missing = r->arrived;
 			a->missing_ns = r->read_ns;
 			return;
@@ -518,6 +521,8 @@ static bool sample(struct replica_reader *r, bool all)
 				r->positions[i].unchecked = r->positions[i].audited;
 			rewind_audit(r, i, start + SAMPLE_EVERY_NS);
 		}
+		if (r->was_down)
+			r->rechecks = 0;
 		/* A server with frequent errors would otherwise never complete a sample. */
 		r->was_down = false;
 	}

@@ -430,7 +430,7 @@ static void check_mass_close(const struct history *h, struct herd *x, const stru
 	for (struct window w = after;
 	     windows__overlap(&x->run.active,
 			      (struct window){at - NS_PER_S, at + 2 * closed.width_ns}) &&
-	     surplus_in(c, w) < most / 4 && bin_at(&closed, w.end_ns) < closed.n;) {
+	     surplus_in(c, w) < 0.75 * most && bin_at(&closed, w.end_ns) < closed.n;) {
 		w = (struct window){w.end_ns - NS_PER_S, w.end_ns + AFTER_CLOSE_NS};
 		if (fabs(surplus_in(c, w) - most) < most / 4)
 			after = w;
