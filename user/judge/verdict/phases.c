@@ -10,6 +10,7 @@
 #include "judge/analysis/overlaps.h"
 #include "judge/verdict/expect.h"
 #include "judge/verdict/paths.h"
+#include "judge/verdict/summary.h"
 #include "judge/verdict/windowed.h"
 #include "lib/array.h"
 #include "lib/cleanup.h"
@@ -49,7 +50,7 @@ static const struct {
 	{"p99_ms", "latency.intended_ms.p99 > 0ms"},
 };
 
-static void set_column(json_t *row, size_t column, const json_t *summary)
+static void set_column(json_t *row, size_t column, const struct analysis *part)
 {
 	_cleanup_(cleanup_expect) struct expect *e = NULL;
 	struct error ignored = {0};
@@ -57,11 +58,18 @@ static void set_column(json_t *row, size_t column, const json_t *summary)
 
 	if (expect__parse(columns[column].expectation, &e, &ignored))
 		return;
-	v = expect__value(e, summary, NULL, &ignored);
+	v = summary__value(part, e->metric);
 	json_object_set_new(row, columns[column].name, metric_value__json(v, e->metric->unit));
 	if (metric_value__bound(v))
 		json_object_set_new(json_object_get(row, "bounds"), columns[column].name,
 				    json_string(metric_value__bound(v)));
+}
+
+static void set_columns(const struct analysis *part, json_t *row)
+{
+	json_object_set_new(row, "bounds", json_object());
+	for (size_t i = 0; i < ARRAY_SIZE(columns); i++)
+		set_column(row, i, part);
 }
 
 static const char *bound_of(const json_t *row, const char *name)
@@ -225,11 +233,7 @@ static double rate_in(const struct analysis *a, const struct request_filter *f)
 /* Adds the numbers of the requests of @f to @row. Returns false if there are none. */
 static bool measure(const struct analysis *a, const struct request_filter *f, json_t *row)
 {
-	json_auto_t *summary = windowed__requests(a, f);
-
-	json_object_set_new(row, "bounds", json_object());
-	for (size_t i = 0; i < ARRAY_SIZE(columns); i++)
-		set_column(row, i, summary);
+	windowed__requests(a, f, set_columns, row);
 	json_object_set_new(row, "requests_per_s", json_rate(rate_in(a, f)));
 	return json__number(row, "requests", 0) > 0;
 }

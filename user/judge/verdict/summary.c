@@ -80,6 +80,15 @@ static struct metric_value measure(const struct metric *m, const struct metric_a
 	return v;
 }
 
+struct metric_value summary__value(const struct analysis *a, const struct metric *m)
+{
+	const struct metric_at at = {.a = a, .element = a, .quantile = m->quantile};
+
+	return evidence__missing(m->needs, METRIC_NEEDS_MAX, &at)
+		       ? (struct metric_value){VALUE_UNKNOWN}
+		       : measure(m, &at, NULL);
+}
+
 /* ---- walking the table ---- */
 
 struct summary_row {

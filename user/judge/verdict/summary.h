@@ -3,10 +3,11 @@
 #ifndef CHAOS_VERDICT_SUMMARY_H
 #define CHAOS_VERDICT_SUMMARY_H
 
+#include "judge/verdict/metrics.h"
+
 #include <jansson.h>
 
 struct analysis;
-struct metric;
 
 /*
  * Returns summary.json without the verdict and the findings (new reference). Its member "defaults"
@@ -19,6 +20,8 @@ json_t *summary__numbers(const struct analysis *a);
  * during its sampling gaps (new reference).
  */
 json_t *summary__worst_case(const struct analysis *a);
+/* Returns the value of @m, whose path has no index. @a needs only the parts that @m reads. */
+struct metric_value summary__value(const struct analysis *a, const struct metric *m);
 /* Adds a percentile of @m, which has any_percentile set, under the last step @name. */
 void summary__add_percentile(const struct analysis *a, const struct metric *m, const char *name,
 			     double quantile, json_t *summary);

@@ -134,11 +134,9 @@ int windowed__times(const struct analysis *a, const struct expect *e, struct win
  */
 static bool contains(const struct windows *s, int64_t t, int64_t end_ns)
 {
-	for (size_t i = 0; i < s->n; i++)
-		if (t >= s->v[i].start_ns &&
-		    (t < s->v[i].end_ns || (t == s->v[i].end_ns && t == end_ns)))
-			return true;
-	return false;
+	const size_t i = windows__after(s, t - (t == end_ns));
+
+	return i < s->n && t >= s->v[i].start_ns;
 }
 
 /* ---- the slice of the history ---- */
@@ -370,14 +368,18 @@ int windowed__summary(const struct analysis *a, const struct expect *e, json_t *
 	return 0;
 }
 
-json_t *windowed__requests(const struct analysis *a, const struct request_filter *f)
+void windowed__requests(const struct analysis *a, const struct request_filter *f,
+			void (*fn)(const struct analysis *part, json_t *arg), json_t *arg)
 {
-	_cleanup_(cleanup_expect) struct expect *e = NULL;
-	json_auto_t *worst = NULL;
-	struct error ignored = {0};
-	json_t *summary = NULL;
+	_cleanup_(cleanup_slice) struct history_slice p = {.h = *a->h, .filter = f};
+	struct analysis part = {.h = &p.h, .timing = a->timing};
 
-	if (!expect__parse("requests.due > 0", &e, &ignored))
-		summarize_slice(a, f, e, &summary, &worst);
-	return summary;
+	slice_ops(a, f->times, true, &p);
+	outcomes__slice(&a->outcomes, &p.h, &part.outcomes);
+	requests__count(&p.h, &a->timing, &part.outcomes, &part.requests);
+	latency__compute(&p.h, &part.outcomes, &part.latency);
+	fn(&part, arg);
+	latency__free(&part.latency);
+	requests__free(&part.requests);
+	outcomes__free(&part.outcomes);
 }

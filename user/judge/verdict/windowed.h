@@ -29,7 +29,11 @@ struct request_filter {
 	int workload; /* or ALL_WORKLOADS */
 };
 
-/* Returns the summary of the requests that were due in @f->times (new reference). */
-json_t *windowed__requests(const struct analysis *a, const struct request_filter *f);
+/*
+ * Calls @fn with an analysis of the requests that were due in @f->times. It has only their counts and
+ * their latency, which is far cheaper than a summary.
+ */
+void windowed__requests(const struct analysis *a, const struct request_filter *f,
+			void (*fn)(const struct analysis *part, json_t *arg), json_t *arg);
 
 #endif

@@ -80,8 +80,7 @@ static void find_start(struct success_series *x, const struct history_op *o,
 static void add_result(struct success_series *x, const struct history_op *o,
 		       enum request_result result, struct window w)
 {
-	if (o->return_ns > w.end_ns)
-		return;
+	(void)w;
 	x->served |= result == REQUEST_SUCCEEDED;
 	if (result == REQUEST_SUCCEEDED ||
 	    (result == REQUEST_REPLICA_REFUSED && x->last_ns != HISTORY_NONE &&
@@ -89,24 +88,30 @@ static void add_result(struct success_series *x, const struct history_op *o,
 		end_gap(x, o->return_ns);
 }
 
+/* A position in the operations, so that all windows of a phase need only one pass. */
+struct op_cursor {
+	size_t at;
+	int *writer; /* by workload: the node of its last successful write, plus 1 */
+};
+
 /*
- * Calls @visit for each operation from @w on, with its two series in @v (see add_gaps()). A replica's
+ * Calls @visit for each operation that ends in @w, with its two series in @v (see add_gaps()). A replica's
  * refusal is left out unless its clients could have gone to a primary on another side.
  */
 static void visit_results(const struct history *h, const struct timing *t, const struct outcomes *x,
 			  const struct demands *d, struct window w, struct success_series *v,
-			  typeof(add_result) *visit)
+			  typeof(add_result) *visit, struct op_cursor *c)
 {
-	/* By workload: the node of its last successful write, plus 1. */
-	_cleanup_free_ int *writer = xcalloc(h->n_workloads + 1, sizeof(*writer));
-
-	for (size_t i = 0; i < h->n_ops; i++) {
+	for (; c->at < h->n_ops; c->at++) {
+		const size_t i = c->at;
 		const struct history_op o = history__op(h, i);
 		struct success_series *all = &v[(size_t)t->side_of[o.node] * (h->n_workloads + 1)];
-		const int primary = writer[o.workload] - 1;
+		const int primary = c->writer[o.workload] - 1;
 
+		if (o.return_ns > w.end_ns)
+			break;
 		if (o.kind != OP_READ && x->result[i] == REQUEST_SUCCEEDED)
-			writer[o.workload] = o.node + 1;
+			c->writer[o.workload] = o.node + 1;
 		if (o.return_ns < w.start_ns || !demands__side_has(d, &o))
 			continue;
 		if (x->result[i] == REQUEST_REPLICA_REFUSED &&
@@ -121,7 +126,8 @@ static void visit_results(const struct history *h, const struct timing *t, const
 
 /* Adds the gaps in @w to those of each side. They count from the first request, or from @from_ns. */
 static void add_gaps(const struct history *h, const struct timing *t, const struct outcomes *x,
-		     const struct demands *d, struct window w, int64_t from_ns, struct gap *sides)
+		     const struct demands *d, struct window w, int64_t from_ns, struct op_cursor *c,
+		     struct gap *sides)
 {
 	/* Each side has one series for all its workloads, followed by one for each of them. */
 	const size_t n = h->n_workloads + 1;
@@ -135,9 +141,12 @@ static void add_gaps(const struct history *h, const struct timing *t, const stru
 		/* The primary of the replicas that refuse writes may be on a missing host. */
 		v[i].until_ns = v[i].demand->declined ? timing__all_recorded(h, t) : INT64_MAX;
 	}
-	if (from_ns != w.start_ns)
-		visit_results(h, t, x, d, w, v, find_start);
-	visit_results(h, t, x, d, w, v, add_result);
+	if (from_ns != w.start_ns) {
+		_cleanup_free_ int *writer = xcalloc(n, sizeof(*writer));
+
+		visit_results(h, t, x, d, w, v, find_start, &(struct op_cursor){0, writer});
+	}
+	visit_results(h, t, x, d, w, v, add_result, c);
 	for (size_t i = 0; i < t->n_sides * n; i++) {
 		end_gap(&v[i], w.end_ns);
 		if (v[i].served)
@@ -151,12 +160,15 @@ static void add_gaps(const struct history *h, const struct timing *t, const stru
 void availability__gaps(const struct history *h, const struct timing *t, const struct outcomes *x,
 			const struct demands *d, const struct windows *in, struct gap *ret)
 {
+	_cleanup_free_ int *writer = xcalloc(h->n_workloads + 1, sizeof(*writer));
+	struct op_cursor c = {0, writer};
+
 	for (size_t i = 0; i < t->n_sides; i++)
 		ret[i] = (struct gap){HISTORY_NONE, 0, ALL_WORKLOADS};
 	if (!in)
-		add_gaps(h, t, x, d, (struct window){0, HISTORY_T_MAX}, t->cut_ns, ret);
+		add_gaps(h, t, x, d, (struct window){0, HISTORY_T_MAX}, t->cut_ns, &c, ret);
 	for (size_t k = 0; in && k < in->n; k++)
-		add_gaps(h, t, x, d, in->v[k], in->v[k].start_ns, ret);
+		add_gaps(h, t, x, d, in->v[k], in->v[k].start_ns, &c, ret);
 }
 
 /* ---- after the heal ---- */

@@ -482,14 +482,20 @@ static void measure_excess(const struct history *h, const struct timing *t,
 		e->when.end_ns = t->end_ns;
 }
 
-void requests__compute(const struct history *h, const struct timing *t, const struct outcomes *x,
-		       const struct recovery *recovery, struct requests *ret)
+void requests__count(const struct history *h, const struct timing *t, const struct outcomes *x,
+		     struct requests *ret)
 {
 	*ret = (struct requests){.excess.rate = -1};
 	ret->by_endpoint = xcalloc(h->nodes.n + 1, sizeof(*ret->by_endpoint));
 	ret->at_limit = xcalloc(h->n_workloads + 1, sizeof(*ret->at_limit));
 	count_all(h, t, x, ret);
 	count_pending(h, t, x, ret);
+}
+
+void requests__compute(const struct history *h, const struct timing *t, const struct outcomes *x,
+		       const struct recovery *recovery, struct requests *ret)
+{
+	requests__count(h, t, x, ret);
 	count_wrong(h, ret);
 	measure_excess(h, t, x, recovery, &ret->excess);
 }

@@ -47,6 +47,9 @@ struct requests {
 
 void requests__compute(const struct history *h, const struct timing *t, const struct outcomes *x,
 		       const struct recovery *recovery, struct requests *ret);
+/* Like requests__compute(), without the wrong responses and the excess. */
+void requests__count(const struct history *h, const struct timing *t, const struct outcomes *x,
+		     struct requests *ret);
 void requests__free(struct requests *r);
 /*
  * Returns whether a kill, a restart or an action may have cut off the response to @o, attempt @i.
