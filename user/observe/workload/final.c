@@ -13,7 +13,7 @@
  *     has abandoned, or a log lacks a write and may hide its end, for at most 30 s;
  *   - while a server does not respond, for as long as the longest fault, from 10 to 30 s;
  *   - or else for the time that the experiment has as `settle`.
- * A target may be a load balancer, so its state is confirmed by further reads, for at most a second
+ * An address may be a load balancer, so a state is confirmed by further reads, for at most a second
  * unless it is known to be one. If reads alternate between states, those count as replicas that differ.
  * A node of a cluster cannot compare its replicas with those of other nodes. It waits 30 s for the
  * writes of its own clients, and otherwise until nothing has changed for 3 s. Machines with a
@@ -705,11 +705,11 @@ static bool needs_confirmation(struct settling *s, int64_t ns)
 {
 	const struct final_state *x = &s->state;
 
-	if (!load__may_be_balanced(s->load) || s->load->object == OBJECT_QUEUE || x->differ ||
-	    !x->responded || x->remote || x->unresponsive || ns - s->first_ns >= SETTLE_MAX_NS)
+	if (s->load->object == OBJECT_QUEUE || x->differ || !x->responded || x->remote ||
+	    x->unresponsive || ns - s->first_ns >= SETTLE_MAX_NS)
 		return false;
 	s->confirming_ns = s->confirming_ns ?: ns;
-	s->confirmations += x->responded;
+	s->confirmations += s->load->common->balanced ? 1 : x->responded;
 	return s->confirmations < SETTLE_EQUAL_READS &&
 	       (s->load->common->balanced || clock__now() - s->confirming_ns < CONFIRM_NS);
 }
@@ -737,7 +737,7 @@ static enum next_read settling__update(struct settling *s, int64_t ns, int64_t s
 		s->changed_ns = now;
 	}
 	why = waits_for(s, ns, settle_ns);
-	confirms = !why && settle_ns < 0 && needs_confirmation(s, ns);
+	confirms = !why && needs_confirmation(s, ns);
 	for (size_t i = 0; i < s->load->n_instances; i++)
 		s->readers[i].confirms = confirms;
 	if (why) {
@@ -759,9 +759,13 @@ static enum next_read read_unsettled(struct settling *v, size_t n, int attempt, 
 	const int64_t timeout = (attempt > 1 ? 2 : 1) * IDLE_TIMEOUT_NS, start = clock__now();
 	enum next_read again = READ_NEVER;
 
-	for (struct settling *s = v; s < v + n; s++)
+	/* In a fixed order, round robin could send each workload to the same server every time. */
+	for (size_t i = 0; i < n; i++) {
+		const struct settling *s = &v[(i + (size_t)attempt - 1) % n];
+
 		if (s->readers)
 			start_all(s->load, s->readers, attempt, s->popped_fd, timeout, stop);
+	}
 	for (struct settling *s = v; s < v + n; s++)
 		if (s->readers)
 			end_all(s->load, s->readers, stop);

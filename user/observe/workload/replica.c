@@ -51,7 +51,7 @@
 /* The audit skips writes if it could not read them all within this many samples. */
 #define AUDIT_BACKLOG_SAMPLES 10
 
-/* The reads that confirm an arrival at a target, and at one that is known to be several servers. */
+/* The reads that confirm an arrival, and the same at an address that is known to be several servers. */
 #define CONFIRMATIONS 2
 #define CONFIRMATIONS_BALANCED 16
 /* The samples that repeat them. A server that gets a tenth of all reads escapes once in 150 times. */
@@ -142,7 +142,7 @@ static bool still_has(struct replica_reader *r, struct acked_write w)
 }
 
 /*
- * The same for @w, which was missing. A target may be a load balancer, which sends one read to a
+ * The same for @w, which was missing. Any address may be a load balancer, which sends one read to a
  * server that has it while another still lacks it.
  */
 static bool has_arrived(struct replica_reader *r, struct acked_write w)
@@ -152,8 +152,6 @@ static bool has_arrived(struct replica_reader *r, struct acked_write w)
 
 	if (!has(r, w.value))
 		return false;
-	if (!load__may_be_balanced(r->load))
-		return true;
 	for (int i = 0; i < n && clock__now() - start < SAMPLE_EVERY_NS; i++)
 		if (!still_has(r, w))
 			return false;

@@ -144,10 +144,4 @@ struct store_spec load__spec(const struct load *l, const struct load_worker *p, 
 /* Call tls__open_files() for those stores, in a worker. */
 int load__open_tls(const struct load_worker *p, struct error *err);
 
-/* Return whether the clients use one address, which may be that of a load balancer. */
-static inline bool load__may_be_balanced(const struct load *l)
-{
-	return l->cfg.w.target || l->n_instances == 1;
-}
-
 #endif

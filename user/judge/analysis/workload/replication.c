@@ -453,7 +453,8 @@ static bool ends_falling_behind(const struct observation *v, size_t n, int64_t s
 }
 
 /* Returns whether a read has missed a write in @w that an earlier sample had shown to be there. */
-static bool contradicts_samples(const struct observation *v, size_t n, const struct windows *w)
+static bool contradicts_samples(const struct observation *v, size_t n, const struct windows *w,
+				bool is_target)
 {
 	int64_t has_until_ns = HISTORY_NONE;
 
@@ -463,7 +464,8 @@ static bool contradicts_samples(const struct observation *v, size_t n, const str
 			return true;
 		else if (o->source == SEEN_BY_SAMPLE)
 			has_until_ns = o->has_until_ns;
-		else if (o->source == SEEN_BY_CLIENT && o->stale_from_ns < has_until_ns &&
+		else if (is_target && o->source == SEEN_BY_CLIENT &&
+			 o->stale_from_ns < has_until_ns &&
 			 last_within(w, o->t_ns, o->t_ns) != HISTORY_NONE)
 			return true;
 	return false;
@@ -502,9 +504,8 @@ static void analyze_set(const struct history *h, const struct writes *w, int wor
 				n && (ends_stuck(all.v + i, n, e->staleness.lower) ||
 				      ends_falling_behind(all.v + i, n, e->staleness.lower));
 		}
-		if (n &&
-		    (h->workloads[workload].target >= 0 || h->workloads[workload].nodes.n == 1) &&
-		    contradicts_samples(all.v + i, n, e->windows))
+		if (n && contradicts_samples(all.v + i, n, e->windows,
+					     h->workloads[workload].target >= 0))
 			e->staleness.upper = HISTORY_T_MAX;
 		if (all.n && x->is_replica[node])
 			replica_convergence(h, all.v + i, n, &e->heals,
