@@ -251,7 +251,7 @@ static const struct field_spec op[] = {
 	{"resent", INT(0, INT_MAX), SINCE(2),
 	 .help = "How often the client library retried this attempt internally. The server may store each copy."},
 	{"value", VALUE, .help = "The value that is written, read or looked for; of `use`, the token; of `transfer`, the amount."},
-	{"key", INT(0, HISTORY_KEY_MAX), OR(STRING), .help = "The key."},
+	{"key", INT(0, HISTORY_KEY_MAX), OR(STRING), .help = "The key. If an HTTP request has ${client}, each client has its own range of them."},
 	{"to_key", COUNT, SINCE(2), .help = "The account to which a transfer goes; `key` is the one that it comes from."},
 	{"total", VALUE, SINCE(2), .help = "The sum of the balances that a read of a bank found, if it found any."},
 	{"status", INT(0, 999), .help = "The HTTP status."},

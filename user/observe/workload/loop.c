@@ -3,6 +3,7 @@
 #include "lib/cleanup.h"
 #include "lib/memory.h"
 #include "record/fields.h"
+#include "record/reader/history.h"
 #include "observe/workload/operation.h"
 
 #include <poll.h>
@@ -45,6 +46,14 @@ static bool has_retries(const struct http_loop *lp)
 	return false;
 }
 
+/* To a cache, the same ${key} of two clients may be two objects if the request names its client. */
+static int64_t recorded_key(const struct load *l, const struct loop_client *lc)
+{
+	if (!http_workload__uses(&l->cfg.w.http, "${client}"))
+		return lc->key;
+	return ((int64_t)lc->c->index * (int64_t)(l->keys.n ?: 1) + lc->key) % HISTORY_KEY_MAX;
+}
+
 static void done(struct http_loop *lp, struct loop_client *lc)
 {
 	struct operation *op = &lc->op;
@@ -52,7 +61,7 @@ static void done(struct http_loop *lp, struct loop_client *lc)
 
 	op->extra_fields = json_object();
 	if (lp->load->keys.n > 1 || http_workload__uses(&lp->load->cfg.w.http, "${key}"))
-		fields__int(op->extra_fields, "key", lc->key);
+		fields__int(op->extra_fields, "key", recorded_key(lp->load, lc));
 	if (lc->status)
 		fields__int(op->extra_fields, "status", lc->status);
 	fields__bool(op->extra_fields, "conn", lc->new_connection);

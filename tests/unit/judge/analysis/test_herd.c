@@ -791,6 +791,19 @@ static void a_late_burst_is_never_no_herd(void **state)
 	}
 }
 
+static void a_flood_may_go_to_the_standby(void **state)
+{
+	_cleanup_json_ json_t *s = NULL;
+	struct ev_record e;
+
+	(void)state;
+	start_with_partition(&e, NULL);
+	bins(&e, (struct herd_series){"n1", "n2", 80, 100, 300, steady, steady, close_all});
+	bins(&e, (struct herd_series){"n1", "n3", 80, 100, 300, reopen, reopen});
+	s = ev__until(&e, 30000, "end");
+	assert_string_at(s, "herd.kind", "reconnect flood");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -820,6 +833,7 @@ int main(void)
 		cmocka_unit_test(a_repeating_fault_is_not_a_retry_period),
 		cmocka_unit_test(batches_are_not_a_retry_period),
 		cmocka_unit_test(a_late_burst_is_never_no_herd),
+		cmocka_unit_test(a_flood_may_go_to_the_standby),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -401,6 +401,21 @@ static void check_heals(const struct history *h, const struct timing *timing, st
 	add_peak(h, x, c, best.heal, best.usual_per_s, best.sign, &t);
 }
 
+/* The clients of a server that has failed may reconnect to another one on the same port. */
+static struct bin_counts on_port(const struct history *h, const struct connections *c,
+				 enum bins_count counter)
+{
+	_cleanup_free_ bool *is_client = xcalloc(h->nodes.n + 1, sizeof(*is_client));
+	struct bin_counts sum = bin_counts__like(&c->all);
+
+	for (size_t i = c->m->bins.first; i < c->m->bins.last; i++)
+		is_client[h->bins[i].client + 1] = true;
+	for (const struct history_bins *b = h->bins; b < h->bins + h->n_bins; b++)
+		if (is_client[b->client + 1] && b->port == h->bins[c->m->bins.first].port)
+			bins__add(b, counter, sum.width_ns, sum.v, sum.n);
+	return sum;
+}
+
 static double surplus_in(const struct connections *c, struct window w)
 {
 	return sum_in(&c->all, w) -
@@ -413,8 +428,8 @@ static double surplus_in(const struct connections *c, struct window w)
  */
 static void check_mass_close(const struct history *h, struct herd *x, const struct connections *c)
 {
-	_cleanup_(bin_counts__free) struct bin_counts closed =
-		of_service(h, c->m, BINS_CLOSED, &c->all);
+	_cleanup_(bin_counts__free) struct bin_counts closed = on_port(h, c, BINS_CLOSED),
+						      opened = on_port(h, c, BINS_SYN);
 	struct window run = {0, HISTORY_T_MAX}, before, after;
 	double most = peak_in(&closed, run), peak;
 	struct text t = {0};
@@ -436,7 +451,7 @@ static void check_mass_close(const struct history *h, struct herd *x, const stru
 			after = w;
 	}
 	peak = peak_in(&c->herd, after);
-	if (most - sum_in(&c->all, before) < FAILURES_MIN || !is_burst(c, peak) ||
+	if (most - sum_in(&opened, before) < FAILURES_MIN || !is_burst(c, peak) ||
 	    !exceeds(peak, mean_in(&c->herd, after), 1.5, 4) || recurs(c, after, peak))
 		return;
 	text__add(&t, "%.0f connections closed at once at %s, and within %.0f s ", most,

@@ -372,8 +372,7 @@ static void service_metric(const struct history *h, const struct timing *t,
 	m->metric = name;
 	m->connects = c == BINS_SYN;
 	m->has_requests = c == BINS_BYTES;
-	m->is_first = h->bins[s->first].proto == 6 &&
-		      (m == x->v || !m[-1].service || m[-1].bins.first != s->first);
+	m->is_first = m == x->v || !m[-1].service || m[-1].bins.first != s->first;
 	m->bins = *s;
 	m->service = bins__service_name(h, &h->bins[s->first]);
 	m->first_byte_ns = service__rates(h, *s, (struct window){x->run.fault.start_ns, t->end_ns})

@@ -75,7 +75,7 @@ struct herd_metric {
 	char *service;	   /* "web:80", or NULL */
 	int workload;	   /* or -1; with neither service nor workload, the total of all nodes */
 	bool connects;	   /* counts connection attempts */
-	bool is_first;	   /* of a TCP service; that counts its connections, if it had new ones */
+	bool is_first;	   /* of a service; that counts its connections, if it had new ones */
 	bool has_requests; /* set in exactly one metric of each service */
 	struct service_bins bins; /* of a service */
 	const struct herd_windows *windows;

@@ -304,8 +304,8 @@ static int64_t most_reads_waiting(const struct history *h, struct window w)
 }
 
 /*
- * Counts the distinct keys that were requested from @server during @w. Returns -1 if some requests
- * have no key, or are writes, whose bodies may differ.
+ * Counts the distinct keys that were requested from @server during @w. A request without a key, or a
+ * write, may differ from all others. Returns -1 if there are only such requests.
  */
 static int64_t distinct_keys(const struct history *h, int server, struct window w)
 {
@@ -319,8 +319,9 @@ static int64_t distinct_keys(const struct history *h, int server, struct window 
 		if (!history__attempt(h, i, &a) || !is_in_flight(h, &a, server, w))
 			continue;
 		if (a.key == HISTORY_KEY_NONE || h->workloads[a.workload].writes)
-			return -1;
-		keys[n++] = a.key;
+			distinct++;
+		else
+			keys[n++] = (int64_t)a.workload * (HISTORY_KEY_MAX + 1) + a.key;
 	}
 	if (!n)
 		return -1;
@@ -520,9 +521,9 @@ static struct window busiest_second(const struct conn_series *up, struct window 
 	return most;
 }
 
-/* A pool or HTTP/2 needs no new connections for a stampede, so only the packets rise. */
+/* A pool or HTTP/2 needs no new connections for a stampede, so only the packets rise. @fetches is the peak of connections. */
 static bool may_hide_stampede(const struct history *h, const struct timing *t, int cache,
-			      const struct conn_series *up, struct window baseline)
+			      const struct conn_series *up, struct window baseline, int64_t fetches)
 {
 	int64_t packets, usual, keys, earlier;
 	const struct window w = busiest_second(
@@ -530,16 +531,17 @@ static bool may_hide_stampede(const struct history *h, const struct timing *t, i
 		&packets);
 
 	busiest_second(up, baseline, &usual);
-	if (packets < 2 * SPIKE || packets < 3 * usual)
+	if (packets < 2 * SPIKE || packets < 2 * usual)
 		return false;
 	keys = distinct_keys(h, cache, w);
 	earlier = sum(up->data, 0, (size_t)(t->first_fault_ns / up->width_ns), up->n);
 	/* Keys that have needed fewer fetches so far may share one of the origin. */
 	if (earlier && 2 * earlier < keys)
 		keys = earlier;
-	else if (2 * sum(up->closed, (size_t)(w.start_ns / up->width_ns), up->n, up->n) >= packets)
+	else if (fetches <= keys + FETCHES_MIN &&
+		 2 * sum(up->closed, (size_t)(w.start_ns / up->width_ns), up->n, up->n) >= packets)
 		return false;
-	return keys > 0 && packets - own_backlog(h, cache, w) > 2 * keys;
+	return keys > 0 && 2 * (packets - own_backlog(h, cache, w)) > 3 * keys;
 }
 
 struct stampede {
@@ -595,12 +597,12 @@ static void evaluate(const struct history *h, const struct timing *t, const stru
 
 	conn_series__collect(h, t, edge, edge->client, &up);
 	conn_series__collect(h, t, service, ALL_CLIENTS, &in);
-	if (has_hits(h, edge->client, &up, baseline) &&
-	    may_hide_stampede(h, t, edge->client, &up, baseline))
-		best->doubt =
-			"a cache sent far more to its origin than usual, and the traffic does not show how many fetches were in flight for one key";
 	find_peak(&up, MIN(baseline.start_ns, x->run.fault.start_ns), &c);
 	fetches = c.open - c.min;
+	if (has_hits(h, edge->client, &up, baseline) &&
+	    may_hide_stampede(h, t, edge->client, &up, baseline, fetches))
+		best->doubt =
+			"a cache sent far more to its origin than usual, and the traffic does not show how many fetches were in flight for one key";
 	if (fetches < FETCHES_MIN || fetches <= best->fetches)
 		return;
 	/* A single client that times out and reconnects leaves connections that a hung server never closes. */
