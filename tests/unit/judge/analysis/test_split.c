@@ -588,6 +588,12 @@ static void every_level(void **state)
 	ev__final(&e, "n2", 1, 30100, true, "[1,3]");
 	assert_int_equal(level(&e), 1);
 
+	/* L3: a semi-synchronous leader gives up on its standby, long after the overlap began */
+	both_claim(&e, 18000);
+	ev__add(&e, "n1", 2, 11000, 14000, "ok");
+	ev__add(&e, "n3", 3, 13000, 13010, "ok");
+	assert_int_equal(level(&e), 3);
+
 	/* A write that completes after the overlap counts only while it cannot have been forwarded. */
 	for (int healed = 0; healed < 2; healed++) {
 		both_claim(&e, 18000);

@@ -13,7 +13,8 @@
  *       start of the overlap
  *
  * An operation was served during an overlap if it lies entirely, from invocation to completion,
- * within a certain overlap. A write may complete later if a partition kept it from all claimants but one.
+ * within a certain overlap. If a partition kept a write from all claimants but one, it may complete
+ * later. It may then also begin earlier, if it completes a second or more into the overlap.
  * A claimant served it if the client sent it to that node or to a follower
  * in its epoch, or if partitions left it no other claimant to reach (connectivity.h).
  * L5 allows one second because the old leader needs a heartbeat interval to learn of the new one. An
@@ -501,10 +502,12 @@ static void find_served(struct split_builder *g, const struct clock_view *view,
 		    (o->kind == OP_READ && !g->w->op_stale[i]))
 			continue;
 		k = windows__after(must, o->invoke_ns - error);
-		if (k == must->n || o->invoke_ns - error < must->v[k].start_ns ||
+		if (k == must->n ||
+		    MAX(o->invoke_ns, o->return_ns - HEAL_GRACE_NS) - error < must->v[k].start_ns ||
 		    !is_for_resource(h, o, g->resource))
 			continue;
-		if (o->return_ns + error > must->v[k].end_ns &&
+		if ((o->invoke_ns - error < must->v[k].start_ns ||
+		     o->return_ns + error > must->v[k].end_ns) &&
 		    (o->kind == OP_READ || !reaches_one_claimant(p, k, o, &c)))
 			continue;
 		/* The partition is that of the resource, so the server that is named is certain. */
