@@ -328,7 +328,8 @@ static bool process_trial(struct sweep *s, const struct pool_result *res)
 			o, link__not_tested(link__fault_name(t->link, t->fault),
 					    "the service was still slow after the first attempt"));
 	/* A service that an earlier attempt has broken for good must not erase that result. */
-	if (summary__verdict(o) != VERDICT_UNKNOWN || json_array_size(killed) ||
+	if (summary__verdict(o) != VERDICT_UNKNOWN ||
+	    (t->users_served && explains_failure(t, res)) || json_array_size(killed) ||
 	    summary__verdict(json_array_get(faults, t->fault)) != VERDICT_FAIL)
 		json_array_set(faults, t->fault, o);
 	/* A race need not occur in each attempt. */
@@ -339,7 +340,7 @@ static bool process_trial(struct sweep *s, const struct pool_result *res)
 	json_array_foreach(killed, i, x)
 		json_object_set(s->killed, json__text(x, "node", ""), json_true());
 	t->done = json_array_size(killed) || !may_be_overload(res) || t->attempts >= REPEATS ||
-		  (t->extended && !t->users_served);
+		  (t->extended && (!t->users_served || result.verdict == RESULT_UNKNOWN));
 	/* Only a longer run can show that users never come back. */
 	if (!t->extended && !json_array_size(killed) &&
 	    (result.verdict != RESULT_FAIL || result.availability_only) &&

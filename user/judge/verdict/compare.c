@@ -860,6 +860,43 @@ static void check_failing_fast(const struct compare_rows *rows, const struct com
 	}
 }
 
+/* Returns the mean number of requests during the faults. */
+static double requests_in_faults(const struct compare_side *s)
+{
+	const json_t *phase;
+	double n = 0;
+	size_t k;
+
+	for (size_t i = 0; i < s->n; i++)
+		json_array_foreach(json_object_get(s->summary[i], "phases"), k, phase)
+			if (json_array_size(json_object_get(phase, "faults")))
+				n += json__number(phase, "requests", 0) / (double)s->n;
+	return n;
+}
+
+/*
+ * A closed loop that hangs in a fault sends few requests then (coordinated omission), which flatters
+ * the percentiles of the whole run, and its load.
+ */
+static void check_omission(const struct compare_rows *rows, const struct compare_side *before,
+			   const struct compare_side *after, struct comparison *c)
+{
+	const double a = requests_in_faults(before), b = requests_in_faults(after);
+
+	if (!has_closed_loop(before->h[0]) || fmax(a, b) <= 2 * fmin(a, b))
+		return;
+	for (size_t i = 0; i < rows->n; i++) {
+		const struct metric *m = rows->v[i].metric;
+
+		if (!(m->quantile || strstr(m->path, "herd.metrics")) || rows->v[i].phases[0] ||
+		    strcmp(c[i].call, a < b ? "regression" : "improvement") != 0)
+			continue;
+		c[i].call = "unknown";
+		snprintf(c[i].reason, sizeof(c[i].reason),
+			 "the closed loop sent far fewer requests during the faults on one side");
+	}
+}
+
 /* ---- what regressed, and what improved ---- */
 
 /*
@@ -1047,6 +1084,7 @@ json_t *compare__runs(const struct compare_side *before, const struct compare_si
 		c[i] = compare_row(&rows.v[i], before, after);
 	check_latencies(&rows, c);
 	check_failing_fast(&rows, before, after, c);
+	check_omission(&rows, before, after, c);
 	add_expectations(worse, before, after);
 	add_expectations(better, after, before);
 	for (size_t i = 0; i < rows.n; i++) {

@@ -96,10 +96,12 @@ static const struct {
 	{.rule = "No write, no read or no request of some workload succeeded, or a check had no operations."},
 	/* test: a_workload_that_ends_while_failing */
 	{.rule = "A workload ended while its requests were failing, and no other one shows that the service recovered. Or only HTTP and gRPC workloads observe the run, and all ended before the last heal."},
+	/* test: a_limit_needs_requests_during_a_fault */
+	{.rule = "An expectation limits the errors, the latency or the gaps of the whole run, but no request was sent during a fault."},
 	/* test: a_slow_closed_loop_recovers */
 	{.rule = "A closed loop was slower after the last heal, but had too few responses for that to be significant."},
 	/* test: a_command_that_misses_the_faults */
-	{.rule = "The command of a workload missed all faults, although `at` and `for` allowed it to overlap one. Or its results stopped during a fault, without a failure."},
+	{.rule = "The command of a workload missed all faults, although `at` and `for` allowed it to overlap one. Or its results stopped during a fault, without a failure. Other requests that a command never reports cannot be counted."},
 	/* test: results_that_cannot_be_parsed */
 	{.rule = "Results of a command could not be parsed. Or its JUnit XML has failed tests although it exited with status 0, and no expectation limits the failed requests."},
 	/* test: a_command_whose_requests_hang */

@@ -363,19 +363,17 @@ static int64_t hanging_ns(const struct history *h, size_t workload)
 
 /*
  * A command reports a request only when it ends. Returns whether it had none in flight for the middle
- * half of @fault, unlike at any time before the faults, and no failure from which it may have backed off.
+ * half of @fault, unlike at any time before it, and no failure from which it may have backed off.
  */
-static bool is_silent_in(const struct history *h, const struct timing *t, size_t workload,
-			 struct window fault)
+static bool is_silent_in(const struct history *h, size_t workload, struct window fault)
 {
-	const struct window active = h->workloads[workload].active;
 	const struct window w = {fault.start_ns + window__length(fault) / 4,
 				 fault.end_ns - window__length(fault) / 4};
-	int64_t last_ns = active.start_ns;
+	const int64_t start_ns = h->workloads[workload].active.start_ns;
+	int64_t last_ns = start_ns;
 	double before = 0;
 
-	if (active.start_ns >= t->first_fault_ns || active.end_ns < fault.end_ns ||
-	    window__length(fault) < NS_PER_S)
+	if (start_ns >= fault.start_ns || window__length(fault) < NS_PER_S)
 		return false;
 	for (size_t i = 0; i < h->n_ops; i++) {
 		const struct history_op o = history__op(h, i);
@@ -386,25 +384,27 @@ static bool is_silent_in(const struct history *h, const struct timing *t, size_t
 		    o.return_ns >
 			    (o.outcome == OP_OK ? w.start_ns : fault.start_ns - EFFECT_MAX_NS))
 			return false;
-		if (o.return_ns >= t->first_fault_ns)
+		if (o.return_ns >= fault.start_ns)
 			continue;
-		if (o.return_ns - last_ns > window__length(w) / 2)
+		if (o.scheduled_ns - last_ns > window__length(w) / 2)
 			return false;
 		last_ns = o.return_ns;
 		before++;
 	}
-	return t->first_fault_ns - last_ns <= window__length(w) / 2 &&
+	return fault.start_ns - last_ns <= window__length(w) / 2 &&
 	       before * (double)window__length(w) >=
-		       SILENT_REQUESTS * (double)(t->first_fault_ns - active.start_ns);
+		       SILENT_REQUESTS * (double)(fault.start_ns - start_ns);
 }
 
-static void check_silence(const struct history *h, const struct timing *t, size_t workload,
-			  struct evidence_gaps *d)
+static void check_silence(const struct history *h, size_t workload, struct evidence_gaps *d)
 {
 	const struct history_workload *w = &h->workloads[workload];
 
 	for (size_t i = 0; w->command.exists && !w->command.tests && i < h->n_faults; i++)
-		if (h->faults[i].actual.n && is_silent_in(h, t, workload, h->faults[i].actual.v[0]))
+		if (h->faults[i].actual.n &&
+		    is_silent_in(h, workload,
+				 window__intersect(h->faults[i].actual.v[0],
+						   (struct window){0, w->command.exit_ns})))
 			add_reason(
 				d->workloads, "",
 				"the command of workload `%s` reported no request for most of fault `%s`, so they may have hung; report each with its `duration`, and give it a timeout",
@@ -427,7 +427,7 @@ static void check_commands(const struct history *h, const struct timing *t, stru
 		const bool reported = window__exists(w->active);
 		const int64_t silent_ns = hanging_ns(h, i);
 
-		check_silence(h, t, i, d);
+		check_silence(h, i, d);
 		if (silent_ns) {
 			add_reason(
 				d->workloads, "",
@@ -581,6 +581,27 @@ static void check_limit(const struct judgement *x, struct evaluation *j)
 	}
 }
 
+/* A limit on the requests of the whole run is meant for those that the faults hit too. */
+static void check_exposure(const struct judgement *x, struct evaluation *j)
+{
+	const struct metric *m = j->e->metric;
+
+	if (!x->a || windows__length(&x->a->timing.injected) < NS_PER_S ||
+	    j->e->phase != IN_WHOLE_RUN || !m->performance || m->worse != WORSE_HIGHER ||
+	    m->scope == SCOPE_RUN || m->needs[0] != &need_workloads)
+		return;
+	for (size_t i = 0; i < x->a->h->n_ops; i++) {
+		const struct history_op o = history__op(x->a->h, i);
+
+		if (overlaps_faults(&x->a->timing,
+				    (struct window){o.scheduled_ns, o.return_ns + 1}))
+			return;
+	}
+	add_once(
+		j->own,
+		"no request was sent during a fault; if that is intended, add `in baseline` or `in recovery`");
+}
+
 /* Adds the reasons why an expectation that is met proves nothing. */
 static void check_vacuous(const struct judgement *x, struct evaluation *j)
 {
@@ -641,6 +662,12 @@ static bool is_premature(const struct judgement *x, const struct evaluation *j)
 		return true;
 	if (j->e->phase == IN_BASELINE)
 		return false;
+	/* Which failures a fault explains depends on the recovery, which may have been about to come. */
+	if (m->performance && m->unit == UNIT_RATIO && x->a->recovery.time.ns == HISTORY_NEVER &&
+	    x->a->recovery.down_ns < EFFECT_MAX_NS)
+		return true;
+	if (j->value.kind == VALUE_NEVER && m->performance)
+		return expect__test(j->e, metric__time_so_far(m, x->a)) != 0;
 	if (m->unit == UNIT_COUNT || m->samples == SAMPLES_GOODPUT_AFTER)
 		return j->value.number < j->e->number;
 	return m->scope != SCOPE_RUN && m->quantile != 1 &&
@@ -694,6 +721,8 @@ static void evaluate(const struct judgement *x, const char *text, const json_t *
 		check_limit(x, j);
 	} else if (met) {
 		check_vacuous(x, j);
+		if (!pending)
+			check_exposure(x, j);
 	}
 	json_array_extend(j->shared, x->gaps.record);
 	if (j->e->metric->subject == SUBJECT_SYSTEM || !met)

@@ -458,6 +458,25 @@ static void an_abort_fails_no_lower_limit(void **state)
 	assert_string_at(s, "expectations.1.verdict", "fail");
 }
 
+static void a_limit_needs_requests_during_a_fault(void **state)
+{
+	_cleanup_json_ json_t *s = NULL;
+	struct ev_record e;
+
+	(void)state;
+	ev__run(&e,
+		(struct ev_run){
+			.expect =
+				"\"requests.error_rate <= 1%\", \"requests.error_rate in recovery <= 1%\""});
+	ev__armed(&e, "cut", 4000);
+	ev__cleared(&e, "cut", 6000, 5);
+	for (int ms = 7000; ms < 30000; ms += 100)
+		ev__add(&e, "n1", ms, ms, ms + 5, "ok");
+	s = ev__complete(&e, 30000);
+	assert_string_at(s, "expectations.0.verdict", "unknown");
+	assert_string_at(s, "expectations.1.verdict", "pass");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -473,6 +492,7 @@ int main(void)
 		cmocka_unit_test(every_number_has_a_metric),
 		cmocka_unit_test(every_number_of_a_cluster_too),
 		cmocka_unit_test(an_abort_fails_no_lower_limit),
+		cmocka_unit_test(a_limit_needs_requests_during_a_fault),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
