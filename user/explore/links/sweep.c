@@ -303,10 +303,11 @@ static void report_wrong_data(const struct link_trial *t, const struct pool_resu
 	const struct trial_result result = result_of(res);
 
 	if (summary__verdict(o) != VERDICT_FAIL || result.verdict != RESULT_FAIL ||
-	    result.availability_only || json_array_size(json_object_get(o, "killed")))
+	    result.availability_only || json_array_size(json_object_get(o, "killed")) ||
+	    t->users_served)
 		return;
 	json_object_set_new(o, "reason", json_string(result.reason));
-	if (!t->extended && !t->users_served)
+	if (!t->extended)
 		json_object_set_new(o, "user", json_string(link_impact_names[IMPACT_UNKNOWN]));
 }
 

@@ -667,7 +667,8 @@ static bool is_premature(const struct judgement *x, const struct evaluation *j)
 	    x->a->recovery.down_ns < EFFECT_MAX_NS)
 		return true;
 	if (j->value.kind == VALUE_NEVER && m->performance)
-		return expect__test(j->e, metric__time_so_far(m, x->a)) != 0;
+		return isinf(j->e->number) ? x->a->recovery.down_ns < EFFECT_MAX_NS
+					   : expect__test(j->e, metric__time_so_far(m, x->a)) != 0;
 	if (m->unit == UNIT_COUNT || m->samples == SAMPLES_GOODPUT_AFTER)
 		return j->value.number < j->e->number;
 	return m->scope != SCOPE_RUN && m->quantile != 1 &&

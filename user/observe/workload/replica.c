@@ -510,6 +510,9 @@ static bool sample(struct replica_reader *r, bool all)
 	int64_t value;
 
 	r->failed = false;
+	/* A single server that has restarted may lack a write again. */
+	if (r->was_down)
+		r->rechecks = 0;
 	if (++r->samples % SAMPLES_PER_OLDEST == 0)
 		check_oldest(r);
 	update_positions(r, all);
@@ -519,8 +522,6 @@ static bool sample(struct replica_reader *r, bool all)
 				r->positions[i].unchecked = r->positions[i].audited;
 			rewind_audit(r, i, start + SAMPLE_EVERY_NS);
 		}
-		if (r->was_down)
-			r->rechecks = 0;
 		/* A server with frequent errors would otherwise never complete a sample. */
 		r->was_down = false;
 	}

@@ -402,16 +402,16 @@ static void check_heals(const struct history *h, const struct timing *timing, st
 }
 
 /* The clients of a server that has failed may reconnect to another one on the same port. */
-static struct bin_counts on_port(const struct history *h, const struct connections *c,
-				 enum bins_count counter)
+static struct bin_counts on_port(const struct history *h, const struct herd_metric *m,
+				 enum bins_count counter, const struct bin_counts *like)
 {
 	_cleanup_free_ bool *is_client = xcalloc(h->nodes.n + 1, sizeof(*is_client));
-	struct bin_counts sum = bin_counts__like(&c->all);
+	struct bin_counts sum = bin_counts__like(like);
 
-	for (size_t i = c->m->bins.first; i < c->m->bins.last; i++)
+	for (size_t i = m->bins.first; i < m->bins.last; i++)
 		is_client[h->bins[i].client + 1] = true;
 	for (const struct history_bins *b = h->bins; b < h->bins + h->n_bins; b++)
-		if (is_client[b->client + 1] && b->port == h->bins[c->m->bins.first].port)
+		if (is_client[b->client + 1] && b->port == h->bins[m->bins.first].port)
 			bins__add(b, counter, sum.width_ns, sum.v, sum.n);
 	return sum;
 }
@@ -426,10 +426,11 @@ static double surplus_in(const struct connections *c, struct window w)
  * Finds the bin in which the most connections of a service closed, and a flood after it.
  * Connections that had just been opened do not count: they closed normally after one response.
  */
-static void check_mass_close(const struct history *h, struct herd *x, const struct connections *c)
+static void check_mass_close(const struct history *h, struct herd *x, const struct connections *c,
+			     typeof(of_service) *count)
 {
-	_cleanup_(bin_counts__free) struct bin_counts closed = on_port(h, c, BINS_CLOSED),
-						      opened = on_port(h, c, BINS_SYN);
+	_cleanup_(bin_counts__free) struct bin_counts closed = count(h, c->m, BINS_CLOSED, &c->all),
+						      opened = count(h, c->m, BINS_SYN, &c->all);
 	struct window run = {0, HISTORY_T_MAX}, before, after;
 	double most = peak_in(&closed, run), peak;
 	struct text t = {0};
@@ -614,7 +615,9 @@ void connections__find(const struct history *h, const struct timing *t, struct h
 		check_late_burst(t, x, &c);
 		if (!c.m->service)
 			continue;
-		check_mass_close(h, x, &c);
+		check_mass_close(h, x, &c, of_service);
+		if (!herd__has_evidence(x, HERD_FLOOD))
+			check_mass_close(h, x, &c, on_port);
 		check_queues(h, x, &c);
 	}
 	check_queues(h, x, NULL);

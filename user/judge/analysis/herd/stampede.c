@@ -46,6 +46,7 @@
 #include "lib/window.h"
 
 #include <math.h>
+#include <netinet/in.h>
 #include <stdlib.h>
 #include <sys/param.h>
 
@@ -321,7 +322,7 @@ static int64_t distinct_keys(const struct history *h, int server, struct window 
 		if (a.key == HISTORY_KEY_NONE || h->workloads[a.workload].writes)
 			distinct++;
 		else
-			keys[n++] = (int64_t)a.workload * (HISTORY_KEY_MAX + 1) + a.key;
+			keys[n++] = a.key;
 	}
 	if (!n)
 		return -1;
@@ -538,7 +539,7 @@ static bool may_hide_stampede(const struct history *h, const struct timing *t, i
 	/* Keys that have needed fewer fetches so far may share one of the origin. */
 	if (earlier && 2 * earlier < keys)
 		keys = earlier;
-	else if (fetches <= keys + FETCHES_MIN &&
+	else if ((fetches < 2 * SPIKE || packets < usual + keys) &&
 		 2 * sum(up->closed, (size_t)(w.start_ns / up->width_ns), up->n, up->n) >= packets)
 		return false;
 	return keys > 0 && 2 * (packets - own_backlog(h, cache, w)) > 3 * keys;
@@ -662,6 +663,7 @@ static void check_cache(const struct history *h, const struct timing *t, const s
 		const struct herd_metric *down = &x->v[d];
 
 		if (down == up || !down->is_first ||
+		    h->bins[down->bins.first].proto != IPPROTO_TCP ||
 		    h->bins[down->bins.first].server != edge->client ||
 		    are_peers(h, edge->client, edge->server, &h->bins[down->bins.first]) ||
 		    forwards_most(h, t, x, edge, &h->bins[down->bins.first]))

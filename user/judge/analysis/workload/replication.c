@@ -505,7 +505,8 @@ static void analyze_set(const struct history *h, const struct writes *w, int wor
 				      ends_falling_behind(all.v + i, n, e->staleness.lower));
 		}
 		if (n && contradicts_samples(all.v + i, n, e->windows,
-					     h->workloads[workload].target >= 0))
+					     h->workloads[workload].target >= 0 ||
+						     h->workloads[workload].nodes.n == 1))
 			e->staleness.upper = HISTORY_T_MAX;
 		if (all.n && x->is_replica[node])
 			replica_convergence(h, all.v + i, n, &e->heals,
