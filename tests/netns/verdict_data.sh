@@ -84,6 +84,10 @@ options='target: a' store balanced set 'sleep 1000' "${add/\/out/\/in}"', list: 
 # One read in seven goes to a server that has only the first ten writes.
 duration=12s options='target: a' store uneven set 'ln -f in out; sleep 1000' \
 	"${add/'grep -sx ${value} ${dir}/out'/'echo >> ${dir}/n; head -$(($(wc -l < ${dir}/n) % 7 ? 999 : 10)) ${dir}/in | grep -x ${value}'}, $list"
+# A write is visible while it is among the last five, and the first ten always are.
+duration=12s store recent set 'ln -f in out; sleep 1000' \
+	"${add/'grep -sx ${value} ${dir}/out'/'(head ${dir}/in; tail -5 ${dir}/in) | grep -m1 -x ${value}'}, $list"
+store garbage set 'ln -f in out; sleep 1000' "${add/echo ok/'[ ${value} = 3 ] && echo NaN || echo ok'}, $list"
 for accounts in same:'130 70' differ:'60 140'; do
 	start "bank-${accounts%:*}" <<END
   duration: 2s
@@ -182,6 +186,8 @@ holds refills "old writes that are missing for 4 s are stale" '.reads.max_stalen
 holds snapshot "so are those that a restart has dropped" '.reads.max_staleness_s > 11'
 holds balanced "the servers behind a target are compared" '.verdict != "pass" and .writes.lost == 0 and .writes.diverged != false'
 holds uneven "a server that few reads reach is stale too" '.reads.max_staleness_s > 2 and .bounds["reads.max_staleness_s"] == "at least"'
+holds recent "so is a write that was visible at first" '.reads.max_staleness_s > 3'
+holds garbage "output that matches no pattern may be wrong" '.requests.wrong == 1 and .bounds["requests.wrong"] == "at most"'
 holds bank-same "the order of balances does not matter" '.writes.diverged == false'
 holds bank-differ "an equal total does not hide other balances" '.verdict == "fail" and .writes.diverged'
 holds slow "settle waits longer" '.verdict == "pass" and .writes.lost == 0'

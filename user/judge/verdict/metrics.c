@@ -806,7 +806,7 @@ static const struct metric_list links = {.names = NAMES_EDGES}; /* see explore/l
 	}
 #define WHOLE_FINAL "the final reads cover the whole run"
 #define SAMPLED_WRITES \
-	"At a high write rate, on a slow server, after a long lag or on several machines, not every write is read, so a few that later ones overtake may go unnoticed."
+	"At a high write rate, on a slow server, after a long lag or on several machines, not every write is read, so a few that later ones overtake may go unnoticed. A write that was found is read again only at random, about five of them a second."
 #define FROM_FAULT "it is measured from the start or the end of the fault"
 #define COUNTED "it is counted over the whole run"
 #define AGAINST_BASELINE "it compares the time after the faults with the baseline"
@@ -1486,6 +1486,7 @@ const struct metric metric_table[] = {
 	 .at_least = OF(requests.wrong_at_least),
 	 .at_most = OF(requests.wrong_at_most),
 	 .help = "Responses with a success status whose body did not match `ok`, even if a retry succeeded. "
+		 "For a custom system with a check, or without HTTP, that may be an error message, which gives an upper bound and no default. "
 		 "Non-numeric reads of a custom system and command results with the cause `wrong_response` also count. "
 		 "It is only a bound if a fault may have modified the responses.",
 	 .needs = NEEDS_REQUESTS,

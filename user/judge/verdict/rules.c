@@ -50,7 +50,7 @@ static const struct {
 	/* test: the_start_up_is_no_stall */
 	{.rule = "The wait for the consumers' first message does not count as a stall for up to 30 s, or until a fault begins."},
 	/* test: a_wrong_response_fails_the_run */
-	{.rule = "No response with a success status has a wrong body, not even during a fault. Without HTTP, output of a custom system that matches no pattern may be an error message, so it only gives an upper bound of `requests.wrong`."},
+	{.rule = "No response with a success status has a wrong body, not even during a fault. Output of a custom system that matches no pattern may be an error message, so it only gives an upper bound of `requests.wrong`, except over HTTP with `check: none`."},
 	/* test: defaults_fail_a_run_without_expectations */
 	{.rule = "Two simultaneous leaders do not both accept writes (the level is below L3)."},
 	/* test: one_term_has_one_leader */

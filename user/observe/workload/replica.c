@@ -14,7 +14,8 @@
  *
  * A replica that restarts may have the newest writes before it has fetched the old ones again, so
  * every fifth sample also reads the oldest write. It may also have loaded a snapshot, so after an
- * error, some writes that the audit had passed are read again.
+ * error, some writes that the audit had passed are read again. So is a random one in every other
+ * sample, since a service may read only recent writes from its primary.
  *
  * Behind a load balancer, few reads may reach the server that lags. So a write that has arrived late
  * is read again in the next samples.
@@ -352,6 +353,26 @@ static void rewind_audit(struct replica_reader *r, size_t instance, int64_t dead
 	p->unchecked = 0;
 }
 
+/*
+ * Read an audited write again, of an age that is random on a logarithmic scale. If it is gone, the
+ * next rewind_audit() begins there.
+ */
+static void spot_check(struct replica_reader *r)
+{
+	struct audit *a = &r->audit;
+	const size_t instance = (size_t)rng__below(&a->rng, r->load->n_instances);
+	struct position *p = &r->positions[instance];
+	uint64_t range, i;
+
+	if (!p->audited || p->unchecked || a->missing_ns || a->credit_ns <= 0)
+		return;
+	range = p->audited >> rng__below(&a->rng, (uint64_t)(64 - __builtin_clzll(p->audited)));
+	i = p->audited - range + rng__below(&a->rng, (range + 1) / 2);
+	if (!has(r, ledger__write(r->load->ledger, instance, i).value) && !r->failed)
+		p->unchecked = i + 1;
+	a->credit_ns -= CLAMP(r->latency_ns, 0, SAMPLE_EVERY_NS);
+}
+
 /* Return the number of reads that the audit can afford in AUDIT_BACKLOG_SAMPLES samples. */
 static uint64_t audit_capacity(const struct replica_reader *r)
 {
@@ -527,6 +548,8 @@ static bool sample(struct replica_reader *r, bool all)
 	}
 	audit(r);
 	recheck(r, start + SAMPLE_EVERY_NS);
+	if (r->samples % 2 && clock__now() + r->latency_ns - start < SAMPLE_EVERY_NS)
+		spot_check(r);
 	if (r->failed)
 		return false;
 	value = ledger__next_indeterminate(r->load->ledger, &r->indeterminate);

@@ -154,13 +154,13 @@ static bool is_declared_wrong(const struct history *h, const struct history_op *
 	       !c->junit;
 }
 
-/* Programs such as curl and dig also print the errors of a server and exit with status 0. */
+/* Programs such as dig also exit with status 0 after an error, and some stores report one with HTTP 200. */
 static bool is_unmatched_output(const struct history *h, const struct history_op *o)
 {
 	const struct history_workload *w = &h->workloads[o->workload];
 
-	return o->cause == CAUSE_WRONG_RESPONSE && o->kind == OP_REQUEST && !o->status &&
-	       !w->command.exists && w->system && !system__find(w->system);
+	return o->cause == CAUSE_WRONG_RESPONSE && !o->status && !w->command.exists && w->system &&
+	       !system__find(w->system);
 }
 
 /* Returns whether a connection to the server of @o, which is attempt @i, failed right after it. */
