@@ -607,6 +607,24 @@ def the_shape_of_the_load_decides_no_verdict(t, _):
 
 
 @prop
+def a_second_fault_distorts_no_time_after_the_heal(t, _):
+    """A delay that slows a closed loop does not hide 6 s of errors, and a pause is no slow recovery."""
+    if t.real or t.s['family'] != 'stragglers':
+        return
+    s = one_server(t, 22)
+    add_workload(s, 'http', ['c1'], 'n1', mode='closed', clients=2, think=0.1)
+    add_fault(s, 'partition', 6, 2, sides=isolate(s, 'n1'))
+    if broken := t.s['seed'] % 2:
+        add_fault(s, 'delay', 2, 17, source='c1', target='n1', latency=0.05)
+        add_episode(s, 'errors', ['n1'], 7, 14)
+    else:
+        add_fault(s, 'pause', 7, 6, target='n1')
+    s['expect'] = ['recovery.time <= 2s' if broken else 'availability.heal_tail <= 2s']
+    if (result := chaos.run_virtual(s)[1].summary['expectations'][0])['verdict'] == ('pass' if broken else 'fail'):
+        yield str(result)
+
+
+@prop
 def time_without_load_dilutes_no_outages(t, _):
     if t.s['family'] != 'degraded' or t.s['seed'] % 16 != 4:
         return

@@ -519,7 +519,7 @@ def clients_that_hang_beyond_the_run_have_not_recovered(t, run):
     """About half of the clients of a closed loop hang from the heal on, with a timeout that outlasts the run."""
     if t.s['family'] != 'comeback' or t.s['seed'] % 4 != 1:
         return
-    s = emptied(t.s, duration=16)
+    s = emptied(t.s, duration=20)
     add_nodes(s, 1, 1)
     add_fault(s, 'delay', 4, 2, source='c1', target='n1', latency=0.05)
     add_workload(s, 'http', ['c1'], 'n1', mode='closed', clients=20, think=0.5, timeout=15)
@@ -527,7 +527,7 @@ def clients_that_hang_beyond_the_run_have_not_recovered(t, run):
     truth, own = chaos.run_virtual(s)
     found = own.summary['recovery']['time_s'], own.summary['bounds'].get('recovery.time_s')
     # The other clients think for random times, so the run may end in a burst of their requests.
-    if len(failed(truth)) >= 8 and not agrees(one_of(NEVER, at_least(between(9, 10))), *found):
+    if len(failed(truth)) >= 8 and not agrees(one_of(NEVER, at_least(between(13, 14))), *found):
         yield f"recovery.time is {own.summary['recovery']['time_s']}"
 
 
@@ -720,7 +720,7 @@ defect('requests: a paused leader excuses the refusals of its followers', WORKLO
 defect('requests: errors during a fault count against the service', WORKLOAD + 'requests.c',
        '|| is_explained(t, x, recovery, &o) ||', '|| (is_explained(t, x, recovery, &o) && o.cause != CAUSE_ERROR_RESPONSE) ||',
        family='web', caught_by='requests.failed_excess')
-defect('requests: a run does not say how many failed', 'user/judge/findings/requests.c', 'if (!failed)\n', 'if (!failed || timed_out)\n',
+defect('requests: a run does not say how many failed', 'user/judge/findings/requests.c', 'if (!failed)\n', 'if (!failed || f->a->requests.all.timed_out)\n',
        family='web', caught_by='finding requests.failed')
 defect('recovery: a service that never came back has a recovery time', WORKLOAD + 'recovery.c', 'if (is_still_down(&c, ',
        'if (!last && is_still_down(&c, ', family='comeback', caught_by='recovery.time_s')

@@ -1089,7 +1089,8 @@ json_t *compare__runs(const struct compare_side *before, const struct compare_si
 	add_expectations(better, after, before);
 	for (size_t i = 0; i < rows.n; i++) {
 		const struct metric *m = rows.v[i].metric;
-		const bool violations = m->by_default && m->unit == UNIT_COUNT;
+		const bool violations =
+			m->by_default && m->unit == UNIT_COUNT && !json_array_size(worse);
 
 		if (!strcmp(c[i].call, "regression"))
 			add_area(worse, rows.v[i].path);

@@ -97,7 +97,7 @@ static const struct {
 	/* test: a_workload_that_ends_while_failing */
 	{.rule = "A workload ended while its requests were failing, and no other one shows that the service recovered. Or only HTTP and gRPC workloads observe the run, and all ended before the last heal."},
 	/* test: a_limit_needs_requests_during_a_fault */
-	{.rule = "An expectation limits the errors, the latency or the gaps of the whole run, but no request was sent during a fault."},
+	{.rule = "An expectation limits the errors, the latency or the gaps of the whole run, but no request was sent during some fault of a second or more."},
 	/* test: a_slow_closed_loop_recovers */
 	{.rule = "A closed loop was slower after the last heal, but had too few responses for that to be significant."},
 	/* test: a_command_that_misses_the_faults */

@@ -581,25 +581,32 @@ static void check_limit(const struct judgement *x, struct evaluation *j)
 	}
 }
 
-/* A limit on the requests of the whole run is meant for those that the faults hit too. */
-static void check_exposure(const struct judgement *x, struct evaluation *j)
+static bool has_request_in(const struct history *h, const struct windows *times)
+{
+	for (size_t i = 0; i < h->n_ops; i++) {
+		const struct history_op o = history__op(h, i);
+
+		if (windows__overlap(times, (struct window){o.scheduled_ns, o.return_ns + 1}))
+			return true;
+	}
+	return false;
+}
+
+/* A limit on the requests of the whole run, or of all faults, is meant for each fault. */
+static void check_exposure(const struct history *h, struct evaluation *j)
 {
 	const struct metric *m = j->e->metric;
 
-	if (!x->a || windows__length(&x->a->timing.injected) < NS_PER_S ||
-	    j->e->phase != IN_WHOLE_RUN || !m->performance || m->worse != WORSE_HIGHER ||
-	    m->scope == SCOPE_RUN || m->needs[0] != &need_workloads)
+	if ((j->e->phase != IN_WHOLE_RUN && j->e->phase != IN_FAULT) || !m->performance ||
+	    m->worse != WORSE_HIGHER || m->scope == SCOPE_RUN || m->needs[0] != &need_workloads)
 		return;
-	for (size_t i = 0; i < x->a->h->n_ops; i++) {
-		const struct history_op o = history__op(x->a->h, i);
-
-		if (overlaps_faults(&x->a->timing,
-				    (struct window){o.scheduled_ns, o.return_ns + 1}))
-			return;
-	}
-	add_once(
-		j->own,
-		"no request was sent during a fault; if that is intended, add `in baseline` or `in recovery`");
+	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++)
+		if (!f->command && windows__length(&f->actual) >= NS_PER_S &&
+		    !has_request_in(h, &f->actual))
+			add_reason(
+				j->own, "",
+				"no request was sent during fault `%s`; if that is intended, name a phase such as `in recovery`",
+				f->name);
 }
 
 /* Adds the reasons why an expectation that is met proves nothing. */
@@ -722,8 +729,8 @@ static void evaluate(const struct judgement *x, const char *text, const json_t *
 		check_limit(x, j);
 	} else if (met) {
 		check_vacuous(x, j);
-		if (!pending)
-			check_exposure(x, j);
+		if (!pending && x->a)
+			check_exposure(x->a->h, j);
 	}
 	json_array_extend(j->shared, x->gaps.record);
 	if (j->e->metric->subject == SUBJECT_SYSTEM || !met)

@@ -211,6 +211,18 @@ static void side_tail__add(struct side_tail *s, const struct history_op *o,
 	s->failing = request__has_failed(result);
 }
 
+/* Returns @tail from the last time on at which a fault stopped keeping a server down. */
+static struct window after_outages(const struct history *h, struct window tail)
+{
+	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++) {
+		const size_t n = windows__after(&f->actual, tail.end_ns);
+
+		if (n && !f->command && history_fault__is_outage(f))
+			tail.start_ns = max_ns(tail.start_ns, f->actual.v[n - 1].end_ns);
+	}
+	return tail;
+}
+
 /* Follows the operations from *@at on through @w. The series are those of add_gaps(). */
 static void add_tails(const struct history *h, const struct timing *t, const struct outcomes *x,
 		      const struct demands *demands, struct window w, size_t *at,
@@ -239,7 +251,9 @@ static void add_tails(const struct history *h, const struct timing *t, const str
 		if (!v[i].served && !v[i].refusing) {
 			add_unfinished(d, w, w.end_ns == HISTORY_T_MAX, tails);
 		} else if (tail.end_ns) {
-			min_ns = window__length(tail) - demand__last_idle(d, tail);
+			const struct window own = after_outages(h, tail);
+
+			min_ns = window__length(own) - demand__last_idle(d, own);
 			/* A sparse workload would only make the result coarse. */
 			tails->ns =
 				max_ns(tails->ns,

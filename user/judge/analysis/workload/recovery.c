@@ -1013,8 +1013,16 @@ static void analyze_inner_heal(const struct history *h, const struct timing *t,
 			continue;
 		}
 		x = recovery_in(h, t, b, i, before, false);
-		if (!is_recovered(x) || shortest(x) > window__length(before) / 2)
+		/* Goodput that the background has lowered also varies, so this is only an upper bound. */
+		if (!is_recovered(x) || shortest(x) > window__length(before) / 2) {
+			x = recovery_under(h, t, b, i, before, w);
+			if (!heal->outage && is_recovered(x) && w.start_ns + x.ns < heal->clear_ns)
+				record_recovery(r, i,
+						(struct recovery_time){x.ns, .at_most = true,
+								       .idle_ns = x.ns},
+						w.start_ns, RECOVERY_OBSERVED);
 			continue;
+		}
 		x = recovery_under(h, t, b, i, before, w);
 		if (is_recovered(x) && w.start_ns + x.ns < heal->clear_ns)
 			record_recovery(r, i, x, w.start_ns, RECOVERY_OBSERVED);
