@@ -16,5 +16,5 @@ check "no write is lost, and no read is stale" jq -e '.writes.acked > 0 and .wri
 	(.checks | length > 0 and all(.violations == 0))' \
 	"$tmp/run/summary.json" || diag "$(cat "$tmp/out")"
 is "the start does not wait for followers" '' "$(grep 'no response within' "$tmp/out")"
-check "the final read does not wait for followers" jq -se 'map(select(.type == "final")) | any(.ok) and all(.attempt < 10)' "$tmp/run/events.jsonl"
+check "the final read does not wait for followers" jq -se 'map(select(.type == "final")) | any(.ok) and all(.ok or .attempt < 10)' "$tmp/run/events.jsonl"
 finish

@@ -36,6 +36,18 @@ def mismatches(defect):
             if not os.path.exists(os.path.join(chaos.ROOT, path)) or read(os.path.join(chaos.ROOT, path)).count(right) != 1]
 
 
+def compile_errors(defect):
+    """A patch can still apply after the names that it uses have changed."""
+    sources = {}
+    for path, right, wrong in defect.edits:
+        sources[path] = (sources.get(path) or read(os.path.join(chaos.ROOT, path))).replace(right, wrong)
+    command = ['cc', '-fsyntax-only', '-std=gnu11', '-D_GNU_SOURCE', '-DCHAOS_VERSION=""', f'-I{chaos.ROOT}/user',
+               f'-I{chaos.OUTPUT}/gen', '-xc', '-']
+    results = [subprocess.run(command, input=text, capture_output=True, text=True, check=False)
+               for path, text in sources.items() if path.endswith('.c')]
+    return [r.stderr for r in results if r.returncode]
+
+
 def copy_tree(tree):
     """The objects are copied too, with their times, so that only the edited files are compiled."""
     os.mkdir(os.path.join(tree, '.output'))
@@ -78,13 +90,13 @@ def try_defect(defect, tree):
 def main():
     p = argparse.ArgumentParser(description=__doc__)
     p.add_argument('names', nargs='*', metavar='PREFIX', help='only the defects whose names start with this')
-    p.add_argument('--fit', action='store_true', help='only check that the patch of each defect still applies')
+    p.add_argument('--fit', action='store_true', help='only check that the patch of each defect still applies and compiles')
     args = p.parse_args()
     chosen = {n: d for n, d in DEFECTS.items() if n.startswith(tuple(args.names or ['']))}
     tap = run.Tap()
     if args.fit:
         for name, defect in chosen.items():
-            tap.result(f'the patch applies: {name}', mismatches(defect))
+            tap.result(f'the patch applies: {name}', mismatches(defect) or compile_errors(defect))
         return tap.finish()
     with tempfile.TemporaryDirectory(prefix='chaos-defects-') as tree:
         copy_tree(tree)

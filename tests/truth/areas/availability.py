@@ -93,7 +93,8 @@ def stragglers(rng, s):
     add_workload(s, 'http', ['c1'], 'n1', rate=rng.choice([1, 3, 10]), timeout=12, **{'for': end})
     if end < 16:
         add_workload(s, 'http', ['c1'], 'n1', rate=5, timeout=0.5, at=rng.choice([8, 11]))
-    add_episode(s, 'hang', ['n1'], 2, ratio=rng.choice([0.1, 0.3]))
+    ratio = rng.choice([0.1, 0.3])
+    add_episode(s, rng.choice(['hang', 'slow']), ['n1'], 2, ratio=ratio, seconds=6)
 
 
 def margin(t):

@@ -173,5 +173,5 @@ def consumers_are_measured(t, run):
 defect('consumers: a rebalance does not excuse going back', 'user/judge/analysis/workload/consumers.c',
        'p->assignment == assignment && e->offset', 'p->assignment && e->offset', family='health',
        caught_by='consumers_are_measured')
-defect('consumers: a stall is no gap', 'user/judge/verdict/metrics.c', 'stall = a->consumers[i].stall_ns;', 'longest += 0;',
+defect('consumers: a stall is no gap', 'user/judge/verdict/metrics.c', 'stall = a->consumers[i].stall_ns;', '(void)0;',
        family='health', caught_by='consumers_are_measured')

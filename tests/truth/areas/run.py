@@ -204,7 +204,9 @@ def _(t):
         return True
     is_simple = (not t.real and t.attempts and all(a.op == 'request' and a.outcome == 'ok' for a in t.attempts) and
                  not any(t.s[key] for key in ('faults', 'roles', 'probes', 'expect', 'traffic')))
-    return not is_simple and ANY
+    # A slowdown that lasts until the end has no known length.
+    ends_slow = is_simple and sum(a.ended - a.sent > 1 for a in t.attempts if a.ended > t.s['duration'] - 1) >= 3
+    return (ends_slow or not is_simple) and ANY
 
 
 defect('run: an exit status is no crash', 'user/judge/analysis/servers.c', 'strcmp(e->status, "exit status 0") != 0;',
