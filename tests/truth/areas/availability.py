@@ -318,6 +318,11 @@ def workloads_by_side(t):
             if (own := [o for o in ops if o[0].workload == w['name']]) and own != ops]
 
 
+def last_resumed(t, heal, until):
+    """A server that chaos has kept down after the heal may have been ready at any time before."""
+    return max([heal] + [end for f in t.faults.values() if f.spec['kind'] in ('kill', 'pause') for _, end in f.windows if end <= until])
+
+
 def tails(t, most, shift):
     """Returns (at least, at most) or NEVER for each side and heal, if that is `shift` later. At most is None if it was cut short."""
     declined, cuts, found = set(map(id, refusals(t)[not most])), merge(partition_windows(t)), []
@@ -331,7 +336,7 @@ def tails(t, most, shift):
             elif not back and until - heal >= 1 and (unserved := clients.unserved(heal, until)) and unserved[1]:
                 end = clients.waiting(heal, until)[-1][1]
                 found.append(NEVER if until == math.inf and unserved[0] >= 5 else (clients.earliest_return(heal, end), None))
-            found += [(low := clients.earliest_return(heal, x), x - heal if pooled else low) for x in back]
+            found += [(low := clients.earliest_return(last_resumed(t, heal, x), x), x - heal if pooled else low) for x in back]
     return found
 
 
