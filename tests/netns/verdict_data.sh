@@ -81,12 +81,6 @@ duration=5s store behind set \
 # Every third list of the target comes from a server that lacks two writes.
 options='target: a' store balanced set 'sleep 1000' "${add/\/out/\/in}"', list: {sh: true, value: "^([0-9]+)$", ok: ^end,
     command: "echo >> ${dir}/out; tail -n +$(($(wc -l < ${dir}/out) % 3 ? 1 : 3)) ${dir}/in; echo end"}'
-# One read in seven goes to a server that has only the first ten writes.
-duration=12s options='target: a' store uneven set 'ln -f in out; sleep 1000' \
-	"${add/'grep -sx ${value} ${dir}/out'/'echo >> ${dir}/n; head -$(($(wc -l < ${dir}/n) % 7 ? 999 : 10)) ${dir}/in | grep -x ${value}'}, $list"
-# A write is visible while it is among the last five, and the first ten always are.
-duration=12s store recent set 'ln -f in out; sleep 1000' \
-	"${add/'grep -sx ${value} ${dir}/out'/'(head ${dir}/in; tail -5 ${dir}/in) | grep -m1 -x ${value}'}, $list"
 store garbage set 'ln -f in out; sleep 1000' "${add/echo ok/'[ ${value} = 3 ] && echo NaN || echo ok'}, $list"
 for accounts in same:'130 70' differ:'60 140'; do
 	start "bank-${accounts%:*}" <<END
@@ -166,6 +160,15 @@ start replica <<'END'
   faults: [{name: cut, at: 2s, for: 4s, partition: {isolate: n2}}]
   observe: {workloads: [{name: set, system: redis, check: set, endpoints: [n1, n2], rate: 50/s}]}
 END
+wait
+# A sample reads writes again only within its 100 ms, so these two do not run beside the others.
+# The first read of a value, and every fourth after it, goes to a server that has only the first ten writes.
+duration=12s options='target: a' store uneven set 'ln -f in out; sleep 1000' \
+	"${add/'grep -sx ${value} ${dir}/out'/'echo >> ${dir}/n${value}; head -$(($(wc -l < ${dir}/n${value}) % 4 == 1 ? 10 : 999)) ${dir}/in | grep -x ${value}'}, $list"
+wait
+# A write is visible while it is among the last five, and the first ten always are.
+duration=12s store recent set 'ln -f in out; sleep 1000' \
+	"${add/'grep -sx ${value} ${dir}/out'/'(head ${dir}/in; tail -5 ${dir}/in) | grep -m1 -x ${value}'}, $list"
 wait
 
 holds twice "each value counts as duplicated" '.verdict == "fail" and .writes.acked > 0 and .writes.duplicated == .writes.acked'

@@ -683,12 +683,11 @@ static int run_phases(struct trials *t, struct search_result *ret, struct error 
 	if (r)
 		return trials_err ?: r;
 	count_trials(t, found.overloaded, ret);
-	if (json_array_size(json_object_get(ret->report, "found")))
+	if (json_array_size(json_object_get(ret->report, "found")) ||
+	    (has_wrong_data(t, &found) && (trials_err || !first_failed_control(t, first_id))))
 		ret->outcome = SEARCH_FOUND;
 	else if (!trials_err && first_failed_control(t, first_id))
 		fail_control(t, first_failed_control(t, first_id), ret);
-	else if (has_wrong_data(t, &found))
-		ret->outcome = SEARCH_FOUND;
 	else if (!trials_err && ret->n_trials == ret->n_inconclusive)
 		return explain_no_result(t, ret->n_trials, err);
 	return trials_err;
