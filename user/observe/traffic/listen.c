@@ -201,7 +201,7 @@ static void add_to_port(struct monitored_netns *s, struct listen_socket *k)
 		p = ARRAY_ADD(s->ports, s->n);
 		p->now = (struct listen_sample){.node = k->id.name, .port = k->id.port};
 	}
-	/* An idle socket, such as that of the other address family, has no room for those that wait. */
+	/* Waiting connections cannot use the backlog of an idle socket, as of the other address family. */
 	if (k->queue && !p->now.queue)
 		p->now.backlog = 0;
 	if (k->queue || !p->now.queue)
