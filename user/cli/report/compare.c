@@ -77,6 +77,8 @@ static void format(const char *kind, double x, char *buf, size_t size)
 		snprintf(buf, size, "L%.3g", x);
 	else if (!strcmp(kind, "bool"))
 		snprintf(buf, size, "%s", x == 0 ? "no" : x == 1 ? "yes" : "some");
+	else if (!strcmp(kind, "fraction"))
+		snprintf(buf, size, "%.3g %%", 100 * x);
 	else if (!strcmp(kind, "per_s"))
 		snprintf(buf, size, "%.4g/s", x);
 	else if (fabs(x) >= 1e9)
@@ -93,6 +95,8 @@ static void format_change(const char *kind, double before, double change, char *
 
 	if (!strcmp(kind, "level") || !strcmp(kind, "bool") || isnan(change)) {
 		snprintf(buf, size, "%s", "");
+	} else if (!strcmp(kind, "fraction")) {
+		snprintf(buf, size, "%+.3g points", 100 * change);
 	} else if (before != 0 && fabs(percent) < 1000) {
 		snprintf(buf, size, "%+.3g %%", percent);
 	} else if (before != 0) {
@@ -119,12 +123,24 @@ static double median(const json_t *row, const char *key)
 	return json__text(row, key, NULL) ? INFINITY : json__number(row, key, NAN);
 }
 
+static json_t *with_bound(const json_t *row, const char *key, const char *value)
+{
+	const char *bound = json__text(row, key, NULL);
+
+	return json_sprintf("%s%s",
+			    !bound			 ? ""
+			    : !strcmp(bound, "at least") ? ">= "
+							 : "<= ",
+			    value);
+}
+
 enum { P_COLUMN = 5 };
 
 static void add_metric(json_t *table, const json_t *x, const char *label)
 {
 	char before[CELL], after[CELL], change[CELL], noise[CELL];
-	const char *kind = json__text(x, "kind", "");
+	const char *kind = json_is_true(json_object_get(x, "fraction")) ? "fraction"
+									: json__text(x, "kind", "");
 	const double p = json__number(x, "p", NAN);
 
 	format(kind, median(x, "before_median"), before, sizeof(before));
@@ -135,7 +151,9 @@ static void add_metric(json_t *table, const json_t *x, const char *label)
 	add_row(table,
 		json_pack("[sssssss]", "metric", "before", "after", "change", "noise", "p",
 			  "result"),
-		json_pack("[sssssos]", json__text(x, "path", ""), before, after, change, noise,
+		json_pack("[soossos]", json__text(x, "path", ""),
+			  with_bound(x, "before_bound", before),
+			  with_bound(x, "after_bound", after), change, noise,
 			  isnan(p) ? json_string("-") : json_sprintf("%.2g", p), label));
 }
 

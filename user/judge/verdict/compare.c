@@ -979,20 +979,27 @@ static json_t *reals(const double *v, size_t n)
 	return a;
 }
 
+static const char *bound_of(const struct compare_row *row, bool after)
+{
+	return row->at_least[after] ? "at least" : row->at_most[after] ? "at most" : NULL;
+}
+
 static json_t *row_json(const struct compare_row *row, const struct compare_side *before,
 			const struct compare_side *after, const struct comparison *c)
 {
 	static const char *const directions[] = {
 		[WORSE_NEITHER] = NULL, [WORSE_HIGHER] = "lower", [WORSE_LOWER] = "higher"};
 
-	return json_pack("{s:o,s:s,s:s?,s:o,s:o,s:o,s:o,s:o,s:o,s:o,s:s,s:s?}", "path",
-			 json_utf8(row->path), "kind", metric_unit__name(row->metric->unit),
+	return json_pack("{s:o,s:s,s:s?,s:o,s:o,s:o,s:o,s:o,s:o,s:o,s:s,s:s?,s:s*,s:s*,s:b}",
+			 "path", json_utf8(row->path), "kind", metric_unit__name(row->metric->unit),
 			 "better", directions[row->metric->worse], "before",
 			 reals(row->v, before->n), "after", reals(row->v + before->n, after->n),
 			 "before_median", value_json(c->before), "after_median",
 			 value_json(c->after), "change", real(c->after - c->before), "noise",
 			 real(c->noise), "p", real(c->p), "call", c->call, "reason",
-			 *c->reason ? c->reason : NULL);
+			 *c->reason ? c->reason : NULL, "before_bound", bound_of(row, false),
+			 "after_bound", bound_of(row, true), "fraction",
+			 row->metric->unit == UNIT_RATIO && row->metric->max == 1);
 }
 
 static json_t *names(const struct compare_side *s)

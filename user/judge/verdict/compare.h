@@ -52,6 +52,8 @@ struct compare_side {
  *     better                    "lower", "higher" or null
  *     before, after             for each run, a number, "never" or null
  *     before_median, after_median, change
+ *     before_bound, after_bound "at least" or "at most" if a run has only such a bound
+ *     fraction                  it is a ratio from 0 to 1, such as an error rate
  *     noise                     the largest change that is not reported; null if unknown
  *     p                         the p-value, or null
  *     call                      the result: regression, improvement, changed (larger than the

@@ -264,7 +264,7 @@ static void errors_and_small_changes(void **state)
 	}
 }
 
-/* One client in a closed loop, whose requests fail from 10 to 20 s, each after @fail_ms by @cause. */
+/* One client in a closed loop. From 10 to 20 s its requests take @fail_ms, and fail by @cause if that is set. */
 static void add_closed_loop(struct compared_runs *r, int fail_ms, const char *cause)
 {
 	struct ev_record e;
@@ -284,12 +284,13 @@ static void add_closed_loop(struct compared_runs *r, int fail_ms, const char *ca
 			 "{\"t_ns\":%1$lld,\"type\":\"op\",\"workload\":\"web\",\"client\":0,"
 			 "\"node\":\"n1\",\"op\":\"request\",\"intended_ns\":%2$lld,"
 			 "\"invoke_ns\":%2$lld,\"return_ns\":%1$lld,\"outcome\":\"%3$s%4$s\"}",
-			 return_ms * 1000000, ms * 1000000, fails ? "fail\",\"cause\":\"" : "ok",
-			 fails ? cause : "");
+			 return_ms * 1000000, ms * 1000000,
+			 fails && cause ? "fail\",\"cause\":\"" : "ok",
+			 fails && cause ? cause : "");
 	}
 	ev__end(&e, 30000, "complete", 0);
 	r->h[r->n] = ev__history(&e);
-	r->s[r->n] = judge__summary(r->h[r->n]);
+	r->s[r->n] = judge__summary_with_phases(r->h[r->n]);
 	r->n++;
 }
 
@@ -303,6 +304,8 @@ static void failing_fast_is_no_regression(void **state)
 	add_closed_loop(&fails_fast, 50, "error_response");
 	c = compare(&hangs, &fails_fast);
 	assert_outcome(c, "requests.error_rate", "unknown", "closed loop");
+	assert_true(json_is_true(at(metric_of(c, "requests.error_rate"), "fraction")));
+	assert_string_at(metric_of(c, "latency.intended_ms.max"), "before_bound", "at least");
 }
 
 /* 20 requests a second. From 10 to 20 s they fail at once, or wait for the heal for at most 4 s. */
@@ -551,6 +554,19 @@ static void a_wide_spread_hides_no_loss(void **state)
 	assert_outcome(groups, "writes.lost", "regression", NULL);
 }
 
+/* One request that waits for the heal is too few to move a percentile, unlike many that take 200 ms. */
+static void a_fallback_is_no_regression(void **state)
+{
+	_cleanup_(cleanup_runs) struct compared_runs hangs = {0}, falls_back = {0};
+	_cleanup_json_ json_t *c = NULL;
+
+	(void)state;
+	add_closed_loop(&hangs, 10000, NULL);
+	add_closed_loop(&falls_back, 200, NULL);
+	c = compare(&hangs, &falls_back);
+	assert_outcome(c, "latency.intended_ms.p95", "unknown", "far fewer requests");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -568,6 +584,7 @@ int main(void)
 		cmocka_unit_test(bounds_never_and_unknown_runs),
 		cmocka_unit_test(false_positives_are_rare),
 		cmocka_unit_test(a_wide_spread_hides_no_loss),
+		cmocka_unit_test(a_fallback_is_no_regression),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
