@@ -55,8 +55,8 @@
 /* The reads that confirm an arrival, and the same at an address that is known to be several servers. */
 #define CONFIRMATIONS 2
 #define CONFIRMATIONS_BALANCED 16
-/* The samples that repeat them. A server that gets a tenth of all reads escapes once in 150 times. */
-#define RECHECK_SAMPLES 24
+/* The reads in later samples. A server that gets a tenth of all reads escapes once in 150 times. */
+#define RECHECKS 48
 /* A shorter lag of one of several servers is within the resolution of the samples. */
 #define UNEVEN_NS (500 * NS_PER_MS)
 
@@ -73,6 +73,7 @@ struct position {
 
 struct audit {
 	int64_t credit_ns, credited_ns; /* the time that its reads may take, and as of when */
+	int64_t spot_check_ns; /* the earliest next one; the audit may leave no credit for it */
 	struct rng rng;
 	struct acked_write missing;
 	size_t instance;    /* at which @missing was acknowledged */
@@ -91,7 +92,7 @@ struct replica_reader {
 	struct audit audit;
 	int64_t read_ns;	    /* when the last read began */
 	int64_t latency_ns;	    /* of the last read */
-	struct acked_write arrived; /* late, and is read again in @rechecks more samples */
+	struct acked_write arrived; /* late, and is read @rechecks more times */
 	int rechecks;
 	bool uneven;   /* in this sample, an old write was found and was missing again */
 	bool failed;   /* a read of this sample has failed */
@@ -158,7 +159,7 @@ static bool has_arrived(struct replica_reader *r, struct acked_write w)
 			return false;
 	if (!r->rechecks || w.acked_ns <= r->arrived.acked_ns) {
 		r->arrived = w;
-		r->rechecks = RECHECK_SAMPLES;
+		r->rechecks = RECHECKS;
 	}
 	return true;
 }
@@ -364,13 +365,13 @@ static void spot_check(struct replica_reader *r)
 	struct position *p = &r->positions[instance];
 	uint64_t range, i;
 
-	if (!p->audited || p->unchecked || a->missing_ns || a->credit_ns <= 0)
+	if (!p->audited || p->unchecked || a->missing_ns || clock__now() < a->spot_check_ns)
 		return;
 	range = p->audited >> rng__below(&a->rng, (uint64_t)(64 - __builtin_clzll(p->audited)));
 	i = p->audited - range + rng__below(&a->rng, (range + 1) / 2);
 	if (!has(r, ledger__write(r->load->ledger, instance, i).value) && !r->failed)
 		p->unchecked = i + 1;
-	a->credit_ns -= CLAMP(r->latency_ns, 0, SAMPLE_EVERY_NS);
+	a->spot_check_ns = r->read_ns + AUDIT_TIME_DIVISOR * MIN(r->latency_ns, SAMPLE_EVERY_NS);
 }
 
 /* Return the number of reads that the audit can afford in AUDIT_BACKLOG_SAMPLES samples. */
@@ -442,7 +443,7 @@ static void audit(struct replica_reader *r)
 		return;
 	/* A sample that took much longer than its interval would look like a silent replica. */
 	for (int n = 0; n < AUDIT_READS_PER_SAMPLE && a->credit_ns > 0 &&
-			clock__now() + r->latency_ns - start < SAMPLE_EVERY_NS &&
+			(!n || clock__now() + r->latency_ns - start < SAMPLE_EVERY_NS) &&
 			next_to_audit(r, &a->instance, &a->missing);
 	     n++) {
 		struct position *p = &r->positions[a->instance];
@@ -469,18 +470,22 @@ static void recheck(struct replica_reader *r, int64_t deadline_ns)
 {
 	struct audit *a = &r->audit;
 
-	if (!r->rechecks || (a->missing_ns && a->missing.acked_ns <= r->arrived.acked_ns))
+	if (a->missing_ns && a->missing.acked_ns <= r->arrived.acked_ns)
 		return;
-	r->rechecks--;
-	for (int i = 0; i < CONFIRMATIONS && clock__now() + r->latency_ns < deadline_ns; i++)
-		if (!still_has(r, r->arrived) && !r->failed) {
-			/* The write at which it was waiting is read again later. */
-			if (a->missing_ns && r->positions[a->instance].audited)
-				r->positions[a->instance].audited--;
-			a->missing = r->arrived;
-			a->missing_ns = r->read_ns;
+	for (int i = 0; i < CONFIRMATIONS && r->rechecks && !r->failed; i++) {
+		/* Even a slow server gets one read, or its lag would seem to have ended. */
+		if (i && clock__now() + r->latency_ns >= deadline_ns)
 			return;
-		}
+		r->rechecks--;
+		if (still_has(r, r->arrived) || r->failed)
+			continue;
+		/* The write at which it was waiting is read again later. */
+		if (a->missing_ns && r->positions[a->instance].audited)
+			r->positions[a->instance].audited--;
+		a->missing = r->arrived;
+		a->missing_ns = r->read_ns;
+		return;
+	}
 }
 
 static void add_missing(json_t *o, struct acked_write w, int64_t missing_ns, int64_t t0)
@@ -548,7 +553,7 @@ static bool sample(struct replica_reader *r, bool all)
 	}
 	audit(r);
 	recheck(r, start + SAMPLE_EVERY_NS);
-	if (r->samples % 2 && clock__now() + r->latency_ns - start < SAMPLE_EVERY_NS)
+	if (r->samples % 2)
 		spot_check(r);
 	if (r->failed)
 		return false;
