@@ -161,14 +161,16 @@ start replica <<'END'
   observe: {workloads: [{name: set, system: redis, check: set, endpoints: [n1, n2], rate: 50/s}]}
 END
 wait
-# A sample reads writes again only within its 100 ms, so these two do not run beside the others.
-# The first read of a value, and every fourth after it, goes to a server that has only the first ten writes.
-duration=12s options='target: a' store uneven set 'ln -f in out; sleep 1000' \
-	"${add/'grep -sx ${value} ${dir}/out'/'echo >> ${dir}/n${value}; head -$(($(wc -l < ${dir}/n${value}) % 4 == 1 ? 10 : 999)) ${dir}/in | grep -x ${value}'}, $list"
-wait
+# The first read of a value, and every seventh after it, goes to a server that has only the first ten writes. In this
+# store and the next, a read takes longer than the interval of the samples.
+duration=15s options='target: a' store uneven set 'ln -f in out; sleep 1000' \
+	"${add/'grep -sx ${value} ${dir}/out'/'sleep 0.1; echo >> ${dir}/n${value}; head -$(($(wc -l < ${dir}/n${value}) % 7 == 1 ? 10 : 999)) ${dir}/in | grep -x ${value}'}, $list"
 # A write is visible while it is among the last five, and the first ten always are.
-duration=12s store recent set 'ln -f in out; sleep 1000' \
-	"${add/'grep -sx ${value} ${dir}/out'/'(head ${dir}/in; tail -5 ${dir}/in) | grep -m1 -x ${value}'}, $list"
+duration=15s store recent set 'ln -f in out; sleep 1000' \
+	"${add/'grep -sx ${value} ${dir}/out'/'sleep 0.1; (head ${dir}/in; tail -5 ${dir}/in) | grep -m1 -x ${value}'}, $list"
+# The pause ends with the run, and the server drops two writes 1.5 s later.
+store rollback set 'ln -f in out; until [ $(wc -l < in) -gt 12 ]; do sleep 0.1; done; sleep 1.5; sed -i 1,2d out; sleep 1000' \
+	"$add, $list" 'faults: [{at: 1s, to: a, pause: true}]'
 wait
 
 holds twice "each value counts as duplicated" '.verdict == "fail" and .writes.acked > 0 and .writes.duplicated == .writes.acked'
@@ -190,6 +192,7 @@ holds snapshot "so are those that a restart has dropped" '.reads.max_staleness_s
 holds balanced "the servers behind a target are compared" '.verdict != "pass" and .writes.lost == 0 and .writes.diverged != false'
 holds uneven "a server that few reads reach is stale too" '.reads.max_staleness_s > 2 and .bounds["reads.max_staleness_s"] == "at least"'
 holds recent "so is a write that was visible at first" '.reads.max_staleness_s > 3'
+holds rollback "the system gets time to react to the last heal" '.verdict == "fail" and .writes.lost == 2'
 holds garbage "output that matches no pattern may be wrong" '.requests.wrong == 1 and .bounds["requests.wrong"] == "at most"'
 holds bank-same "the order of balances does not matter" '.writes.diverged == false'
 holds bank-differ "an equal total does not hide other balances" '.verdict == "fail" and .writes.diverged'

@@ -12,6 +12,7 @@
  *   - while a queue lacks a message that the server may still hold for a connection that a client
  *     has abandoned, or a log lacks a write and may hide its end, for at most 30 s;
  *   - while a server does not respond, for as long as the longest fault, from 10 to 30 s;
+ *   - until 3 s after the last heal, since a server may discard writes when it rejoins the others;
  *   - or else for the time that the experiment has as `settle`.
  * An address may be a load balancer, so a state is confirmed by further reads, for at most a second
  * unless it is known to be one. If reads alternate between states, those count as replicas that differ.
@@ -601,6 +602,12 @@ static bool is_missing_certain(const struct settling *s)
 	return s->load->object != OBJECT_QUEUE || !s->state.remote;
 }
 
+static bool has_just_healed(const struct journal *j, int64_t ns)
+{
+	return j && journal__heal(j) >= 0 &&
+	       ns - journal__t0(j) - journal__heal(j) < SETTLE_QUIET_NS;
+}
+
 /* Return what the run still waits for after the attempt that began at @ns, or NULL. */
 static const char *waits_for(const struct settling *s, int64_t ns, int64_t settle_ns)
 {
@@ -629,7 +636,9 @@ static const char *waits_for(const struct settling *s, int64_t ns, int64_t settl
 		return "a server rejects reads";
 	if (x->remote && !quiet)
 		return "writes from other nodes may still arrive";
-	return settle_ns >= 0 ? "as long as `settle` says" : NULL;
+	if (settle_ns >= 0)
+		return "as long as `settle` says";
+	return has_just_healed(s->load->journal, ns) ? "a fault has just ended" : NULL;
 }
 
 static void show_progress(struct settling *s, const char *why, int64_t limit_ns)
