@@ -195,7 +195,8 @@ struct metric {
 	enum metric_subject subject;
 	/* An overloaded host can make it worse, whereas it never makes a correct system lose data. */
 	bool performance;
-	bool failures; /* it counts failed requests, whether they failed fast or timed out */
+	bool failures;	  /* it counts failed requests, whether they failed fast or timed out */
+	bool replication; /* a fault on packets can affect it only through the writes during it */
 	enum metric_worse worse;
 	enum metric_samples samples;
 

@@ -406,7 +406,7 @@ struct metric_value metric__find(const struct metric *m, const struct metric_ste
 	if (reason)
 		err__set(why, -ENODATA, "%s", reason);
 	else if (v.kind == VALUE_UNKNOWN)
-		err__set(why, -ENODATA, "`%s` was not measured", m->path);
+		err__set(why, -ENODATA, "`%s` was not measured", path->v);
 	return v;
 }
 

@@ -98,6 +98,8 @@ static const struct {
 	{.rule = "A workload ended while its requests were failing, and no other one shows that the service recovered. Or only HTTP and gRPC workloads observe the run, and all ended before the last heal."},
 	/* test: a_limit_needs_requests_during_a_fault */
 	{.rule = "An expectation limits the errors, the latency or the gaps of the whole run, but no request was sent during some fault of a second or more."},
+	/* test: staleness_needs_writes_during_a_fault */
+	{.rule = "An expectation is on staleness or convergence, but no write was sent during such a fault on packets."},
 	/* test: a_slow_closed_loop_recovers */
 	{.rule = "A closed loop was slower after the last heal, but had too few responses for that to be significant."},
 	/* test: a_command_that_misses_the_faults */

@@ -581,12 +581,33 @@ static void check_limit(const struct judgement *x, struct evaluation *j)
 	}
 }
 
-static bool has_request_in(const struct history *h, const struct windows *times)
+static bool metric_needs(const struct metric *m, const struct evidence *e)
 {
+	for (size_t i = 0; i < METRIC_NEEDS_MAX; i++)
+		if (m->needs[i] == e)
+			return true;
+	return false;
+}
+
+/* Returns whether @m is computed from operations such as @o. */
+static bool depends_on(const struct history *h, const struct metric *m, const struct history_op *o)
+{
+	return !m->replication || (o->kind == OP_ADD && (h->workloads[o->workload].is_set ||
+							 !metric_needs(m, &need_sets)));
+}
+
+static bool is_exposed(const struct history *h, const struct metric *m,
+		       const struct history_fault *f)
+{
+	/* A restart also puts earlier writes at risk. */
+	if (f->command || windows__length(&f->actual) < NS_PER_S ||
+	    (m->replication && f->processes_of.n))
+		return true;
 	for (size_t i = 0; i < h->n_ops; i++) {
 		const struct history_op o = history__op(h, i);
 
-		if (windows__overlap(times, (struct window){o.scheduled_ns, o.return_ns + 1}))
+		if (depends_on(h, m, &o) &&
+		    windows__overlap(&f->actual, (struct window){o.scheduled_ns, o.return_ns + 1}))
 			return true;
 	}
 	return false;
@@ -596,17 +617,20 @@ static bool has_request_in(const struct history *h, const struct windows *times)
 static void check_exposure(const struct history *h, struct evaluation *j)
 {
 	const struct metric *m = j->e->metric;
+	const bool of_requests = m->performance && m->worse == WORSE_HIGHER &&
+				 m->scope != SCOPE_RUN && metric_needs(m, &need_workloads);
 
-	if ((j->e->phase != IN_WHOLE_RUN && j->e->phase != IN_FAULT) || !m->performance ||
-	    m->worse != WORSE_HIGHER || m->scope == SCOPE_RUN || m->needs[0] != &need_workloads)
+	if ((j->e->phase != IN_WHOLE_RUN && j->e->phase != IN_FAULT) ||
+	    !(of_requests || m->replication))
 		return;
 	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++)
-		if (!f->command && windows__length(&f->actual) >= NS_PER_S &&
-		    !has_request_in(h, &f->actual))
+		if (!is_exposed(h, m, f))
 			add_reason(
-				j->own, "",
-				"no request was sent during fault `%s`; if that is intended, name a phase such as `in recovery`",
-				f->name);
+				j->own, "", "no %s was sent during fault `%s`%s",
+				m->replication ? "write that it measures" : "request", f->name,
+				m->scope == SCOPE_RUN
+					? ""
+					: "; if that is intended, name a phase such as `in recovery`");
 }
 
 /* Adds the reasons why an expectation that is met proves nothing. */

@@ -477,6 +477,23 @@ static void a_limit_needs_requests_during_a_fault(void **state)
 	assert_string_at(s, "expectations.1.verdict", "pass");
 }
 
+static void staleness_needs_writes_during_a_fault(void **state)
+{
+	(void)state;
+	for (int write_ms = 3000; write_ms <= 5000; write_ms += 2000) {
+		_cleanup_json_ json_t *s = NULL;
+		struct ev_record e;
+
+		ev__run(&e, (struct ev_run){.expect = "\"reads.stale == 0\""});
+		ev__armed(&e, "cut", 4000);
+		ev__cleared(&e, "cut", 6000, 5);
+		ev__add(&e, "n1", 1, write_ms, write_ms + 5, "ok");
+		ev__read(&e, "n1", 1, 5500, 5505, "ok", true);
+		s = ev__complete(&e, 30000);
+		assert_string_at(s, "expectations.0.verdict", write_ms < 4000 ? "unknown" : "pass");
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -493,6 +510,7 @@ int main(void)
 		cmocka_unit_test(every_number_of_a_cluster_too),
 		cmocka_unit_test(an_abort_fails_no_lower_limit),
 		cmocka_unit_test(a_limit_needs_requests_during_a_fault),
+		cmocka_unit_test(staleness_needs_writes_during_a_fault),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -22,7 +22,8 @@
 #define HERD_BIN_NS 100000000LL
 /* The connections that one attempt of a workload is assumed to cause at most. */
 #define HERD_FAN_OUT_MAX 4
-#define HERD_NO_BASELINE "the load before a fault was too short or too unsteady to compare with"
+#define HERD_NO_BASELINE \
+	"the load before a fault was too short, too low or too unsteady to compare with"
 
 enum herd_kind { HERD_NONE, HERD_STAMPEDE, HERD_FLOOD, HERD_CONNECTIONS, HERD_RETRIES };
 
