@@ -332,6 +332,18 @@ static void links_are_found(void **state)
 	assert_int_equal(json_array_size(json_object_get(found, "links")), 0);
 }
 
+static void a_link_with_far_less_traffic_is_bypassed(void **state)
+{
+	const struct scenario busy = {"busy", 20, "ok", 1, .keepalive = true};
+	const struct scenario idle = {"idle", 20, "ok", 1, .keepalive = true, .cached = true};
+	_cleanup_(cleanup_history) struct history *usual = record(&busy), *h = record(&idle);
+	json_auto_t *link = json_pack("{s:s,s:s}", "from", "web", "to", "db");
+
+	(void)state;
+	assert_true(link__is_bypassed(link, h, usual));
+	assert_false(link__is_bypassed(link, usual, usual));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -339,6 +351,7 @@ int main(void)
 		cmocka_unit_test(sweeps_use_the_verdicts_of_their_runs),
 		cmocka_unit_test(links_are_found),
 		cmocka_unit_test(a_range_of_retries_is_a_bound),
+		cmocka_unit_test(a_link_with_far_less_traffic_is_bypassed),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
