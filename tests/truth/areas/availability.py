@@ -613,6 +613,23 @@ def the_shape_of_the_load_decides_no_verdict(t, _):
 
 
 @prop
+def a_latency_tail_is_not_blamed_on_a_fault(t, _):
+    """The slow responses of this service take about as long as its baseline, or as the fault."""
+    if t.real or t.s['family'] != 'stragglers':
+        return
+    pick, s = random.Random(t.s['seed']).choice, one_server(t, 20)
+    w = add_workload(s, 'http', ['c1'], 'n1', mode=pick(['open', 'closed']), rate=20, think=0.3, clients=20, timeout=20)
+    add_episode(s, 'slow', ['n1'], seconds=pick([2, 4, 6]), ratio=0.2)
+    kind = pick(['kill', 'delay'])
+    add_fault(s, kind, pick([3, 5]), 2, target='n1', **({'source': 'c1', 'latency': 0.02} if kind == 'delay' else {}))
+    run = chaos.run_virtual(s)[1]
+    if run.summary['verdict'] == 'fail':
+        yield f"{run.summary['verdict_reasons']} for {w['mode']}, {s['script']}, {s['faults']}"
+    if kind == 'delay' and w['mode'] == 'open' and (n := run.summary['phases'][1]['requests']) > 41:
+        yield f'a fault of 40 requests has {n}, because slow ones were in flight'
+
+
+@prop
 def a_second_fault_distorts_no_time_after_the_heal(t, _):
     """A delay that slows a closed loop does not hide 6 s of errors, and a pause is no slow recovery."""
     if t.real or t.s['family'] != 'stragglers':

@@ -238,7 +238,8 @@ static void never_recovered(struct finding *f)
 	if (f->h->n_workloads > 1)
 		finding__add(f, " of %s", f->h->workloads[f->a->recovery.workload].name);
 	finding__add(f, " %s",
-		     finding__has(f, "recovery.goodput_baseline_per_s")
+		     finding__has(f, "recovery.goodput_baseline_per_s") ||
+				     f->a->goodput.why_no_baseline
 			     ? "did not recover"
 			     : "did not reach 90 % of the offered load");
 	if (tail_ns >= RECOVERY_NEVER_NS)
@@ -283,6 +284,8 @@ static void recovery_unfinished(struct finding *f)
 		finding__add(f, "Workload %s ended at %s, before the last heal",
 			     f->h->workloads[r->unfinished].name,
 			     as_time(f->h->workloads[r->unfinished].active.end_ns).v);
+	else if (r->time.at_least && r->censored)
+		finding__add(f, "Whether goodput recovered is unknown: " BASELINE_CENSORED);
 	else if (r->time.at_least && r->low_rate)
 		finding__add(f,
 			     "The goodput of workload %s stayed below its baseline after the heal",

@@ -1693,6 +1693,7 @@ const struct metric metric_table[] = {
 	 .performance = true,
 	 .unit = UNIT_PER_S,
 	 .field = OF(goodput.baseline_per_s),
+	 .why = OF(goodput.why_no_baseline),
 	 .help = "Successful writes and HTTP requests per second before the faults, without writes that were lost later. "
 		 "If a closed loop had a clearly different rate at first, only the second half of that time counts.",
 	 .needs = {&need_workloads},

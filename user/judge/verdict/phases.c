@@ -123,7 +123,8 @@ static void describe_latency(const json_t *row, const json_t *baseline, struct t
 		const double before = json__number(baseline, names[i], NAN);
 		const char *bound = bound_of(row, names[i]);
 
-		if (!(ms >= LATENCY_FACTOR * before && ms >= before + LATENCY_STEP_MS))
+		if (!(ms >= LATENCY_FACTOR * before && ms >= before + LATENCY_STEP_MS) ||
+		    !strcmp(bound_of(baseline, names[i]), "at least"))
 			continue;
 		add_separator(t);
 		text__add(t, "the %.3s response time", names[i]);

@@ -319,8 +319,8 @@ static json_t *run_with(const struct run_defects *f)
 		}
 	}
 	if (!f->no_clients) {
-		ev__add(&e, "n1", 1, 5000, 5010, f->no_acks ? "fail" : "ok");
-		ev__read(&e, "n2", 1, 5100, 5110, f->no_reads ? "fail" : "ok", !f->no_acks);
+		ev__add(&e, "n1", 1, 15000, 15010, f->no_acks ? "fail" : "ok");
+		ev__read(&e, "n2", 1, 15100, 15110, f->no_reads ? "fail" : "ok", !f->no_acks);
 	}
 	ev__phase(&e, 30000, "final");
 	if (!f->no_final && !f->no_clients) {

@@ -389,7 +389,8 @@ static void measure_end(const struct history *h, const struct timing *t,
  * writes of a workload are evaluated separately, because only writes may wait for a disk. The test
  * cases of a suite are left out, because their durations are not comparable.
  *
- * After the end of the load, only slow requests are left. They count unless a later one was faster.
+ * After the end of the load, only slow requests are left. They count unless a later one was faster,
+ * and for as long as the fastest of them took. Likewise, only fast responses arrive at the start.
  *
  * Too few responses for a bucket still show a slowdown if it is unambiguous: at least three in a
  * row, over at least 2 s, each ten times and a second above the baseline. For that purpose, three
@@ -431,6 +432,8 @@ struct slow_series {
 	int64_t n_before;    /* the responses before the first fault */
 	int64_t load_end_ns;
 	int64_t last_due_ns; /* of the requests that succeeded by then */
+	int64_t drain_ns;    /* the shortest response time of the later ones, or 0 */
+	int64_t steady_ns;   /* from when on slow responses arrive too */
 	struct slow_streak streak;
 	bool last; /* marks the end of the array */
 };
@@ -480,6 +483,8 @@ static void init_series(const struct history *h, const struct timing *t, struct 
 		if (o.outcome == OP_OK && o.return_ns <= x->load_end_ns &&
 		    o.scheduled_ns > x->last_due_ns)
 			x->last_due_ns = o.scheduled_ns;
+		else if (o.outcome == OP_OK && o.scheduled_ns > x->last_due_ns)
+			x->drain_ns = MIN(x->drain_ns ?: INT64_MAX, o.return_ns - o.scheduled_ns);
 	}
 	for (size_t w = 0; w < n_series; w++) {
 		if (!n[w])
@@ -527,7 +532,9 @@ static void find_slow(struct slow_series *c, int workload, const struct windows 
 	for (size_t i = 0; i < c->n && c->v[i].to_ns <= first_fault; i++) {
 		const struct slow_bucket *p = &c->v[i];
 
-		if (!is_fault_free(faults, p->from_ns, p->to_ns))
+		if (!is_fault_free(faults, p->from_ns, p->to_ns) ||
+		    (p->from_ns + c->width_ns / 2 < c->steady_ns && i + 1 < c->n &&
+		     p[1].to_ns <= first_fault))
 			continue;
 		baseline = p->median_ns < baseline ? p->median_ns : baseline;
 		quartile = p->upper_quartile_ns < quartile ? p->upper_quartile_ns : quartile;
@@ -566,6 +573,7 @@ static bool is_sample(const struct history *h, const struct timing *t, const str
 	c += request__series(o);
 	return o->outcome == OP_OK && o->return_ns >= 0 && o->return_ns <= t->end_ns &&
 	       (o->return_ns <= c->load_end_ns || o->scheduled_ns >= c->last_due_ns) &&
+	       o->return_ns - c->drain_ns <= c->load_end_ns &&
 	       !h->workloads[o->workload].command.tests;
 }
 
@@ -705,7 +713,8 @@ static bool ends_slow(const struct history *h, const struct timing *t, const str
 	       faster_later <= 0;
 }
 
-static void find_slowdowns(const struct history *h, const struct timing *t, struct clients *ret)
+static void find_slowdowns(const struct history *h, const struct timing *t,
+			   const struct outcomes *x, struct clients *ret)
 {
 	const struct windows *faults = &t->faults;
 	const size_t n = 2 * h->n_workloads;
@@ -729,6 +738,9 @@ static void find_slowdowns(const struct history *h, const struct timing *t, stru
 		if (!c[w].hist)
 			continue;
 		close_bucket(&c[w], c[w].last_ns);
+		if (c[w].n_before >= STREAK_SAMPLES)
+			c[w].steady_ns =
+				h->workloads[w / 2].active.start_ns + x->series[w].usual_ns;
 		find_slow(&c[w], (int)(w / 2), faults, timing__active(h, t, w / 2).end_ns, ret);
 	}
 	find_streaks(h, t, c, ret);
@@ -748,5 +760,5 @@ void clients__compute(const struct history *h, const struct timing *t,
 	ret->stalled = have_stalled(h, outcomes);
 	find_outages(h, t, outcomes, demands, ret);
 	measure_end(h, t, outcomes, recovery, ret);
-	find_slowdowns(h, t, ret);
+	find_slowdowns(h, t, outcomes, ret);
 }

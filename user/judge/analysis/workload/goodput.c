@@ -102,5 +102,9 @@ void goodput__compute(const struct history *h, const struct timing *t, const str
 		/* For a guard, the run has no last fifth yet. */
 		if (history__clients_stopped(h))
 			add_rate(&a, last_fifth(window__intersect(served, after)), &g->after_per_s);
+		if (x->series[2 * i].censored)
+			g->why_no_baseline = BASELINE_CENSORED;
 	}
+	if (g->why_no_baseline)
+		g->baseline_per_s = -1;
 }

@@ -11,6 +11,7 @@
 
 struct goodput {
 	double baseline_per_s, after_per_s; /* -1 if unknown */
+	const char *why_no_baseline;	    /* or NULL */
 };
 
 /* Returns the duration of the fastest successful write or request, or 0 if that is below 100 ms. */

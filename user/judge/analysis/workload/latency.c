@@ -89,11 +89,28 @@ static void count_stalls(const struct history *h, struct latency *l)
 	}
 }
 
+/* Returns whether @h is the slice of a baseline, whose slow requests count towards the fault instead. */
+static bool lacks_slowest(const struct history *h, const struct outcomes *x)
+{
+	bool censored = false;
+
+	for (size_t i = 0; h->ops_in && i < h->n_ops; i++) {
+		const struct history_op o = history__op(h, i);
+		const struct request_series *s = &x->series[request__series(&o)];
+
+		if (o.scheduled_ns >= s->baseline_end_ns)
+			return false;
+		censored |= s->censored && s->hit_in_flight && o.return_ns <= s->baseline_end_ns;
+	}
+	return censored;
+}
+
 void latency__compute(const struct history *h, const struct outcomes *x, struct latency *ret)
 {
 	_cleanup_free_ size_t *next = xcalloc(2 * h->n_workloads + 1, sizeof(*next));
 
 	count_stalls(h, ret);
+	ret->response.lacks_slowest = ret->service.lacks_slowest = lacks_slowest(h, x);
 	for (size_t i = h->n_ops; i--;) {
 		struct history_op o = history__op(h, i);
 		const size_t k = outcomes__redirect(x, &o, i, next);
@@ -172,6 +189,7 @@ struct percentile latencies__quantile(const struct latencies *d, double q)
 	if (k && durations__at(b, k - 1) > ns)
 		ns = durations__at(b, k - 1);
 	/* If the censored requests had taken forever, the result would be this; 1 % is no change. */
-	return (struct percentile){ns, durations__at(a, rank - 1) - ns > ns / 100,
+	return (struct percentile){ns,
+				   d->lacks_slowest || durations__at(a, rank - 1) - ns > ns / 100,
 				   may_be_lower(d, rank, ns)};
 }

@@ -23,6 +23,7 @@ struct latencies {
 	/* how many of them overlap a stall of their clients, and the longest such overlap */
 	size_t n_stalled;
 	int64_t stall_ns;
+	bool lacks_slowest; /* they are of a censored baseline */
 };
 
 struct latency {

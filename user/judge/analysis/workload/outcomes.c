@@ -34,6 +34,7 @@
 
 #include <math.h>
 #include <string.h>
+#include <sys/param.h>
 
 /* A replica may be promoted up to this long after a fault. */
 #define FAILOVER_NS (10 * NS_PER_S)
@@ -55,6 +56,8 @@
 /* A rate is steady if it varies by less than this fraction in a baseline of this length. */
 #define STEADY 0.1
 #define STEADY_MIN_NS (2 * NS_PER_S)
+/* A baseline is censored if more than this fraction of its requests were overdue at its end. */
+#define CENSORED_MAX 0.02
 /* Response times vary by this much on any host. */
 #define JITTER_NS (2 * NS_PER_MS)
 
@@ -578,21 +581,54 @@ static int64_t baseline_start(const struct history *h, size_t workload, int64_t 
 	return all.start_ns;
 }
 
-/* This is decided for all requests of a series, since a choice by outcome would bias both phases. */
-static void find_hits_in_flight(const struct history *h, const struct timing *t,
-				const struct series_sums *sums, struct outcomes *x)
+/*
+ * This is decided for all requests of a series, since a choice by outcome would bias both phases. The
+ * requests in flight at any instant are slower than the mean, so only the slowest can be compared with.
+ */
+static void find_hits_in_flight(const struct history *h, const struct timing *t, struct outcomes *x)
 {
 	for (size_t i = 0; i < h->n_ops; i++) {
 		const struct history_op o = history__op(h, i);
-		const struct series_sums *s = &sums[request__series(&o)];
+		struct request_series *s = &x->series[request__series(&o)];
 		const size_t k = windows__after(&t->faults, o.scheduled_ns);
+		const int64_t slowest_ns =
+			MAX(s->slowest_ns, s->censored ? s->slowest_later_ns : 0);
 
 		if (overlaps_fault(t, &o) && o.scheduled_ns < t->faults.v[k].start_ns)
-			x->series[request__series(&o)].hit_in_flight |=
-				!request__is_served(&o) ||
-				(double)(o.return_ns - o.scheduled_ns) * s->n >=
-					(1 + STEADY) * s->response_ns;
+			s->hit_in_flight |= !request__is_served(&o) ||
+					    (double)(o.return_ns - o.scheduled_ns) >=
+						    (1 + STEADY) * (double)slowest_ns;
 	}
+}
+
+/*
+ * Accounts for the requests of series @k that were in flight at the end of its baseline. One that
+ * then failed may have hung, unless the service has also taken that long to respond without a fault.
+ */
+static void add_in_flight(const struct history *h, const struct series_sums *sums,
+			  struct outcomes *x, size_t k)
+{
+	struct request_series *s = &x->series[k];
+	const struct history_workload *w = &h->workloads[k / 2];
+	const int64_t end_ns = s->baseline_end_ns;
+	const int64_t mean_ns = (int64_t)(sums->response_ns / fmax(1, sums->n));
+	const int64_t overdue_ns = mean_ns + MAX(COLD_START_NS, (end_ns - w->active.start_ns) / 5);
+	double overdue = 0;
+
+	for (size_t i = LOWER_BOUND(h->n_ops, j, history__op(h, j).return_ns <= end_ns);
+	     i < h->n_ops; i++) {
+		const struct history_op o = history__op(h, i);
+
+		if (request__series(&o) != k || o.invoke_ns == HISTORY_NONE ||
+		    o.invoke_ns >= end_ns ||
+		    (x->result[i] != REQUEST_SUCCEEDED &&
+		     end_ns - o.invoke_ns > MAX(s->slowest_ns, s->slowest_later_ns)))
+			continue;
+		s->slowest_ns = MAX(s->slowest_ns, end_ns - o.invoke_ns);
+		overdue += end_ns - o.invoke_ns > overdue_ns;
+	}
+	/* In a closed loop, such a request has also held back those of its client. */
+	s->censored = overdue > CENSORED_MAX * (w->closed ? (double)w->clients : sums->n);
 }
 
 static void measure_series(const struct history *h, const struct timing *t, struct outcomes *x)
@@ -631,8 +667,10 @@ static void measure_series(const struct history *h, const struct timing *t, stru
 	for (size_t i = 0; i < 2 * h->n_workloads; i++) {
 		x->series[i].slowest_ns = sums[i].slowest_ns[0] ?: sums[i].slowest_ns[1];
 		x->series[i].slowest_later_ns = sums[i].slowest_ns[1];
+		if (t->faults.n)
+			add_in_flight(h, &sums[i], x, i);
 	}
-	find_hits_in_flight(h, t, sums, x);
+	find_hits_in_flight(h, t, x);
 	for (size_t w = 0; w < h->n_workloads; w++)
 		set_closed_loop(&h->workloads[w],
 				window__length(window__intersect(

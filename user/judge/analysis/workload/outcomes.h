@@ -66,14 +66,19 @@ struct request_series {
 	/*
 	 * The longest response time of a request that was served before the first fault or, if
 	 * there is none, outside of the faults. A request that was due less than this before a fault
-	 * may have been hit by it.
+	 * may have been hit by it. The age of one that was still in flight then counts too.
 	 */
 	int64_t slowest_ns;
 	int64_t slowest_later_ns; /* for later faults, as the service may be slower by then */
 	/* Like @slowest_ns, but without what the start of the service or a single request has added. */
 	int64_t usual_ns;
-	/* A request that was in flight at the start of a fault failed, or was slower than the mean. */
+	/* A request that was in flight at the start of a fault failed, or was unusually slow. */
 	bool hit_in_flight;
+	/*
+	 * The slow responses take much of the length of the baseline, so they are underrepresented among
+	 * those that arrived in it (right censoring), and it shows only the start-up of the load.
+	 */
+	bool censored;
 	/* closed loop: the mean think time and response time before the first fault; else 0 */
 	double think_ns, response_ns;
 	/* command: its failures in order, and its successes per second at all other times */
@@ -105,6 +110,9 @@ void outcomes__free(struct outcomes *x);
  */
 size_t outcomes__redirect(const struct outcomes *x, const struct history_op *o, size_t i,
 			  size_t *next);
+
+#define BASELINE_CENSORED \
+	"the baseline was too short for the slow responses of the service; start the first fault later"
 
 /* Returns whether @o has waited for a cold start of the service. */
 bool outcomes__is_cold(const struct outcomes *x, const struct history_op *o);

@@ -914,6 +914,25 @@ static struct recovery_time record_heal(struct goodput_series *s, struct window 
 	return most.ns < DOWN_MIN_NS ? most : (struct recovery_time){x.ns, .is_bound = true};
 }
 
+static bool has_failures(const struct goodput_bins *b, size_t i, struct window w)
+{
+	for (int64_t at = MAX(w.start_ns, 0); at < w.end_ns; at += b->width_ns)
+		if (b->v[i].bins[at / b->width_ns].failed)
+			return true;
+	return false;
+}
+
+/* Returns whether @x rests only on responses that were slower than those of a censored baseline. */
+static bool lacks_baseline(const struct goodput_bins *b, size_t i, struct window seen,
+			   struct recovery_time x)
+{
+	const struct request_series *s = b->outcomes->series;
+
+	seen.start_ns += window__length(seen) / 2;
+	return x.ns != HISTORY_NONE && !is_recovered(x) && (s[i].censored || s[i ^ 1].censored) &&
+	       !has_failures(b, i, seen);
+}
+
 static void analyze_heal(const struct history *h, const struct timing *t,
 			 const struct goodput_bins *b, size_t k, struct recovery *r)
 {
@@ -941,6 +960,10 @@ static void analyze_heal(const struct history *h, const struct timing *t,
 			x = review_sparse(h, t, b, i, seen, ends, x);
 		if (ends)
 			x = review_trend(h, b, i, seen, x);
+		if (lacks_baseline(b, i, seen, x)) {
+			x = (struct recovery_time){0, true};
+			r->censored = true;
+		}
 		failing_ns = MAX(failing_ns, transient_failures(b, s, seen));
 		if (!ends && !is_recovered(x))
 			end = RECOVERY_NEXT_FAULT;
@@ -1141,11 +1164,7 @@ static int64_t recovery_seen_by_other(const struct history *h, const struct timi
 static bool ends_failing(const struct history *h, const struct timing *t,
 			 const struct goodput_bins *b, size_t i, struct window w)
 {
-	bool failed = false;
-
-	for (int64_t at = w.start_ns > 0 ? w.start_ns : 0; at < w.end_ns; at += b->width_ns)
-		failed |= b->v[i].bins[at / b->width_ns].failed;
-	return failed && !is_recovered(recovery_in(h, t, b, i, w, true));
+	return has_failures(b, i, w) && !is_recovered(recovery_in(h, t, b, i, w, true));
 }
 
 /* Decides what it means that series @i stopped early. Clears its @down_ns if it has recovered. */

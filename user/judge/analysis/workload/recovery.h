@@ -49,6 +49,7 @@ struct recovery {
 	/* A heal after which goodput stayed low under a background fault, or HISTORY_NONE. */
 	int64_t masked_ns;
 	bool shedding; /* since the faults, the service sheds nearly all requests of a workload */
+	bool censored; /* slow responses prove nothing; see request_series.censored */
 	bool masked_to_end; /* it was still low at the end of the run */
 	/* A fault that lasted until the end of the run, with requests still failing, or NULL. */
 	const struct history_fault *unhealed;
