@@ -630,6 +630,20 @@ def a_latency_tail_is_not_blamed_on_a_fault(t, _):
 
 
 @prop
+def cache_hits_are_no_baseline(t, _):
+    """At first only the hits arrive, although most requests miss from the start."""
+    if t.real or t.s['family'] != 'stragglers':
+        return
+    pick, s = random.Random(t.s['seed']).choice, one_server(t, 25)
+    add_workload(s, 'http', ['c1'], 'n1', rate=40, clients=20, timeout=10)
+    add_episode(s, 'slow', ['n1'], seconds=pick([1, 1.5, 3]), ratio=0.7)
+    if at := pick([None, 2, 5]):
+        add_fault(s, 'delay', at, 1, source='c1', target='n1', latency=0.02)
+    if (summary := chaos.run_virtual(s)[1].summary)['verdict'] == 'fail':
+        yield f"{summary['verdict_reasons']} for {s['script']}, {s['faults']}"
+
+
+@prop
 def a_second_fault_distorts_no_time_after_the_heal(t, _):
     """A delay that slows a closed loop does not hide 6 s of errors, and a pause is no slow recovery."""
     if t.real or t.s['family'] != 'stragglers':

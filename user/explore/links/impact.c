@@ -112,6 +112,14 @@ struct link_episode {
 	int64_t last_pending_ns; /* when the last pending request was sent */
 };
 
+/* The baseline of a trial lacks the responses that take longer than it lasts, but the control run has them. */
+static int64_t usual_time(const struct link_episode *x)
+{
+	const int64_t own_ns = median(&x->baseline), control_ns = median(&x->usual);
+
+	return own_ns >= 0 && control_ns > own_ns + SLOWER_NS ? control_ns : own_ns;
+}
+
 static bool is_delay(const struct history_fault *f)
 {
 	return f->types.n && !strcmp(f->types.v[0], "delay");
@@ -144,7 +152,7 @@ static void count_request(struct link_episode *x, const struct history_op *o)
 	if (ok && o->return_ns > x->end_ns - FINAL_INTERVAL_NS && o->return_ns <= x->end_ns)
 		x->ok_at_end++;
 	if (o->return_ns > x->end_ns - FINAL_INTERVAL_NS && !x->degraded_at_end)
-		x->degraded_at_end = !ok || latency > 2 * median(&x->baseline) + SLOWER_NS;
+		x->degraded_at_end = !ok || latency > 2 * usual_time(x) + SLOWER_NS;
 	if (o->return_ns < x->fault_start_ns && ok)
 		hist__add(&x->baseline, latency);
 	if (o->invoke_ns >= x->w.end_ns && ok)
@@ -274,16 +282,18 @@ static bool is_more(double k, double n, double k0, double n0)
 /*
  * Returns the fraction of the responses that the fault has made slow, or 0. A link may serve only some
  * requests. Below the median, their share must exceed that of the baseline by three standard errors,
- * because a service may have a slow tail of its own.
+ * and always that of the control run, because a service may have a slow tail of its own.
  */
 static double slow_fraction(const struct link_episode *x, const struct hist *times)
 {
-	const int64_t slow_ns = 2 * median(&x->baseline) + SLOWER_NS;
+	const int64_t slow_ns = 2 * usual_time(x) + SLOWER_NS;
 	const double n = (double)times->n, n_before = (double)x->baseline.n;
 	const double slow = count_above(times, slow_ns),
 		     slow_before = count_above(&x->baseline, slow_ns);
+	const double slow_usually = count_above(&x->usual, slow_ns);
 
-	if (!n || !n_before)
+	if (!n || !n_before ||
+	    (slow_usually && !is_more(slow, n, slow_usually, (double)x->usual.n)))
 		return 0;
 	return median(times) > slow_ns || is_more(slow, n, slow_before, n_before) ? slow / n : 0;
 }
@@ -418,7 +428,7 @@ static struct error_count errors_after_heal(const struct link_episode *x)
 /* The baseline is too short to show a periodic job, but the control run does. */
 static bool is_slower_after_heal(const struct link_episode *x)
 {
-	const int64_t slow_ns = 2 * median(&x->baseline) + SLOWER_NS;
+	const int64_t slow_ns = 2 * usual_time(x) + SLOWER_NS;
 	const double n = (double)x->healed.n;
 	struct history_op o;
 	double slow = 0;
@@ -691,7 +701,7 @@ static void describe_impact(struct link_episode *x, enum link_impact impact, str
 			text__add(t, "%.0f %% took ", 100 * slow);
 		text__seconds(t, hist__quantile(times, slow > 0.5 ? 0.5 : 1 - slow / 2));
 		text__add(t, " instead of ");
-		text__seconds(t, median(&x->baseline));
+		text__seconds(t, usual_time(x));
 		break;
 	case IMPACT_ERRORS:
 		if (!exceeds_usual_errors(x, errors_in_fault(x))) {
@@ -699,7 +709,7 @@ static void describe_impact(struct link_episode *x, enum link_impact impact, str
 				  errors_after_heal(x).failed);
 			break;
 		}
-		if (median(&x->failed) <= median(&x->baseline) + SLOWER_NS) {
+		if (median(&x->failed) <= usual_time(x) + SLOWER_NS) {
 			text__add(t, "immediate errors");
 			break;
 		}
@@ -782,14 +792,13 @@ static json_t *describe(struct link_episode *x, size_t fault)
 	if (retries.most > 1.1 * retries.least)
 		json_object_set_new(o, "retries_at_most", json_real(round(retries.most * 10) / 10));
 	if (x->baseline.n)
-		json_object_set_new(o, "usual_ms",
-				    json_real((double)median(&x->baseline) / NS_PER_MS));
+		json_object_set_new(o, "usual_ms", json_real((double)usual_time(x) / NS_PER_MS));
 	if (x->ok.n)
 		json_object_set_new(o, "median_ms", json_real((double)median(&x->ok) / NS_PER_MS));
 	if (x->pending)
 		json_object_set_new(o, "until_s",
 				    json_real((double)(x->until_ns - x->w.end_ns) / NS_PER_S));
-	if (x->pending && x->timeout_ns > 2 * median(&x->baseline) + SLOWER_NS)
+	if (x->pending && x->timeout_ns > 2 * usual_time(x) + SLOWER_NS)
 		json_object_set_new(o, "timeout_s", json_real((double)x->timeout_ns / NS_PER_S));
 	if (retried)
 		json_object_set_new(o, "retried",

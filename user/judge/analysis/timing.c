@@ -302,6 +302,14 @@ int64_t timing__load_end(const struct history *h, const struct timing *t, size_t
 	return planned && h->duration_ns < end_ns ? h->duration_ns : end_ns;
 }
 
+int64_t timing__last_due(const struct history *h, const struct timing *t)
+{
+	for (size_t w = 0; w < h->n_workloads; w++)
+		if (h->workloads[w].command.exists)
+			return t->end_ns;
+	return h->duration_ns > 0 && h->duration_ns < t->end_ns ? h->duration_ns : t->end_ns;
+}
+
 int64_t timing__reported_end(const struct history *h, const struct timing *t, size_t workload)
 {
 	const struct history_workload *w = &h->workloads[workload];

@@ -72,6 +72,8 @@ struct window timing__scheduled(const struct history *h, const struct timing *t,
 struct window timing__active(const struct history *h, const struct timing *t, size_t workload);
 /* Returns until when requests of @workload were due. The run goes on while some are in flight. */
 int64_t timing__load_end(const struct history *h, const struct timing *t, size_t workload);
+/* Returns until when any workload may have sent requests. */
+int64_t timing__last_due(const struct history *h, const struct timing *t);
 /*
  * Returns until when the responses of @workload are known. That is the end of the timeline, but a
  * command may go on after it.

@@ -316,22 +316,13 @@ static bool is_down(const struct success_counts *d)
 	       2 * d->served[0] >= d->n[0];
 }
 
-/* The timeline goes on while the last requests wait for their timeouts, but no more are sent. */
-static int64_t end_of_load(const struct history *h, const struct timing *t)
-{
-	for (size_t w = 0; w < h->n_workloads; w++)
-		if (h->workloads[w].command.exists)
-			return t->end_ns;
-	return h->duration_ns > 0 && h->duration_ns < t->end_ns ? h->duration_ns : t->end_ns;
-}
-
 static void measure_end(const struct history *h, const struct timing *t,
 			const struct outcomes *outcomes, const struct recovery *recovery,
 			struct clients *s)
 {
 	const struct windows *faults = &t->faults;
 	_cleanup_free_ struct success_counts *v = xcalloc(h->n_workloads + 1, sizeof(*v));
-	const int64_t end_ns = end_of_load(h, t);
+	const int64_t end_ns = timing__last_due(h, t);
 	int64_t from = end_ns - AT_END_NS;
 	int64_t baseline = faults->n ? faults->v[0].start_ns : from;
 	bool inconclusive = false;
@@ -433,6 +424,8 @@ struct slow_series {
 	int64_t load_end_ns;
 	int64_t last_due_ns; /* of the requests that succeeded by then */
 	int64_t drain_ns;    /* the shortest response time of the later ones, or 0 */
+	bool censored;	     /* as in struct request_series */
+	int64_t start_ns;    /* of the load */
 	int64_t steady_ns;   /* from when on slow responses arrive too */
 	struct slow_streak streak;
 	bool last; /* marks the end of the array */
@@ -531,17 +524,23 @@ static void find_slow(struct slow_series *c, int workload, const struct windows 
 		first_fault = INT64_MAX;
 	for (size_t i = 0; i < c->n && c->v[i].to_ns <= first_fault; i++) {
 		const struct slow_bucket *p = &c->v[i];
+		const bool has_next = i + 1 < c->n && p[1].to_ns <= first_fault;
 
 		if (!is_fault_free(faults, p->from_ns, p->to_ns) ||
-		    (p->from_ns + c->width_ns / 2 < c->steady_ns && i + 1 < c->n &&
-		     p[1].to_ns <= first_fault))
+		    (p->from_ns < c->steady_ns - SLOW_MARGIN_NS && has_next))
 			continue;
-		baseline = p->median_ns < baseline ? p->median_ns : baseline;
-		quartile = p->upper_quartile_ns < quartile ? p->upper_quartile_ns : quartile;
+		baseline = MIN(baseline, p->median_ns);
+		/* In a long run, one bucket has a low quartile by chance, but hardly two in a row. */
+		if (has_next || quartile == INT64_MAX)
+			quartile = MIN(quartile,
+				       MAX(p->upper_quartile_ns, p[has_next].upper_quartile_ns));
 	}
 	/* With hits and misses of a cache, some bucket has a majority of hits by chance. */
 	if (baseline != INT64_MAX && clients__is_slow(quartile, baseline))
 		baseline = quartile;
+	/* The first requests were still in flight at the first fault, so the baseline is at least that. */
+	if (c->steady_ns > first_fault - c->width_ns && c->censored)
+		baseline = MAX(baseline, MIN(c->steady_ns, first_fault) - c->start_ns);
 	c->baseline_ns = baseline;
 	if (baseline == INT64_MAX)
 		return;
@@ -621,7 +620,7 @@ static void find_streaks(const struct history *h, const struct timing *t, struct
 			hist__add(x->hist, history_op__service_time(&o));
 	}
 	for (struct slow_series *x = c; !x->last; x++)
-		if (x->hist && x->hist->n >= STREAK_SAMPLES)
+		if (x->hist && x->hist->n >= STREAK_SAMPLES && !x->censored)
 			x->baseline_ns = hist__quantile(x->hist, 0.5);
 	for (size_t i = 0; i < h->n_ops; i++) {
 		const struct history_op o = history__op(h, i);
@@ -713,6 +712,21 @@ static bool ends_slow(const struct history *h, const struct timing *t, const str
 	       faster_later <= 0;
 }
 
+/* Returns the upper quartile of the service time of the first requests of @series. */
+static int64_t start_up_time(const struct history *h, const struct slow_series *c, size_t series)
+{
+	_cleanup_free_ struct hist *times = xcalloc(1, sizeof(*times));
+
+	for (size_t i = 0; i < h->n_ops; i++) {
+		const struct history_op o = history__op(h, i);
+
+		if (request__series(&o) == series && o.outcome == OP_OK &&
+		    o.invoke_ns < c->start_ns + c->width_ns)
+			hist__add(times, history_op__service_time(&o));
+	}
+	return hist__quantile(times, 0.75);
+}
+
 static void find_slowdowns(const struct history *h, const struct timing *t,
 			   const struct outcomes *x, struct clients *ret)
 {
@@ -738,9 +752,9 @@ static void find_slowdowns(const struct history *h, const struct timing *t,
 		if (!c[w].hist)
 			continue;
 		close_bucket(&c[w], c[w].last_ns);
-		if (c[w].n_before >= STREAK_SAMPLES)
-			c[w].steady_ns =
-				h->workloads[w / 2].active.start_ns + x->series[w].usual_ns;
+		c[w].censored = x->series[w].censored;
+		c[w].start_ns = h->workloads[w / 2].active.start_ns;
+		c[w].steady_ns = c[w].start_ns + start_up_time(h, &c[w], w);
 		find_slow(&c[w], (int)(w / 2), faults, timing__active(h, t, w / 2).end_ns, ret);
 	}
 	find_streaks(h, t, c, ret);

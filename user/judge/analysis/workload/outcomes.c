@@ -581,24 +581,39 @@ static int64_t baseline_start(const struct history *h, size_t workload, int64_t 
 	return all.start_ns;
 }
 
-/*
- * This is decided for all requests of a series, since a choice by outcome would bias both phases. The
- * requests in flight at any instant are slower than the mean, so only the slowest can be compared with.
- */
+/* The requests in flight at any instant are slower than the mean, so this compares with the slowest. */
+static bool is_affected(const struct request_series *s, const struct history_op *o)
+{
+	return !request__is_served(o) || o->return_ns - o->scheduled_ns >= s->affected_ns;
+}
+
+/* If a fault affects the requests in flight as it does the later ones, a choice by outcome would bias both phases. */
 static void find_hits_in_flight(const struct history *h, const struct timing *t, struct outcomes *x)
 {
+	_cleanup_free_ struct {
+		double n[2], affected[2]; /* due during a fault; in flight at its start */
+	} *v = xcalloc(2 * h->n_workloads + 1, sizeof(*v));
+
+	for (struct request_series *s = x->series; s < x->series + 2 * h->n_workloads; s++)
+		s->affected_ns = (int64_t)((1 + STEADY) *
+					   (double)MAX(s->slowest_ns,
+						       s->censored ? s->slowest_later_ns : 0));
 	for (size_t i = 0; i < h->n_ops; i++) {
 		const struct history_op o = history__op(h, i);
-		struct request_series *s = &x->series[request__series(&o)];
-		const size_t k = windows__after(&t->faults, o.scheduled_ns);
-		const int64_t slowest_ns =
-			MAX(s->slowest_ns, s->censored ? s->slowest_later_ns : 0);
+		const size_t k = request__series(&o);
+		bool in_flight;
 
-		if (overlaps_fault(t, &o) && o.scheduled_ns < t->faults.v[k].start_ns)
-			s->hit_in_flight |= !request__is_served(&o) ||
-					    (double)(o.return_ns - o.scheduled_ns) >=
-						    (1 + STEADY) * (double)slowest_ns;
+		if (!overlaps_fault(t, &o))
+			continue;
+		in_flight = o.scheduled_ns <
+			    t->faults.v[windows__after(&t->faults, o.scheduled_ns)].start_ns;
+		v[k].n[in_flight]++;
+		v[k].affected[in_flight] += is_affected(&x->series[k], &o);
 	}
+	for (size_t k = 0; k < 2 * h->n_workloads; k++)
+		x->series[k].hit_in_flight =
+			v[k].affected[1] &&
+			2 * v[k].affected[1] * v[k].n[0] >= v[k].affected[0] * v[k].n[1];
 }
 
 /*
@@ -826,7 +841,8 @@ int64_t outcomes__time(const struct outcomes *x, const struct timing *t, const s
 	const size_t i = windows__after(&t->faults, o->scheduled_ns);
 	const int64_t start = i < t->faults.n ? t->faults.v[i].start_ns : INT64_MAX;
 
-	if (!x->series[request__series(o)].hit_in_flight)
+	if (!x->series[request__series(o)].hit_in_flight &&
+	    !is_affected(&x->series[request__series(o)], o))
 		return o->scheduled_ns;
 	if (o->scheduled_ns < start && start < o->return_ns &&
 	    start - o->scheduled_ns <= outcomes__max_in_flight_at(x, o, i))

@@ -72,7 +72,8 @@ struct request_series {
 	int64_t slowest_later_ns; /* for later faults, as the service may be slower by then */
 	/* Like @slowest_ns, but without what the start of the service or a single request has added. */
 	int64_t usual_ns;
-	/* A request that was in flight at the start of a fault failed, or was unusually slow. */
+	int64_t affected_ns; /* a response that took this long was delayed by a fault */
+	/* Requests in flight at the start of a fault failed or were delayed at least half as often as later ones. */
 	bool hit_in_flight;
 	/*
 	 * The slow responses take much of the length of the baseline, so they are underrepresented among
@@ -132,7 +133,7 @@ int64_t outcomes__max_in_flight_at(const struct outcomes *x, const struct histor
 bool outcomes__may_be_hit(const struct outcomes *x, const struct history_op *o, int64_t start_ns);
 /*
  * Returns the time that decides in which window @o is: when it was due or, if it was in flight at
- * the start of a fault and its series has hit_in_flight, that start.
+ * the start of a fault and was affected or its series has hit_in_flight, that start.
  */
 int64_t outcomes__time(const struct outcomes *x, const struct timing *t,
 		       const struct history_op *o);

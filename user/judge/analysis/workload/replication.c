@@ -452,6 +452,17 @@ static bool ends_falling_behind(const struct observation *v, size_t n, int64_t s
 	       llabs(staleness_at(last) - staleness_ns) < RESOLUTION_NS;
 }
 
+/* Returns the highest staleness that a final read has shown. */
+static int64_t final_staleness(const struct observations *all)
+{
+	int64_t ns = 0;
+
+	for (size_t i = 0; i < all->n; i++)
+		if (all->v[i].source == SEEN_BY_FINAL_READ)
+			raise_to(&ns, staleness_at(&all->v[i]));
+	return ns;
+}
+
 /* Returns whether a read has missed a write in @w that an earlier sample had shown to be there. */
 static bool contradicts_samples(const struct observation *v, size_t n, const struct windows *w,
 				bool is_target)
@@ -476,6 +487,7 @@ struct estimates {
 	const struct windows *windows;
 	struct estimate staleness, convergence;
 	int stalest;
+	int64_t final_staleness_ns;
 };
 
 static void analyze_set(const struct history *h, const struct writes *w, int workload,
@@ -489,6 +501,7 @@ static void analyze_set(const struct history *h, const struct writes *w, int wor
 	if (first_ns == HISTORY_NONE)
 		return;
 	collect(h, w, workload, &all);
+	raise_to(&e->final_staleness_ns, final_staleness(&all));
 	e->staleness.measured |= all.n || w->reads_set;
 	for (size_t node = 0, i = 0, n; node < h->nodes.n; node++, i += n) {
 		const int64_t before = e->staleness.lower;
@@ -575,6 +588,8 @@ void replication__compute(const struct history *h, const struct timing *t, const
 		    e.convergence.lower != HISTORY_NEVER)
 			e.convergence = before;
 	}
+	if (last_within(e.windows, t->end_ns - RESOLUTION_NS, t->end_ns) != HISTORY_NONE)
+		e.staleness.growing |= e.final_staleness_ns > e.staleness.lower + RESOLUTION_NS;
 	*ret = (struct replication){staleness_of(&e.staleness), convergence_of(&e.convergence),
 				    e.stalest, h->last_sampling_reads};
 	for (size_t i = 0; i < h->n_replica_samples; i++)

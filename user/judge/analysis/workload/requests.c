@@ -392,7 +392,7 @@ static bool is_undecided(const struct history *h, const struct timing *t, const 
 static bool ends_failing(const struct history *h, const struct timing *t, const struct outcomes *x,
 			 const struct recovery *recovery)
 {
-	const int64_t from_ns = t->end_ns - 2 * NS_PER_S;
+	const int64_t from_ns = timing__last_due(h, t) - 2 * NS_PER_S;
 	struct tally last = {0};
 
 	if (!t->faults.n || t->faults.v[t->faults.n - 1].end_ns + NS_PER_S > from_ns)
