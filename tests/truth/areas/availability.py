@@ -641,6 +641,11 @@ def cache_hits_are_no_baseline(t, _):
         add_fault(s, 'delay', at, 1, source='c1', target='n1', latency=0.02)
     if (summary := chaos.run_virtual(s)[1].summary)['verdict'] == 'fail':
         yield f"{summary['verdict_reasons']} for {s['script']}, {s['faults']}"
+    s['script'] = []
+    add_episode(s, 'slow', ['n1'], 6, seconds=3)
+    add_episode(s, 'slow', ['n1'], seconds=0.5, ratio=0.3)
+    if chaos.run_virtual(s)[1].summary['verdict'] == 'pass':
+        yield f"a service that has lost its cache for good passes with {s['faults']}"
 
 
 @prop

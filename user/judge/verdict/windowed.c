@@ -177,7 +177,6 @@ static void slice_ops(const struct analysis *a, const struct windows *s, bool by
 	size_t n = 0;
 
 	p->ops = xcalloc(h->n_ops + 1, sizeof(*p->ops));
-	p->attempts = xcalloc(h->n_attempts + 1, sizeof(*p->attempts));
 	for (size_t i = 0; i < h->n_ops; i++) {
 		o = history__op(h, i);
 		if (has_workload(p, &o) &&
@@ -186,7 +185,16 @@ static void slice_ops(const struct analysis *a, const struct windows *s, bool by
 	}
 	p->h.ops_in = p->ops;
 	p->h.n_ops = n;
-	n = 0;
+}
+
+static void slice_attempts(const struct analysis *a, const struct windows *s,
+			   struct history_slice *p)
+{
+	const struct history *h = a->h;
+	struct history_op o;
+	size_t n = 0;
+
+	p->attempts = xcalloc(h->n_attempts + 1, sizeof(*p->attempts));
 	for (size_t i = 0; i < h->n_attempts; i++)
 		if (history__attempt(h, i, &o) && has_workload(p, &o) &&
 		    contains(s, o.return_ns, a->timing.end_ns))
@@ -327,6 +335,7 @@ static void summarize_slice(const struct analysis *whole, const struct request_f
 	struct analysis a = {.h = &p.h};
 
 	slice_ops(whole, s, e->metric->scope == SCOPE_SCHEDULED, &p);
+	slice_attempts(whole, s, &p);
 	slice_probe_results(whole, s, &p);
 	slice_claims(whole, s, &p);
 	analyze(whole, s, &p, &a);

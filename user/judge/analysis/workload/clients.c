@@ -411,6 +411,7 @@ bool clients__is_slow(int64_t ns, int64_t baseline_ns)
 
 struct slow_bucket {
 	int64_t from_ns, to_ns, median_ns, upper_quartile_ns;
+	int64_t fastest_ns; /* the 2nd percentile */
 };
 
 struct slow_series {
@@ -420,7 +421,8 @@ struct slow_series {
 	struct slow_bucket *v;
 	size_t n;
 	int64_t baseline_ns; /* INT64_MAX if there is none */
-	int64_t n_before;    /* the responses before the first fault */
+	int64_t median_ns; /* of the fastest bucket; @baseline_ns is higher if many responses were slow */
+	int64_t n_before; /* the responses before the first fault */
 	int64_t load_end_ns;
 	int64_t last_due_ns; /* of the requests that succeeded by then */
 	int64_t drain_ns;    /* the shortest response time of the later ones, or 0 */
@@ -444,7 +446,8 @@ static void close_bucket(struct slow_series *c, int64_t at)
 {
 	if (c->hist->n >= BUCKET_SAMPLES)
 		c->v[c->n++] = (struct slow_bucket){c->from_ns, at, hist__quantile(c->hist, 0.5),
-						    hist__quantile(c->hist, 0.75)};
+						    hist__quantile(c->hist, 0.75),
+						    hist__quantile(c->hist, 0.02)};
 	if (c->hist->n)
 		*c->hist = (struct hist){0};
 }
@@ -512,11 +515,10 @@ static void keep_slowdown(struct clients *s, int workload, struct window w, int6
 	s->baseline_ns = baseline_ns;
 }
 
-static void find_slow(struct slow_series *c, int workload, const struct windows *faults,
-		      int64_t end_ns, struct clients *s)
+static void find_baseline(struct slow_series *c, const struct windows *faults)
 {
 	int64_t first_fault = faults->n ? faults->v[0].start_ns : INT64_MAX;
-	int64_t baseline = INT64_MAX, from = HISTORY_NONE, slowest = 0;
+	int64_t baseline = INT64_MAX;
 	int64_t quartile = INT64_MAX;
 
 	/* A few responses before it are the baseline of find_streaks(). */
@@ -535,6 +537,7 @@ static void find_slow(struct slow_series *c, int workload, const struct windows 
 			quartile = MIN(quartile,
 				       MAX(p->upper_quartile_ns, p[has_next].upper_quartile_ns));
 	}
+	c->median_ns = baseline;
 	/* With hits and misses of a cache, some bucket has a majority of hits by chance. */
 	if (baseline != INT64_MAX && clients__is_slow(quartile, baseline))
 		baseline = quartile;
@@ -542,11 +545,23 @@ static void find_slow(struct slow_series *c, int workload, const struct windows 
 	if (c->steady_ns > first_fault - c->width_ns && c->censored)
 		baseline = MAX(baseline, MIN(c->steady_ns, first_fault) - c->start_ns);
 	c->baseline_ns = baseline;
-	if (baseline == INT64_MAX)
+}
+
+static void find_slow(struct slow_series *c, int workload, const struct windows *faults,
+		      int64_t end_ns, struct clients *s)
+{
+	int64_t from = HISTORY_NONE, slowest = 0;
+
+	find_baseline(c, faults);
+	if (c->baseline_ns == INT64_MAX)
 		return;
 	s->slow_ns = s->slow_ns < 0 ? 0 : s->slow_ns;
 	for (size_t i = 0; i < c->n; i++) {
 		const struct slow_bucket *p = &c->v[i];
+		/* Chance can give the slow responses a majority, but does not remove the fast ones. */
+		const int64_t baseline = clients__is_slow(p->fastest_ns, c->median_ns)
+						 ? c->median_ns
+						 : c->baseline_ns;
 		bool slow = clients__is_slow(p->median_ns, baseline) &&
 			    is_fault_free(faults, p->from_ns, p->to_ns);
 

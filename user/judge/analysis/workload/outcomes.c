@@ -58,6 +58,7 @@
 #define STEADY_MIN_NS (2 * NS_PER_S)
 /* A baseline is censored if more than this fraction of its requests were overdue at its end. */
 #define CENSORED_MAX 0.02
+#define CENSORED_CLIENTS_MAX 0.15 /* of the clients of a closed loop */
 /* Response times vary by this much on any host. */
 #define JITTER_NS (2 * NS_PER_MS)
 
@@ -462,6 +463,7 @@ static void fail_conflict_runs(const struct history *h, struct outcomes *x)
 struct series_sums {
 	int64_t slowest_ns[2]; /* before the first fault; later, outside of the faults */
 	double n, response_ns; /* before the first fault */
+	int64_t last_ns;       /* when the last of those ended */
 	/* of the successes in the second half of the baseline: their number, and the two slowest */
 	int64_t n_warm, warm_ns[2];
 };
@@ -630,6 +632,11 @@ static void add_in_flight(const struct history *h, const struct series_sums *sum
 	const int64_t overdue_ns = mean_ns + MAX(COLD_START_NS, (end_ns - w->active.start_ns) / 5);
 	double overdue = 0;
 
+	/* A service that has stopped responding has an outage, and no slow responses. */
+	if (!w->closed && sums->n && end_ns - sums->last_ns > overdue_ns &&
+	    (double)(end_ns - sums->last_ns) * sums->n >
+		    10 * (double)(sums->last_ns - w->active.start_ns))
+		return;
 	for (size_t i = LOWER_BOUND(h->n_ops, j, history__op(h, j).return_ns <= end_ns);
 	     i < h->n_ops; i++) {
 		const struct history_op o = history__op(h, i);
@@ -643,7 +650,8 @@ static void add_in_flight(const struct history *h, const struct series_sums *sum
 		overdue += end_ns - o.invoke_ns > overdue_ns;
 	}
 	/* In a closed loop, such a request has also held back those of its client. */
-	s->censored = overdue > CENSORED_MAX * (w->closed ? (double)w->clients : sums->n);
+	s->censored = overdue > (w->closed ? CENSORED_CLIENTS_MAX * (double)w->clients
+					   : CENSORED_MAX * sums->n);
 }
 
 static void measure_series(const struct history *h, const struct timing *t, struct outcomes *x)
@@ -669,6 +677,7 @@ static void measure_series(const struct history *h, const struct timing *t, stru
 			continue;
 		if (!later && o.return_ns >= x->series[request__series(&o)].baseline_start_ns) {
 			s->n++;
+			s->last_ns = o.return_ns;
 			s->response_ns += (double)ns;
 		}
 		if (x->result[i] != REQUEST_SUCCEEDED || overlaps_fault(t, &o))
