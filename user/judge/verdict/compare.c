@@ -5,6 +5,7 @@
 #include "judge/analysis/intervals.h"
 #include "judge/analysis/timing.h"
 #include "judge/analysis/workload/outcomes.h"
+#include "judge/verdict/expect.h"
 #include "judge/verdict/metrics.h"
 #include "judge/verdict/paths.h"
 #include "judge/verdict/verdict.h"
@@ -932,18 +933,31 @@ const json_t *compare__expectation(const json_t *summary, const char *expr)
 	return NULL;
 }
 
-static bool is_always(const struct compare_side *s, const char *expr, enum verdict v)
+static size_t count_result(const struct compare_side *s, const char *expr, enum verdict v)
 {
+	size_t n = 0;
+
 	for (size_t i = 0; i < s->n; i++)
-		if (strcmp(json__text(compare__expectation(s->summary[i], expr), "verdict", ""),
-			   verdict__name(v)) != 0)
-			return false;
-	return true;
+		n += !strcmp(json__text(compare__expectation(s->summary[i], expr), "verdict", ""),
+			     verdict__name(v));
+	return n;
 }
 
-/* Adds the expectations that pass in all runs of @good, and fail in all of @bad. */
+/* Noise can make a run slow, but does not make it lose data. */
+static size_t failures_needed(const struct compare_side *s, const char *expr)
+{
+	_cleanup_(cleanup_expect) struct expect *e = NULL;
+	struct error ignored = {0};
+
+	return !expect__parse(expr, &e, &ignored) && e->metric->by_default &&
+			       !e->metric->performance
+		       ? 1
+		       : s->n;
+}
+
+/* Adds the expectations that pass in all runs of @good, and fail in all of @bad or, with @any, in enough. */
 static void add_expectations(json_t *areas, const struct compare_side *good,
-			     const struct compare_side *bad)
+			     const struct compare_side *bad, bool any)
 {
 	const json_t *x;
 	size_t i;
@@ -952,8 +966,9 @@ static void add_expectations(json_t *areas, const struct compare_side *good,
 		json_array_foreach(json_object_get(good->summary[0], judged_lists[k]), i, x) {
 			const char *expr = json__text(x, "expr", "");
 
-			if (is_always(good, expr, VERDICT_PASS) &&
-			    is_always(bad, expr, VERDICT_FAIL))
+			if (count_result(good, expr, VERDICT_PASS) == good->n &&
+			    count_result(bad, expr, VERDICT_FAIL) >=
+				    (any ? failures_needed(bad, expr) : bad->n))
 				add_area(areas, expr);
 		}
 }
@@ -1092,8 +1107,8 @@ json_t *compare__runs(const struct compare_side *before, const struct compare_si
 	check_latencies(&rows, c);
 	check_failing_fast(&rows, before, after, c);
 	check_omission(&rows, before, after, c);
-	add_expectations(worse, before, after);
-	add_expectations(better, after, before);
+	add_expectations(worse, before, after, true);
+	add_expectations(better, after, before, false);
 	for (size_t i = 0; i < rows.n; i++) {
 		const struct metric *m = rows.v[i].metric;
 		const bool violations =

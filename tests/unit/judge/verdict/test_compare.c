@@ -567,6 +567,20 @@ static void a_fallback_is_no_regression(void **state)
 	assert_outcome(c, "latency.intended_ms.p95", "unknown", "far fewer requests");
 }
 
+static void a_loss_in_one_run_is_a_regression(void **state)
+{
+	_cleanup_(cleanup_runs) struct compared_runs a = {0}, b = {0};
+	_cleanup_json_ json_t *c = NULL;
+
+	(void)state;
+	for (int i = 0; i < 2; i++) {
+		add(&a, 10, 0);
+		add(&b, 10, 5 * i);
+	}
+	c = compare(&a, &b);
+	assert_string_at(c, "regressed.0", "writes");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -585,6 +599,7 @@ int main(void)
 		cmocka_unit_test(false_positives_are_rare),
 		cmocka_unit_test(a_wide_spread_hides_no_loss),
 		cmocka_unit_test(a_fallback_is_no_regression),
+		cmocka_unit_test(a_loss_in_one_run_is_a_regression),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
