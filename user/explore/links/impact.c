@@ -332,6 +332,10 @@ static size_t count_until_last_pending(const struct link_episode *x)
 /* A link may serve few requests, and the service may make some wait by itself. */
 static bool hangs(const struct link_episode *x)
 {
+	/* Requests that take as long after the heal are not waiting for the link. */
+	if (x->healed.n >= CALLS_MIN &&
+	    hist__quantile(&x->healed, 0.02) + SLOWER_NS > x->longest_pending_ns)
+		return false;
 	if (x->pending > 1 && 2 * x->pending > x->early)
 		return true;
 	/* Among few calls, a shorter wait may have ended by a timeout that no other one showed. */
@@ -629,9 +633,8 @@ static struct amplification amplification(const struct link_episode *x,
 	const double exchanges = u->responses > 0 ? fmin(u->segments, u->responses) : u->segments;
 	const bool keepalive = exchanges > SEGMENTS_PER_CONNECTION * u->connections;
 	const double calls = keepalive ? exchanges : u->connections;
-	const double by_timer = keepalive && f->idle_seconds
-					? f->idle_connections / f->idle_seconds * f->seconds
-					: 0;
+	const double by_timer =
+		f->idle_seconds ? f->idle_connections / f->idle_seconds * f->seconds : 0;
 	struct amplification a;
 
 	a.least = calls_per_request(&l, calls, f->connections - by_timer, 1);
