@@ -923,6 +923,22 @@ void verdict__decide_summary(json_t *summary, const json_t *expect, const json_t
 	free(x.allow.v);
 }
 
+/* Errors often end sooner than successes, which raises the error rate of a phase that has just begun. */
+static void allow_for_requests_in_flight(const struct analysis *a, struct evaluation *j)
+{
+	_cleanup_(cleanup_windows) struct windows times = {0};
+	struct error ignored = {0};
+	double ended;
+
+	if (!j->e->metric->failures || j->e->metric->unit != UNIT_RATIO ||
+	    j->e->phase == IN_WHOLE_RUN || j->value.kind != VALUE_EXACT ||
+	    windowed__times(a, j->e, &times, &ignored))
+		return;
+	ended = requests__ended_fraction(a->h, &a->timing, &times);
+	if (ended < 0.5)
+		j->value = (struct metric_value){VALUE_AT_LEAST, j->value.number * ended};
+}
+
 int verdict__evaluate(const struct history *h, const json_t *summary, const char *text,
 		      struct error *why)
 {
@@ -946,6 +962,7 @@ int verdict__evaluate(const struct history *h, const json_t *summary, const char
 			analysis__run(h, &a);
 		j.value = metric__time_so_far(j.e->metric, &a);
 	}
+	allow_for_requests_in_flight(&a, &j);
 	r = expect__test(j.e, j.value);
 	if (r >= 0)
 		return r;

@@ -494,6 +494,28 @@ static void staleness_needs_writes_during_a_fault(void **state)
 	}
 }
 
+/* In the fault, all that has ended has failed: each request, or each tenth while the others are in flight. */
+static void a_guard_allows_for_requests_in_flight(void **state)
+{
+	(void)state;
+	for (int every_ms = 20; every_ms <= 200; every_ms *= 10) {
+		_cleanup_(cleanup_history) struct history *h = NULL;
+		_cleanup_json_ json_t *s = NULL;
+		struct error err = {0};
+		struct ev_record e;
+
+		ev__run(&e, (struct ev_run){.expect = ""});
+		ev__armed(&e, "cut", 4000);
+		for (int ms = 0; ms < 4900; ms += ms < 4000 ? 20 : every_ms)
+			ev__add(&e, "n1", ms, ms, ms + 5, ms < 4000 ? "ok" : "fail");
+		h = ev__history(&e);
+		s = judge__summary(h);
+		assert_int_equal(
+			verdict__evaluate(h, s, "requests.error_rate in fault > 50%", &err),
+			every_ms == 20 ? 1 : -ENODATA);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -511,6 +533,7 @@ int main(void)
 		cmocka_unit_test(an_abort_fails_no_lower_limit),
 		cmocka_unit_test(a_limit_needs_requests_during_a_fault),
 		cmocka_unit_test(staleness_needs_writes_during_a_fault),
+		cmocka_unit_test(a_guard_allows_for_requests_in_flight),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

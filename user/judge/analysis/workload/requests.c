@@ -140,6 +140,38 @@ bool requests__are_stalled(const struct request_counts *c)
 	return 2 * c->stalled > c->failed;
 }
 
+double requests__ended_fraction(const struct history *h, const struct timing *t,
+				const struct windows *times)
+{
+	double ended = 0, due = 0;
+
+	for (size_t w = 0; w < h->n_workloads; w++) {
+		const struct history_workload *x = &h->workloads[w];
+		const int64_t baseline_ns =
+			t->faults.n ? t->first_fault_ns - x->active.start_ns : 0;
+		struct window seen = {x->active.start_ns, x->active.start_ns};
+		double before = 0, n = 0, ns = 0;
+
+		for (size_t i = 0; i < h->n_ops; i++) {
+			const struct history_op o = history__op(h, i);
+
+			if ((size_t)o.workload != w)
+				continue;
+			before += o.scheduled_ns < t->first_fault_ns;
+			n += windows__overlap(times,
+					      (struct window){o.scheduled_ns, o.scheduled_ns + 1});
+			seen.end_ns = o.scheduled_ns > seen.end_ns ? o.scheduled_ns : seen.end_ns;
+		}
+		for (size_t k = 0; k < times->n; k++)
+			ns += (double)window__length(window__intersect(times->v[k], seen));
+		ended += n;
+		due += x->closed || x->command.exists || baseline_ns < NS_PER_S / 2
+			       ? n
+			       : fmax(n, before * ns / (double)baseline_ns);
+	}
+	return due ? ended / due : 1;
+}
+
 /* ---- wrong responses ---- */
 
 /*

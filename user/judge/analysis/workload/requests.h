@@ -50,6 +50,12 @@ void requests__compute(const struct history *h, const struct timing *t, const st
 /* Like requests__compute(), without the wrong responses and the excess. */
 void requests__count(const struct history *h, const struct timing *t, const struct outcomes *x,
 		     struct requests *ret);
+/*
+ * In a run that goes on, returns which fraction has ended of the requests that were due in @times, up
+ * to the latest that has. It assumes that open loops keep the rate of their baseline.
+ */
+double requests__ended_fraction(const struct history *h, const struct timing *t,
+				const struct windows *times);
 void requests__free(struct requests *r);
 /*
  * Returns whether a kill, a restart or an action may have cut off the response to @o, attempt @i.
