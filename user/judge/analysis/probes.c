@@ -104,6 +104,8 @@ static size_t count_node(const struct history *h, const struct history_probe *p,
 			t->ends_failing = true;
 			continue;
 		}
+		if (a->after_gap)
+			failures = 0;
 		t->samples++;
 		t->failures += a->error != NULL;
 		t->error = a->error ? a->error : t->error;

@@ -218,9 +218,15 @@ static void slice_probe_results(const struct analysis *a, const struct windows *
 	p->probe_results = xcalloc(a->h->n_probe_results + 1, sizeof(*p->probe_results));
 	p->h.probe_results = p->probe_results;
 	p->h.n_probe_results = 0;
-	for (size_t i = 0; i < a->h->n_probe_results; i++)
-		if (contains(s, probe_time(&a->timing, &a->h->probe_results[i]), a->timing.end_ns))
-			p->probe_results[p->h.n_probe_results++] = a->h->probe_results[i];
+	for (size_t i = 0, next = 0; i < a->h->n_probe_results; i++) {
+		struct history_probe_result x = a->h->probe_results[i];
+
+		if (!contains(s, probe_time(&a->timing, &x), a->timing.end_ns))
+			continue;
+		x.after_gap = i != next;
+		next = i + 1;
+		p->probe_results[p->h.n_probe_results++] = x;
+	}
 }
 
 static struct window clip(const struct window *x, const struct window *w)

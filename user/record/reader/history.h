@@ -225,6 +225,7 @@ struct history_probe_result {
 	int status;	   /* of HTTP; 0: none */
 	const char *error; /* human-readable; NULL: success */
 	bool abandoned;	   /* the probe was stopped before this request had timed out */
+	bool after_gap;	   /* in a phase: the previous result was outside of it */
 };
 
 enum role { ROLE_NONE, ROLE_FOLLOWER, ROLE_CANDIDATE, ROLE_LEADER, ROLE_ERROR };

@@ -75,9 +75,34 @@ static void test_verdicts(void **state)
 	}
 }
 
+static void failures_of_two_pulses_are_not_consecutive(void **state)
+{
+	_cleanup_json_ json_t *s = NULL;
+	struct ev_record e;
+
+	(void)state;
+	ev__run(&e, (struct ev_run){.more = PROBE("3", "0"),
+				    .expect = "\"probes[p].consecutive_failures in fault <= 1\""});
+	for (int i = 1; i <= 5; i++) {
+		if (i % 2 == 0) {
+			ev__armed(&e, "cut", 1000 * i - 300);
+			ev__cleared(&e, "cut", 1000 * i + 300, 5);
+		}
+		ev__line(&e,
+			 "{\"t_ns\":%d000" MS_JSON
+			 ",\"type\":\"probe\",\"probe\":\"p\",\"node\":\"n1\",\"good\":%s}",
+			 i, i % 2 ? "true" : "false,\"error\":\"HTTP 503\"");
+	}
+	s = ev__complete(&e, 6000);
+	assert_string_at(s, "expectations.0.found", "1");
+}
+
 int main(void)
 {
-	const struct CMUnitTest tests[] = {cmocka_unit_test(test_verdicts)};
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(test_verdicts),
+		cmocka_unit_test(failures_of_two_pulses_are_not_consecutive),
+	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }
