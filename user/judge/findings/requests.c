@@ -276,10 +276,9 @@ static void recovery_unfinished(struct finding *f)
 			f,
 			"Requests were still failing under fault %s, which lasted until the end of the run, so the recovery from it was not measured",
 			r->unhealed->name);
-	else if (r->shedding)
-		finding__add(
-			f,
-			"After the last heal, the service still shed nearly all requests of a workload, unlike before the faults");
+	else if (r->turned_away)
+		finding__add(f, "After the last heal, %s, unlike before the faults",
+			     r->turned_away);
 	else if (r->before_heal)
 		finding__add(f, "Workload %s ended at %s, before the last heal",
 			     f->h->workloads[r->unfinished].name,
@@ -610,8 +609,7 @@ static void describe_causes(struct finding *f)
 		[CAUSE_CONNECTION] = "a connection error",
 		[CAUSE_ERROR_RESPONSE] = "an error response",
 		[CAUSE_WRONG_RESPONSE] = "an unexpected result",
-		[CAUSE_CONFLICT] =
-			"a compare-and-set or lock conflict while no client made progress",
+		[CAUSE_CONFLICT] = "a conflict while no client made progress",
 		[CAUSE_READ_ONLY] = "a read-only error from a replica",
 		[CAUSE_OTHER] = "an error",
 	};

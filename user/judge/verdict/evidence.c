@@ -612,17 +612,18 @@ const struct evidence need_probe_verdict = {
 static bool recovery_was_seen(const struct metric_at *at)
 {
 	return at->a->recovery.unfinished < 0 && !at->a->recovery.masked_to_end &&
-	       !at->a->recovery.shedding;
+	       !at->a->recovery.turned_away;
 }
 
 static void explain_recovery(const struct metric_at *at, struct text *t)
 {
 	const struct history_workload *w;
 
-	if (at->a->recovery.shedding)
+	if (at->a->recovery.turned_away)
 		return text__add(
 			t,
-			"the service still shed nearly all requests after the last heal; set a longer `duration`, or `allow: [recovery.time]`");
+			"%s after the last heal; set a longer `duration`, or `allow: [recovery.time]`",
+			at->a->recovery.turned_away);
 	if (at->a->recovery.unfinished < 0)
 		return text__add(
 			t,
@@ -950,7 +951,7 @@ static void describe_claimant(const struct metric_at *at, struct text *t)
 	if (at->a->split.v[r].unchecked_writes)
 		return text__add(
 			t,
-			"two leaders of %s both accepted requests that may be writes; use a workload with a `check` to find out, or set `allow: [split_brain.level]` if they only read",
+			"two leaders of %s both accepted requests that may be writes; use a workload with a `check` to find out, or set `allow: [split_brain.level]` if they only read, or need no leader",
 			h->resources[r].name);
 	text__add(
 		t,

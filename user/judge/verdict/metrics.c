@@ -1437,7 +1437,7 @@ const struct metric metric_table[] = {
 	 .samples = SAMPLES_FAILED_REQUESTS,
 	 .help = "Requests that were due and had no successful response. "
 		 "Writes that a replica refused do not count. "
-		 "Conflicts count only if no write succeeds for 9 s, or three leases of a lock.",
+		 "Conflicts count only if no write succeeds for 9 s or three leases of a lock, or 30 transfers or increments in a row conflict for over 1 s.",
 	 .needs = NEEDS_REQUESTS,
 	 .worse = WORSE_HIGHER,
 	 .scope = SCOPE_SCHEDULED},
@@ -1695,7 +1695,8 @@ const struct metric metric_table[] = {
 	 .field = OF(goodput.baseline_per_s),
 	 .why = OF(goodput.why_no_baseline),
 	 .help = "Successful writes and HTTP requests per second before the faults, without writes that were lost later. "
-		 "If a closed loop had a clearly different rate at first, only the second half of that time counts.",
+		 "If a closed loop had a clearly different rate at first, only the second half of that time counts. "
+		 "Nor does the time count that the first slow responses took, if it lowers the rate by a tenth.",
 	 .needs = {&need_workloads},
 	 .if_absent = "there was no time before the first fault",
 	 .worse = WORSE_LOWER,

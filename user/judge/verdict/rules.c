@@ -100,6 +100,8 @@ static const struct {
 	{.rule = "An expectation limits the errors, the latency or the gaps of the whole run, but no request was sent during some fault of a second or more."},
 	/* test: staleness_needs_writes_during_a_fault */
 	{.rule = "An expectation is on staleness or convergence, but no write was sent during such a fault on packets."},
+	/* test: rows_that_stay_locked */
+	{.rule = "After the last heal, conflicts left at most half the baseline's share of successful writes, or nobody got a lock for two leases."},
 	/* test: a_slow_closed_loop_recovers */
 	{.rule = "A closed loop was slower after the last heal, but had too few responses for that to be significant."},
 	/* test: a_command_that_misses_the_faults */

@@ -839,6 +839,42 @@ static void requests_against_their_baseline(void **state)
 	requests_in(0, 500, "fail");
 }
 
+/* After the heal, one transfer in one, in four or in a thousand succeeds, and the others conflict. */
+static void rows_that_stay_locked(void **state)
+{
+	static const struct {
+		int one_in;
+		const char *verdict;
+	} cases[] = {{1, "pass"}, {4, "unknown"}, {1000, "fail"}};
+
+	(void)state;
+	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+		_cleanup_json_ json_t *s = NULL;
+		struct ev_record e;
+
+		ev__run(&e,
+			(struct ev_run){
+				.resources = "",
+				.workloads =
+					"{\"name\":\"w\",\"system\":\"app\",\"check\":\"bank\",\"nodes\":[\"n1\"]}"});
+		ev__armed(&e, "cut", 21000);
+		ev__cleared(&e, "cut", 23000, 5);
+		for (int ms = 50; ms < 30000; ms += 50)
+			ev__line(
+				&e,
+				"{\"t_ns\":%1$d" MS_JSON
+				",\"type\":\"op\",\"workload\":\"w\",\"client\":0,\"node\":\"n1\",\"op\":\"transfer\",\"value\":1,"
+				"\"intended_ns\":%2$d" MS_JSON ",\"invoke_ns\":%2$d" MS_JSON
+				",\"return_ns\":%1$d" MS_JSON ",\"outcome\":%3$s}",
+				ms + 5, ms,
+				ms > 23000 && ms / 50 % cases[i].one_in
+					? "\"fail\",\"cause\":\"conflict\""
+					: "\"ok\"");
+		s = ev__complete(&e, 30000);
+		assert_default(s, "recovery.time != never", cases[i].verdict);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -873,6 +909,7 @@ int main(void)
 		cmocka_unit_test(grpc_statuses_have_their_names),
 		cmocka_unit_test(half_of_all_responses_are_errors),
 		cmocka_unit_test(requests_against_their_baseline),
+		cmocka_unit_test(rows_that_stay_locked),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -537,6 +537,7 @@ void herd__compute(const struct history *h, const struct timing *t, const struct
 	all_services(h, t, ret);
 	for (size_t w = 0; w < h->n_workloads; w++)
 		add_workload(h, t, r, (int)w, ret);
+	ret->censored_baseline = r->censored_baseline;
 	herd__classify(h, t, ret);
 }
 

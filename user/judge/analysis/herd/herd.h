@@ -114,6 +114,7 @@ struct herd_workload {
 };
 
 struct herd {
+	bool censored_baseline; /* slow requests may not have made their calls in it */
 	struct herd_windows run;
 	struct herd_workload *workloads; /* as in the history */
 	size_t n_workloads;

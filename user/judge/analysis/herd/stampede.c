@@ -694,7 +694,7 @@ void stampede__find(const struct history *h, const struct timing *t, struct herd
 	if (!best.fetches)
 		return;
 	/* Only the baseline shows whether the node is a cache or forwards every request. */
-	if (window__length(x->run.baseline) < HERD_BASELINE_MIN_NS) {
+	if (window__length(x->run.baseline) < HERD_BASELINE_MIN_NS || x->censored_baseline) {
 		x->kind_unknown = HERD_NO_BASELINE;
 		return;
 	}

@@ -65,6 +65,17 @@ static int64_t lag(const struct history *h, size_t workload)
 	return w->closed || w->command.exists ? 0 : goodput__min_response_time(h, workload);
 }
 
+/* Returns the baseline @w without the time before slow responses arrived, if that clearly lowers its rate. */
+static struct window without_start_up(const struct arrivals *a, const struct request_series *s,
+				      struct window w)
+{
+	const struct window steady = {s->baseline_start_ns + s->usual_ns, w.end_ns};
+
+	if (s->usual_ns < NS_PER_S || window__length(steady) < window__length(w) / 3)
+		return w;
+	return arrivals__per_s(a, steady) > 1.1 * arrivals__per_s(a, w) ? steady : w;
+}
+
 /* A command has no schedule, so its load ends with its demand, unless its requests may hang. */
 static int64_t load_end(const struct history *h, const struct timing *t, const struct demands *d,
 			size_t workload)
@@ -98,7 +109,9 @@ void goodput__compute(const struct history *h, const struct timing *t, const str
 		_cleanup_(arrivals__free) struct arrivals a = {0};
 
 		arrivals__collect(&good, &a);
-		add_rate(&a, window__intersect(served, before), &g->baseline_per_s);
+		add_rate(&a,
+			 without_start_up(&a, &x->series[2 * i], window__intersect(served, before)),
+			 &g->baseline_per_s);
 		/* For a guard, the run has no last fifth yet. */
 		if (history__clients_stopped(h))
 			add_rate(&a, last_fifth(window__intersect(served, after)), &g->after_per_s);

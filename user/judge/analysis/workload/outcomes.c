@@ -17,7 +17,7 @@
  * A conflict is a success because another client has won. It is a failure if none has for 9 s without
  * a fault, or for three leases of a lock: servers let a lease run for up to twice its time, and start
  * it anew after a failover. If all writes of a workload are conflicts for that long, with or without
- * a fault, each of them is a failure.
+ * a fault, each of them is a failure. For transactions, 30 in a row over a second are enough.
  */
 #include "judge/analysis/workload/outcomes.h"
 #include "judge/analysis/connectivity.h"
@@ -47,6 +47,7 @@
 #define COLD_START_NS (200 * NS_PER_MS) /* more than a first connection takes */
 #define STUCK_LEASES 3
 #define STUCK_NS (9 * NS_PER_S)
+#define STUCK_TRANSACTIONS 30
 /* This many reads may be in flight when a leader steps down. */
 #define READS_IN_FLIGHT 4
 /* For a baseline of n responses, the slowest response time is scaled by 1 + FEW_RESPONSES / n. */
@@ -114,7 +115,6 @@ struct classifier {
 	bool *has_refusals;		   /* by workload: one of its sites has_refused */
 	bool *typed; /* by workload: its driver has a typed error for read-only replicas */
 	int64_t *last_write_ns; /* by workload: when a write may last have succeeded */
-	int64_t acks;
 };
 
 static void cleanup_classifier(struct classifier *c)
@@ -314,7 +314,6 @@ static void find_replicas(struct classifier *c)
 			note_baseline_write(&c->baseline[o.workload], s, &o);
 		end_refusals(c, s, o.return_ns);
 		s->acked = true;
-		c->acks++;
 		if (!c->writers[o.workload].acks++)
 			c->writers[o.workload] =
 				(struct writer){1, o.return_ns, o.node, HISTORY_NONE};
@@ -341,6 +340,20 @@ static bool is_refused_by_replica(const struct classifier *c, const struct histo
 	       (o->cause == CAUSE_READ_ONLY || may_be_replica(c, o));
 }
 
+/* Returns whether a write was acknowledged by a server that may be another than that of @o. */
+static bool has_acks_elsewhere(const struct classifier *c, const struct history_op *o)
+{
+	const int server = workload__server(c->h, (size_t)o->workload, o->node);
+	const size_t n = c->h->nodes.n;
+
+	/* A driver recognizes a replica, which may have another port on the same node. */
+	for (size_t i = 0; i < c->h->n_workloads * n; i++)
+		if (c->sites[i].acked && (server < 0 || o->cause == CAUSE_READ_ONLY ||
+					  workload__server(c->h, i / n, (int)(i % n)) != server))
+			return true;
+	return false;
+}
+
 /* Returns whether another node accepted writes when a replica refused @o. */
 static bool has_primary(const struct classifier *c, const struct history_op *o)
 {
@@ -350,7 +363,7 @@ static bool has_primary(const struct classifier *c, const struct history_op *o)
 
 	/* All clients of this workload use replicas, and another workload uses the primary. */
 	if (!w->acks)
-		return c->acks > 0;
+		return has_acks_elsewhere(c, o);
 	if (c->h->workloads[o->workload].target >= 0 || last == HISTORY_NONE)
 		return false;
 	/* The writes of the primary may be in the missing record. */
@@ -431,8 +444,22 @@ static enum request_result classify(struct classifier *c, const struct history_o
 struct conflict_run {
 	bool open;
 	size_t unmarked; /* the index of its first operation that is not yet marked as failed */
-	int64_t start_ns;
+	int64_t start_ns, n;
 };
+
+static bool is_transaction(const struct history_op *o)
+{
+	return o->verb == VERB_TRANSFER || o->verb == VERB_INC;
+}
+
+/* A lock may be held, and a compare-and-set may guess wrongly, but of two transactions one should win. */
+static bool is_too_long(const struct conflict_run *run, const struct history_op *o)
+{
+	const int64_t ns = o->invoke_ns - run->start_ns;
+
+	return ns > conflict_limit(o) ||
+	       (is_transaction(o) && run->n >= STUCK_TRANSACTIONS && ns > NS_PER_S);
+}
 
 static void fail_conflict_runs(const struct history *h, struct outcomes *x)
 {
@@ -442,17 +469,19 @@ static void fail_conflict_runs(const struct history *h, struct outcomes *x)
 		const struct history_op o = history__op(h, i);
 		struct conflict_run *run = &runs[o.workload];
 
-		if (o.kind == OP_READ)
+		if (o.kind == OP_READ || (is_transaction(&o) && !request__is_served(&o)))
 			continue;
 		if (!run->open || conflict_limit(&o) == INT64_MAX)
 			*run = (struct conflict_run){conflict_limit(&o) < INT64_MAX, i,
 						     o.return_ns};
-		if (!run->open || o.invoke_ns - run->start_ns <= conflict_limit(&o))
+		run->n++;
+		if (!run->open || !is_too_long(run, &o))
 			continue;
 		for (; run->unmarked <= i; run->unmarked++) {
 			const struct history_op earlier = history__op(h, run->unmarked);
 
-			if (earlier.workload == o.workload && earlier.kind != OP_READ)
+			if (earlier.workload == o.workload && earlier.kind != OP_READ &&
+			    earlier.cause == CAUSE_CONFLICT)
 				x->result[run->unmarked] = REQUEST_FAILED;
 		}
 	}
@@ -612,10 +641,12 @@ static void find_hits_in_flight(const struct history *h, const struct timing *t,
 		v[k].n[in_flight]++;
 		v[k].affected[in_flight] += is_affected(&x->series[k], &o);
 	}
-	for (size_t k = 0; k < 2 * h->n_workloads; k++)
-		x->series[k].hit_in_flight =
-			v[k].affected[1] &&
-			2 * v[k].affected[1] * v[k].n[0] >= v[k].affected[0] * v[k].n[1];
+	for (size_t k = 0; k < 2 * h->n_workloads; k++) {
+		const double later = v[k].affected[0] / fmax(1, v[k].n[0]);
+		const double in_flight = v[k].affected[1] / fmax(1, v[k].n[1]);
+
+		x->series[k].hit_in_flight = fmax(later, in_flight) < 2 * fmin(later, in_flight);
+	}
 }
 
 /*

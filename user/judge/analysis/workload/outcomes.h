@@ -73,7 +73,7 @@ struct request_series {
 	/* Like @slowest_ns, but without what the start of the service or a single request has added. */
 	int64_t usual_ns;
 	int64_t affected_ns; /* a response that took this long was delayed by a fault */
-	/* Requests in flight at the start of a fault failed or were delayed at least half as often as later ones. */
+	/* Requests in flight at the start of a fault failed or were delayed about as often as later ones. */
 	bool hit_in_flight;
 	/*
 	 * The slow responses take much of the length of the baseline, so they are underrepresented among

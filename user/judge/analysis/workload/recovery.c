@@ -1456,7 +1456,45 @@ static void check_shedding(const struct history *h, const struct timing *t, size
 	if (!before.due || !after.due || r->time.ns == HISTORY_NEVER || !is_worse(before, after) ||
 	    !is_nearly_all_shed(before, healed) || !is_nearly_all_shed(before, after))
 		return;
-	r->shedding = true;
+	r->turned_away = "the service still shed nearly all requests of a workload";
+	record_recovery(r, series, (struct recovery_time){0, true}, r->heal_ns, RECOVERY_OBSERVED);
+}
+
+/*
+ * Nor is a conflict an error, but rows or a lock may have stayed locked. A lock has long times without
+ * a winner, so it must have had none since a heal that is more than two leases ago.
+ */
+static void check_conflicts(const struct history *h, const struct timing *t, size_t series,
+			    struct recovery *r)
+{
+	const struct window w = timing__last_healed(t, timing__load_end(h, t, series / 2));
+	const size_t n_healed = windows__after(&t->foreground, w.start_ns);
+	struct goodput_sums before = {0}, after = {0};
+	int64_t won_ns, lease_ns = 0;
+	bool is_lock = false;
+
+	if (!window__exists(w) || !n_healed || r->time.ns == HISTORY_NEVER)
+		return;
+	won_ns = t->foreground.v[n_healed - 1].end_ns;
+	for (size_t i = 0; i < h->n_ops; i++) {
+		const struct history_op o = history__op(h, i);
+		struct goodput_sums *s = o.invoke_ns >= w.start_ns ? &after : &before;
+
+		if (request__series(&o) != series || !request__is_served(&o))
+			continue;
+		is_lock |= o.verb == VERB_ACQUIRE;
+		lease_ns = MAX(lease_ns, o.lease_ns);
+		won_ns = MAX(won_ns, o.outcome == OP_OK ? o.return_ns : 0);
+		if (s == &before && o.return_ns >= timing__first_foreground(t))
+			continue;
+		s->due++;
+		s->served += o.outcome == OP_OK;
+	}
+	if (!before.due || !after.due || !is_worse(before, after) ||
+	    2 * after.served * before.due > before.served * after.due ||
+	    (is_lock && (w.end_ns - won_ns) / 2 < lease_ns))
+		return;
+	r->turned_away = "most writes of a workload still got a conflict";
 	record_recovery(r, series, (struct recovery_time){0, true}, r->heal_ns, RECOVERY_OBSERVED);
 }
 
@@ -1485,6 +1523,8 @@ void recovery__compute(const struct history *h, const struct timing *t, const st
 			check_command_rate(h, t, &b, i, ret);
 		if (b.v[i].bins)
 			check_shedding(h, t, i, ret);
+		if (b.v[i].bins && !b.v[i].reads)
+			check_conflicts(h, t, i, ret);
 		if (b.v[i].down_ns > ret->down_ns)
 			ret->down_ns = b.v[i].down_ns;
 		if (b.v[i].down_ns >= TAIL_MIN_NS)
@@ -1494,6 +1534,7 @@ void recovery__compute(const struct history *h, const struct timing *t, const st
 	for (size_t i = 0; i < b.n; i++) {
 		if (!b.v[i].bins)
 			continue;
+		ret->censored_baseline |= x->series[i].censored;
 		check_adjacent_fault(h, t, &b, i, ret);
 		check_unhealed(h, t, &b, i, ret);
 	}
