@@ -1696,7 +1696,7 @@ const struct metric metric_table[] = {
 	 .why = OF(goodput.why_no_baseline),
 	 .help = "Successful writes and HTTP requests per second before the faults, without writes that were lost later. "
 		 "If a closed loop had a clearly different rate at first, only the second half of that time counts. "
-		 "Nor does the time count that the first slow responses took, if it lowers the rate by a tenth.",
+		 "Nor does the time count that the first slow responses took, if it lowers the rate significantly.",
 	 .needs = {&need_workloads},
 	 .if_absent = "there was no time before the first fault",
 	 .worse = WORSE_LOWER,

@@ -17,6 +17,8 @@
 #include "lib/window.h"
 #include "judge/analysis/intervals.h"
 
+#include <math.h>
+
 #define SLOW_RESPONSE_NS (100 * NS_PER_MS)
 
 /* Yields the completion times of the writes and requests that count as goodput. */
@@ -70,10 +72,13 @@ static struct window without_start_up(const struct arrivals *a, const struct req
 				      struct window w)
 {
 	const struct window steady = {s->baseline_start_ns + s->usual_ns, w.end_ns};
+	const double per_s = arrivals__per_s(a, w);
+	double noise;
 
 	if (s->usual_ns < NS_PER_S || window__length(steady) < window__length(w) / 3)
 		return w;
-	return arrivals__per_s(a, steady) > 1.1 * arrivals__per_s(a, w) ? steady : w;
+	noise = 2 * sqrt(per_s / SECONDS(window__length(steady)));
+	return arrivals__per_s(a, steady) > per_s + fmax(per_s / 10, noise) ? steady : w;
 }
 
 /* A command has no schedule, so its load ends with its demand, unless its requests may hang. */
