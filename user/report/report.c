@@ -287,16 +287,18 @@ int report__summary(const char *dir, json_t **ret_summary, struct error *err)
 	return 0;
 }
 
-struct lanes_job {
+struct plots_job {
 	const struct history *h;
 	json_t *lanes;
+	char *csv;
 };
 
-static void *compute_lanes(void *arg)
+static void *compute_plots(void *arg)
 {
-	struct lanes_job *d = arg;
+	struct plots_job *d = arg;
 
 	d->lanes = report__lanes(d->h, NULL);
+	d->csv = report__series_csv(d->h);
 	return NULL;
 }
 
@@ -330,32 +332,34 @@ static json_t *settings_json(const struct history *h)
 }
 
 /*
- * Compute the summary and the lanes in parallel, because users wait for the verdict of a long run.
+ * Compute the summary and the plots in parallel, because users wait for the verdict of a long run.
  */
-static json_t *analyse(const struct history *h, json_t **ret_lanes)
+static json_t *analyse(const struct history *h, json_t **ret_lanes, char **ret_csv)
 {
-	struct lanes_job d = {.h = h};
+	struct plots_job d = {.h = h};
 	json_t *summary;
 	pthread_t thread;
-	bool threaded = !pthread_create(&thread, NULL, compute_lanes, &d);
+	bool threaded = !pthread_create(&thread, NULL, compute_plots, &d);
 
 	summary = judge__summary_with_phases(h);
 	if (threaded)
 		pthread_join(thread, NULL);
 	else
-		compute_lanes(&d);
+		compute_plots(&d);
 	if (h->cure && summary__verdict(summary) == VERDICT_FAIL)
 		json_object_set_new(summary, "cure", json_string(h->cure));
 	if (h->n_settings)
 		json_object_set_new(summary, "settings", settings_json(h));
 	report__add_arrival_histograms(h, summary, d.lanes);
 	*ret_lanes = d.lanes;
+	*ret_csv = d.csv;
 	return summary;
 }
 
 int report__write(const char *dir, const struct history *h, json_t **ret_summary, struct error *err)
 {
-	json_auto_t *lanes = NULL, *summary = analyse(h, &lanes);
+	_cleanup_free_ char *csv = NULL;
+	json_auto_t *lanes = NULL, *summary = analyse(h, &lanes, &csv);
 	_cleanup_(cleanup_dir) struct report_dir d;
 	int r = open_dir(dir, &d, err);
 
@@ -364,7 +368,7 @@ int report__write(const char *dir, const struct history *h, json_t **ret_summary
 	r = write_json(&d, "summary.json", summary, err);
 	if (r)
 		return r;
-	r = write_string(&d, "series.csv", report__series_csv(h), err);
+	r = write_string(&d, "series.csv", TAKE_PTR(csv), err);
 	if (r)
 		return r;
 	r = write_string(&d, "junit.xml", report__junit(h, summary), err);
