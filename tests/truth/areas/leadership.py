@@ -7,7 +7,7 @@ import random
 from collections import Counter, namedtuple
 
 import chaos
-from compare import ANY, NEVER, UNKNOWN, at_least, between, defect, finding, metric, near, one_of, prop
+from compare import ANY, NEVER, UNKNOWN, at_least, at_most, between, defect, finding, metric, near, one_of, prop
 from scenario import FOREVER, add_episode, add_fault, add_nodes, add_workload, edges, emptied, family, isolate, nodes, uniform
 from truth import fact, fault_windows
 from virtual.harness import extension
@@ -469,6 +469,9 @@ def longest(t, name):
     if not known:
         return UNKNOWN
     measured = between(max(x[0] for x in known), max(x[1] for x in known))
+    # An election long after the heal need not be due to the fault.
+    if name.startswith('t_') and any(f.new and f.new.start > f.heal + 1 - sampling_error(t) for f in failovers(t)):
+        measured = one_of(measured, at_most(measured))
     # A fault on the leader that caused no failover is a lower bound.
     if name.startswith('t_') and len(known) < len(fault_windows(t)):
         return one_of(measured, at_least(between(max(x[0] for x in known), max(b - a for a, b in fault_windows(t)) + sampling_error(t))))
@@ -534,6 +537,25 @@ def only_a_fault_that_stops_the_leader_proves_a_slow_election(t, run):
     found = summary['availability']['t_elect_s']
     if not low - 0.01 <= found <= low + 0.5 or ('availability.t_elect_s' in summary['bounds']) == (how == 'disk'):
         yield f"t_elect is {found} with the bounds {summary['bounds']}, expected {low} after a fault on {how}"
+
+
+@prop
+def a_fault_that_spares_the_quorum_gives_only_a_bound(t, run):
+    """After a failover, a follower is cut off long before a failback, or the leader stays without its witness."""
+    if t.real or t.s['family'] != 'elections' or t.s['seed'] % 4 != 2:
+        return
+    s, failback = copy.deepcopy(t.s), t.s['seed'] % 8 == 2
+    s.update(duration=13, script=[], faults=[], workloads=[], probes=[], impairments=[], expect=[], allow=[], busy_host=None, roles=0.2)
+    add_nodes(s, 3, 1)
+    add_fault(s, 'partition', 1, 2, sides=isolate(s, 'n1'))
+    add_fault(s, 'partition', 5, 1 if failback else 6, sides=isolate(s, 'n3') if failback else [['n2'], ['c1']])
+    add_episode(s, 'lead', ['n1'], 0, 1.5, epoch=1)
+    add_episode(s, 'lead', ['n2'], 2, 10 if failback else FOREVER, epoch=2)
+    if failback:
+        add_episode(s, 'lead', ['n1'], 10.1, epoch=3)
+    bound = chaos.run_virtual(s)[1].summary['bounds'].get('availability.t_elect_s')
+    if bound != ('at most' if failback else 'at least'):
+        yield f"t_elect has the bound {bound} with {s['faults']}"
 
 
 @prop

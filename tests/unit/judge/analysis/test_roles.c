@@ -659,6 +659,31 @@ static void failing_probes_are_a_lost_source(void **state)
 	}
 }
 
+static void a_resource_without_a_failover_bounds_the_others(void **state)
+{
+	_cleanup_json_ json_t *s = NULL;
+	struct ev_record e;
+
+	(void)state;
+	ev__run(&e,
+		(struct ev_run){
+			.workloads = "",
+			.expect = "\"availability.t_elect <= 2s\"",
+			.resources = ROLES
+			",{\"resource\":\"shard\",\"system\":\"etcd\",\"nodes\":[\"n1\",\"n2\"],\"every_ns\":20" MS_JSON
+			"}"});
+	ev__armed(&e, "cut", 1000);
+	ev__cleared(&e, "cut", 6000, 5);
+	for (int ms = 0; ms < 7000; ms += 20) {
+		ev__role(&e, "n1", ms, ms < 1500, 1);
+		ev__role(&e, "n2", ms, ms > 2000, 2);
+		ev__role_of(&e, "shard", "n1", ms, 1, 1);
+		ev__role_of(&e, "shard", "n2", ms, 0, 1);
+	}
+	s = ev__complete(&e, 7000);
+	assert_string_at(s, "expectations.0.bound", "at least");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -687,6 +712,7 @@ int main(void)
 		cmocka_unit_test(an_untested_overlap_proves_no_upper_limit),
 		cmocka_unit_test(failing_probes_are_a_lost_source),
 		cmocka_unit_test(a_refusal_does_not_carry_the_fault_into_the_baseline),
+		cmocka_unit_test(a_resource_without_a_failover_bounds_the_others),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

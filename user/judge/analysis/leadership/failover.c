@@ -139,6 +139,7 @@ struct disruption {
 	enum failover_need need;
 	int hit;	   /* the leader that it hit, or -1 */
 	int64_t joined_ns; /* when the first fault began that was merged into it later, or 0 */
+	bool from_witness; /* see cuts_only_leader() */
 };
 
 ORDER_BY(by_start, struct disruption, start_ns, end_ns);
@@ -182,6 +183,23 @@ static struct disruption disruption_of(const struct connectivity *net, const str
 				   0};
 }
 
+/* Returns whether @f cuts no server but the leader off from another node, which may hold its lease. */
+static bool cuts_only_leader(const struct history_nodes *servers, const struct claim *leader,
+			     const struct history_fault *f)
+{
+	bool cut = false;
+
+	for (size_t i = 0; leader && f->partition && i < f->n_edges; i++)
+		for (size_t k = 0; k < servers->n; k++) {
+			if (f->edges[i].from != servers->v[k] && f->edges[i].to != servers->v[k])
+				continue;
+			if (servers->v[k] != leader->node)
+				return false;
+			cut = true;
+		}
+	return cut;
+}
+
 static bool disables(const struct disruption *d)
 {
 	return d->need != NEED_NONE;
@@ -222,6 +240,8 @@ static struct disruption *find_disruptions(const struct history *h, const struct
 	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++)
 		for (size_t k = 0; k < f->actual.n; k++) {
 			*ARRAY_ADD(v, all) = disruption_of(&net, c, f, f->actual.v[k]);
+			v[all - 1].from_witness = cuts_only_leader(
+				&h->resources[r].nodes, claim_at(c, f->actual.v[k].start_ns), f);
 			if (disables(&v[all - 1]))
 				*ARRAY_ADD(hits.v, hits.n) = f->actual.v[k];
 			if (f->partition)
@@ -385,6 +405,13 @@ static bool may_have_later_cause(const struct disruption *d, int64_t ns)
 	       ns > d->joined_ns - d->start_ns;
 }
 
+/* Returns whether @d has spared the leader, and had ended well before the change @v, such as a failback. */
+static bool may_be_unrelated(const struct disruption *d, const struct failover *v)
+{
+	return d->hit < 0 && !d->action && !d->from_witness && v->old_end_ns > NS_PER_S &&
+	       v->elect_ns != HISTORY_NEVER && v->elect_ns > d->end_ns - d->start_ns + NS_PER_S;
+}
+
 static void find_failovers(const struct history *h, const struct timing *t, const struct claims *c,
 			   size_t r, struct failovers *ret)
 {
@@ -406,7 +433,7 @@ static void find_failovers(const struct history *h, const struct timing *t, cons
 			old = first_sampled_claim(h, c, r, v.at_ns);
 		measure_failover(c, t, old, old || i,
 				 next < n ? failover_end(c, &d[next]) : INT64_MAX, &v);
-		if (d[i].need != NEED_NONE) {
+		if (disables(&d[i]) || d[i].from_witness) {
 			const int64_t end_ns = d[i].end_ns < t->end_ns ? d[i].end_ns : t->end_ns;
 			const bool elected = v.elect_ns != HISTORY_NONE;
 
@@ -422,13 +449,17 @@ static void find_failovers(const struct history *h, const struct timing *t, cons
 		v.partition &= !d[i].joined_ns;
 		*ARRAY_ADD(ret->v, ret->n) = v;
 		longest_time__add(&stepdown, v.stepdown_ns,
-				  v.stepdown_at_most || may_have_later_cause(&d[i], v.stepdown_ns));
+				  v.stepdown_at_most || may_be_unrelated(&d[i], &v) ||
+					  may_have_later_cause(&d[i], v.stepdown_ns));
 		longest_time__add(&elect, v.elect_ns,
-				  v.elect_at_most || may_have_later_cause(&d[i], v.elect_ns));
+				  v.elect_at_most || may_be_unrelated(&d[i], &v) ||
+					  may_have_later_cause(&d[i], v.elect_ns));
 		longest_time__add(&old_end, v.old_end_ns, v.old_end_at_most);
 	}
 	ret->stepdown_ns = longest_time__get(&stepdown, &ret->stepdown_at_least);
 	ret->elect_ns = longest_time__get(&elect, &ret->elect_at_least);
+	ret->stepdown_pending_ns = stepdown.pending_ns;
+	ret->elect_pending_ns = elect.pending_ns;
 	ret->stepdown_at_most = stepdown.certain_ns < stepdown.ns;
 	ret->elect_at_most = elect.certain_ns < elect.ns;
 	ret->old_end_ns = old_end.ns;

@@ -317,6 +317,12 @@ void availability__compute(const struct history *h, const struct timing *t,
 		ret->elect_at_most |= s->elect_at_most;
 		ret->old_end_at_most |= s->old_end_at_most;
 	}
+	/* A resource without any failover has no time, but has taken longer than the others. */
+	for (const struct failovers *s = failovers; s < failovers + n; s++) {
+		ret->stepdown_at_least |=
+			ret->stepdown_ns >= 0 && s->stepdown_pending_ns > ret->stepdown_ns;
+		ret->elect_at_least |= ret->elect_ns >= 0 && s->elect_pending_ns > ret->elect_ns;
+	}
 	ret->stepdown_at_least &= ret->stepdown_ns != HISTORY_NEVER;
 	ret->elect_at_least &= ret->elect_ns != HISTORY_NEVER;
 	availability__gaps(h, t, x, d, NULL, ret->side_gap);
