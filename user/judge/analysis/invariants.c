@@ -51,6 +51,12 @@ static bool is_wrong(const struct history_probe_result *x)
 	return x->cause == CAUSE_WRONG_RESPONSE;
 }
 
+static bool is_final(const struct history *h, const struct timing *t,
+		     const struct history_probe_result *last)
+{
+	return last->send_ns >= t->end_ns && !strcmp(h->end.status, "complete");
+}
+
 static void add_violation(struct invariant *inv, const struct history_probe_result *x)
 {
 	inv->violations++;
@@ -199,7 +205,7 @@ static void judge_heal(const struct history *h, const struct timing *t, struct i
 		}
 		if (held)
 			since_ns = is_under_load(h, t, held->send_ns) ? x->send_ns : w.start_ns;
-		if (*at + 1 == e.n)
+		if (*at + 1 == e.n && is_final(h, t, x))
 			since_ns = w.start_ns;
 		if (x->send_ns - since_ns > within_ns)
 			add_violation(inv, x);
@@ -340,7 +346,7 @@ static void judge_node(const struct history *h, const struct timing *t, struct i
 		       struct evaluations e)
 {
 	const struct history_probe_result *last = &e.v[e.n - 1];
-	const bool final = last->send_ns >= t->end_ns && !strcmp(h->end.status, "complete");
+	const bool final = is_final(h, t, last);
 
 	if (!final)
 		set_unknown(

@@ -874,6 +874,29 @@ static void a_probe_is_in_the_phase_in_which_it_was_sent(void **state)
 	assert_string_at(s, "expectations.1.verdict", "pass");
 }
 
+/* Under load, the invariant is false for a moment, in which the run is aborted. */
+static void an_abort_makes_no_evaluation_final(void **state)
+{
+	struct ev_record e;
+
+	(void)state;
+	start(&e, WEB,
+	      ",\"probes\":[{\"name\":\"p\",\"nodes\":[\"n1\"],\"failures\":3,\"successes\":0,"
+	      "\"purpose\":\"within\",\"within_ns\":3000000000,\"until_ns\":30000000000}]",
+	      20000);
+	for (int ms = 20500; ms <= 26000; ms += 500)
+		ev__line(
+			&e,
+			"{\"t_ns\":%d" MS_JSON
+			",\"type\":\"probe\",\"probe\":\"p\",\"node\":\"n1\",\"send_ns\":%d" MS_JSON
+			",\"good\":%s}",
+			ms + 1, ms,
+			ms < 26000 ? "true"
+				   : "false,\"cause\":\"wrong_response\",\"error\":\"found 1\"");
+	ev__end(&e, 26100, "aborted", 0);
+	assert_verdict(ev__summary(&e), "unknown", "after the system had settled");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -912,6 +935,7 @@ int main(void)
 		cmocka_unit_test(a_stall_of_the_clients_is_no_outage),
 		cmocka_unit_test(the_outage_of_a_command_outlasts_the_run),
 		cmocka_unit_test(a_probe_is_in_the_phase_in_which_it_was_sent),
+		cmocka_unit_test(an_abort_makes_no_evaluation_final),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
