@@ -386,6 +386,50 @@ static void check_service(const struct history *h, struct herd *x, const struct 
 	herd__add_evidence(x, sign, syn, usual, &t);
 }
 
+/* A storm that is spread over a pool may be too small at each of its servers. */
+static void check_pool(const struct history *h, struct herd *x, int port, const struct episode *e)
+{
+	const double s = SECONDS(windows__length(&e->active));
+	double syn = 0, expected = 0;
+	size_t n = 0;
+
+	for (const struct herd_metric *m = x->v; m < x->v + x->n; m++) {
+		struct service_rates fault, before;
+		struct own_load own;
+
+		if (!m->is_first || h->bins[m->bins.first].port != port)
+			continue;
+		fault = service__rates_in(h, m->bins, &e->active);
+		before = service__rates(h, m->bins, e->baseline);
+		if (!before.requests || fault.of[BINS_SYN] < 2 * before.requests ||
+		    !service__is_failing(&fault, &before))
+			continue;
+		own = find_own_load(h, x, m, e);
+		if (own.direct || (!own.all && service__has_peers(h, m->bins)))
+			continue;
+		n++;
+		syn += fault.of[BINS_SYN];
+		expected += expected_requests(h, x, m, e, &before, &own);
+	}
+	if (n > 1 && syn >= least_storm(expected, expected, s))
+		x->kind_unknown =
+			"the servers of a pool got more connections during a fault, but each too few to tell whether they were retries";
+}
+
+static void check_pools(const struct history *h, struct herd *x)
+{
+	_cleanup_free_ bool *seen = xcalloc(UINT16_MAX + 1, sizeof(*seen));
+
+	for (const struct herd_metric *m = x->v; m < x->v + x->n; m++) {
+		const uint16_t port = m->is_first ? (uint16_t)h->bins[m->bins.first].port : 0;
+
+		for (size_t k = 0; port && !seen[port] && !x->kind_unknown && k < x->episodes.n;
+		     k++)
+			check_pool(h, x, port, &x->episodes.v[k]);
+		seen[port] = true;
+	}
+}
+
 void retries__find(const struct history *h, const struct timing *t, struct herd *x)
 {
 	/* The fetches of a stampede explain the connections to the origin. */
@@ -398,4 +442,5 @@ void retries__find(const struct history *h, const struct timing *t, struct herd 
 	for (size_t i = 0; !stampede && i < x->n; i++)
 		if (x->v[i].is_first)
 			check_service(h, x, &x->v[i]);
+	check_pools(h, x);
 }
