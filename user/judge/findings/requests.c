@@ -156,6 +156,13 @@ static bool all_are_closed(const struct history *h)
 	return true;
 }
 
+/* The baseline goodput lacks the writes that were lost later, so it is not what the clients saw. */
+static bool baseline_has_losses(const struct analysis *a)
+{
+	return a->writes.all.lost > 0 &&
+	       a->writes.lost.start_ns < a->timing.first_fault_ns / 10 * 9;
+}
+
 static void recovered(struct finding *f)
 {
 	const struct recovery *r = &f->a->recovery;
@@ -175,7 +182,8 @@ static void recovered(struct finding *f)
 			"Workload %s ended before its goodput had recovered; another workload showed the recovery",
 			f->h->workloads[r->workload].name);
 	/* A node that refused writes as a replica may fail them as a leader, at the same goodput. */
-	if (has_command_results(f->h) || (f->a->requests.all.declined && ns >= IMMEDIATE_NS))
+	if (has_command_results(f->h) || baseline_has_losses(f->a) ||
+	    (f->a->requests.all.declined && ns >= IMMEDIATE_NS))
 		return finding__add(f, "Requests succeeded as usual %s after the heal",
 				    ns < IMMEDIATE_NS ? "immediately"
 						      : finding__seconds(f, "recovery.time_s").v);
@@ -252,7 +260,7 @@ static void never_recovered(struct finding *f)
 		return;
 	before = finding__number(f, "recovery.goodput_baseline_per_s");
 	after = finding__number(f, "recovery.goodput_after_per_s");
-	if (before <= 0)
+	if (before <= 0 || baseline_has_losses(f->a))
 		return;
 	/* These rates omit the reads, which may be all that still fails, as at a dead replica. */
 	if (after >= 0.9 * before && f->a->recovery.of_reads)

@@ -272,7 +272,8 @@ static void add_request(struct goodput_bins *b, const struct timing *t, const st
 /*
  * Returns for each operation whether it is a write that the service lost by itself. A later fault may
  * have destroyed the last writes that a node accepted before it, but not those that are followed by
- * one that survived, or by the refusals of a replica. The caller frees the result.
+ * one that survived, or by the refusals of a replica. It may also have destroyed one shard, so the
+ * baseline has losses only if the service still has some after the faults. The caller frees the result.
  */
 static bool *find_losses(const struct history *h, const struct timing *t, const struct writes *w,
 			 const struct outcomes *x)
@@ -280,6 +281,7 @@ static bool *find_losses(const struct history *h, const struct timing *t, const 
 	/* By workload and node: when the next write ended that shows this, or 0. */
 	_cleanup_free_ int64_t *proof_ns =
 		xcalloc(h->n_workloads * h->nodes.n + 1, sizeof(*proof_ns));
+	_cleanup_free_ bool *is_lossy = xcalloc(h->n_workloads + 1, sizeof(*is_lossy));
 	bool *lost = xcalloc(h->n_ops + 1, sizeof(*lost));
 
 	for (size_t i = h->n_ops; i--;) {
@@ -288,9 +290,13 @@ static bool *find_losses(const struct history *h, const struct timing *t, const 
 			LOWER_BOUND(t->faults.n, k, t->faults.v[k].start_ns <= o.return_ns);
 		int64_t *proof = &proof_ns[(size_t)o.workload * h->nodes.n + (size_t)o.node];
 
+		is_lossy[o.workload] |=
+			w->op_lost[i] &&
+			o.return_ns - DOWN_MIN_NS > t->faults.v[t->faults.n - 1].end_ns;
 		if (w->op_lost[i])
-			lost[i] = next == t->faults.n ||
-				  (*proof && *proof < t->faults.v[next].start_ns);
+			lost[i] =
+				next == t->faults.n || ((next || is_lossy[o.workload]) && *proof &&
+							*proof < t->faults.v[next].start_ns);
 		else if (o.kind == OP_ADD &&
 			 (o.outcome == OP_OK || x->result[i] == REQUEST_REPLICA_REFUSED))
 			*proof = o.return_ns;
@@ -609,7 +615,9 @@ static struct sparse_series sum_up(const struct history *h, const struct goodput
 	for (size_t i = 0; i < h->n_ops; i++) {
 		const struct history_op o = history__op(h, i);
 		const enum request_result result = b->outcomes->result[i];
-		const bool served = result == REQUEST_SUCCEEDED && !b->writes->op_lost[i];
+		const bool served = result == REQUEST_SUCCEEDED &&
+				    (!b->writes->op_lost[i] ||
+				     o.return_ns <= b->outcomes->series[series].baseline_end_ns);
 
 		if (request__series(&o) != series || result == REQUEST_REPLICA_REFUSED ||
 		    result == REQUEST_STALLED || o.scheduled_ns >= w.end_ns ||
