@@ -666,6 +666,20 @@ def requests_that_a_fault_has_missed_do_not_dilute_it(t, run):
 
 
 @prop
+def slow_successes_count_like_fast_errors(t, run):
+    if t.real or t.s['family'] != 'comeback' or t.s['seed'] % 8 != 2:
+        return
+    s = emptied(t.s, duration=7)
+    add_workload(s, 'http', ['c1'], 'n1', rate=30, clients=20, timeout=5)
+    add_fault(s, 'delay', 5, 1, source='c1', target='n1', latency=0.02)
+    add_episode(s, 'errors', ['n1'], ratio=0.2)
+    add_episode(s, 'slow', ['n1'], seconds=2)
+    found = chaos.run_virtual(s)[1].summary['requests']
+    if abs(found['failed_excess'] - found['baseline_error_rate']) > 0.03:
+        yield f"failed_excess is {found['failed_excess']}, but the error rate of the baseline is {found['baseline_error_rate']}"
+
+
+@prop
 def clients_in_step_see_no_outage(t, run):
     """The clients of a closed loop all wait for a server that is always slow."""
     if t.s['family'] != 'comeback' or t.s['seed'] % 4 != 3:

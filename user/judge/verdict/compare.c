@@ -943,16 +943,15 @@ static size_t count_result(const struct compare_side *s, const char *expr, enum 
 	return n;
 }
 
-/* Noise can make a run slow, but does not make it lose data. */
+/* Noise can make a run slow, but does not make it lose data or stay down. */
 static size_t failures_needed(const struct compare_side *s, const char *expr)
 {
 	_cleanup_(cleanup_expect) struct expect *e = NULL;
 	struct error ignored = {0};
 
-	return !expect__parse(expr, &e, &ignored) && e->metric->by_default &&
-			       !e->metric->performance
-		       ? 1
-		       : s->n;
+	if (expect__parse(expr, &e, &ignored) || !e->metric->by_default)
+		return s->n;
+	return e->metric->performance && !isinf(e->number) ? s->n / 2 + 1 : 1;
 }
 
 /* Adds the expectations that pass in all runs of @good, and fail in all of @bad or, with @any, in enough. */

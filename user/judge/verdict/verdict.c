@@ -16,6 +16,7 @@
 #include "judge/verdict/summary.h"
 #include "judge/verdict/windowed.h"
 #include "record/reader/history.h"
+#include "lib/array.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 #include "lib/error.h"
@@ -924,17 +925,22 @@ void verdict__decide_summary(json_t *summary, const json_t *expect, const json_t
 }
 
 /* Errors often end sooner than successes, which raises the error rate of a phase that has just begun. */
-static void allow_for_requests_in_flight(const struct analysis *a, struct evaluation *j)
+static void allow_for_requests_in_flight(const struct history *h, struct evaluation *j)
 {
+	_cleanup_(analysis__free) struct analysis a = {.h = h};
 	_cleanup_(cleanup_windows) struct windows times = {0};
 	struct error ignored = {0};
 	double ended;
 
 	if (!j->e->metric->failures || j->e->metric->unit != UNIT_RATIO ||
-	    j->e->phase == IN_WHOLE_RUN || j->value.kind != VALUE_EXACT ||
-	    windowed__times(a, j->e, &times, &ignored))
+	    j->value.kind != VALUE_EXACT)
 		return;
-	ended = requests__ended_fraction(a->h, &a->timing, &times);
+	timing__compute(h, &a.timing);
+	if (j->e->phase == IN_WHOLE_RUN)
+		*ARRAY_ADD(times.v, times.n) = (struct window){0, HISTORY_T_MAX};
+	else if (windowed__times(&a, j->e, &times, &ignored))
+		return;
+	ended = requests__ended_fraction(h, &a.timing, &times);
 	if (ended < 0.5)
 		j->value = (struct metric_value){VALUE_AT_LEAST, j->value.number * ended};
 }
@@ -962,7 +968,7 @@ int verdict__evaluate(const struct history *h, const json_t *summary, const char
 			analysis__run(h, &a);
 		j.value = metric__time_so_far(j.e->metric, &a);
 	}
-	allow_for_requests_in_flight(&a, &j);
+	allow_for_requests_in_flight(h, &j);
 	r = expect__test(j.e, j.value);
 	if (r >= 0)
 		return r;

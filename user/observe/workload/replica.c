@@ -361,7 +361,7 @@ static void rewind_audit(struct replica_reader *r, size_t instance, int64_t dead
 static void spot_check(struct replica_reader *r)
 {
 	struct audit *a = &r->audit;
-	const size_t instance = (size_t)rng__below(&a->rng, r->load->n_instances);
+	const size_t instance = (size_t)rng__below(&a->rng, MAX(r->load->n_instances, 1));
 	struct position *p = &r->positions[instance];
 	uint64_t range, i;
 

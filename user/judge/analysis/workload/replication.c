@@ -469,16 +469,16 @@ static bool contradicts_samples(const struct observation *v, size_t n, const str
 {
 	int64_t has_until_ns = HISTORY_NONE;
 
-	for (const struct observation *o = v; o < v + n; o++)
-		if (o->uneven && o->stale_from_ns != HISTORY_NEVER &&
-		    last_within(w, o->t_ns, o->t_ns) != HISTORY_NONE)
+	for (const struct observation *o = v; o < v + n; o++) {
+		const bool missed = o->uneven ? o->stale_from_ns != HISTORY_NEVER
+					      : is_target && o->source == SEEN_BY_CLIENT &&
+							o->stale_from_ns < has_until_ns;
+
+		if (missed && last_within(w, o->t_ns, o->t_ns) != HISTORY_NONE)
 			return true;
-		else if (o->source == SEEN_BY_SAMPLE)
+		if (o->source == SEEN_BY_SAMPLE)
 			has_until_ns = o->has_until_ns;
-		else if (is_target && o->source == SEEN_BY_CLIENT &&
-			 o->stale_from_ns < has_until_ns &&
-			 last_within(w, o->t_ns, o->t_ns) != HISTORY_NONE)
-			return true;
+	}
 	return false;
 }
 

@@ -150,7 +150,7 @@ double requests__ended_fraction(const struct history *h, const struct timing *t,
 		const int64_t baseline_ns =
 			t->faults.n ? t->first_fault_ns - x->active.start_ns : 0;
 		struct window seen = {x->active.start_ns, x->active.start_ns};
-		double before = 0, n = 0, ns = 0;
+		double before = 0, n = 0, ns = 0, per_s = 0;
 
 		for (size_t i = 0; i < h->n_ops; i++) {
 			const struct history_op o = history__op(h, i);
@@ -165,9 +165,12 @@ double requests__ended_fraction(const struct history *h, const struct timing *t,
 		for (size_t k = 0; k < times->n; k++)
 			ns += (double)window__length(window__intersect(times->v[k], seen));
 		ended += n;
-		due += x->closed || x->command.exists || baseline_ns < NS_PER_S / 2
-			       ? n
-			       : fmax(n, before * ns / (double)baseline_ns);
+		/* This node may have only a part of the rate, which must not weaken a guard during a fault. */
+		if (!t->faults.n)
+			per_s = x->rate_per_s;
+		else if (baseline_ns >= NS_PER_S / 2)
+			per_s = before / SECONDS(baseline_ns);
+		due += x->closed || x->command.exists ? n : fmax(n, per_s * ns / NS_PER_S);
 	}
 	return due ? ended / due : 1;
 }
@@ -310,6 +313,10 @@ static bool is_explained(const struct timing *t, const struct outcomes *x,
 {
 	const size_t k = LOWER_BOUND(t->faults.n, i, recovery->effect_end_ns[i] <= o->scheduled_ns);
 
+	/* Without the slow successes, the fast errors of the same time would weigh too much. */
+	if (k < t->faults.n && o->outcome == OP_OK &&
+	    o->scheduled_ns < t->faults.v[k].start_ns - IN_FLIGHT_MARGIN_NS)
+		return false;
 	return k < t->faults.n && is_hit(t, x, o, k);
 }
 
