@@ -804,6 +804,26 @@ static void a_flood_may_go_to_the_standby(void **state)
 	assert_string_at(s, "herd.kind", "reconnect flood");
 }
 
+static int small_storm(int i)
+{
+	return (i >= 100 && i < 200) == (i % 5 != 0);
+}
+
+/* Each server gets 8 connections/s instead of 2. */
+static void a_storm_may_be_spread_over_a_pool(void **state)
+{
+	_cleanup_json_ json_t *s = NULL;
+	struct ev_record e;
+
+	(void)state;
+	start_with_partition(&e, "");
+	bins(&e, (struct herd_series){"n1", "n2", 80, 100, 300, small_storm});
+	bins(&e, (struct herd_series){"n1", "n3", 80, 100, 300, small_storm});
+	s = ev__until(&e, 30000, "end");
+	assert_non_null(strstr(
+		json_string_value(json_object_get(at(s, "unknown"), "herd.kind")) ?: "", "pool"));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -834,6 +854,7 @@ int main(void)
 		cmocka_unit_test(batches_are_not_a_retry_period),
 		cmocka_unit_test(a_late_burst_is_never_no_herd),
 		cmocka_unit_test(a_flood_may_go_to_the_standby),
+		cmocka_unit_test(a_storm_may_be_spread_over_a_pool),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -875,6 +875,25 @@ static void rows_that_stay_locked(void **state)
 	}
 }
 
+/* The fault destroys every other write, and afterwards as many fail. */
+static void a_lost_shard_does_not_lower_the_baseline(void **state)
+{
+	_cleanup_json_ json_t *s = NULL;
+	struct ev_record e;
+
+	(void)state;
+	ev__run(&e, (struct ev_run){.resources = "", .workloads = AT_N1});
+	ev__armed(&e, "cut", 10000);
+	ev__cleared(&e, "cut", 12000, 5);
+	for (int i = 0; i < 600; i++)
+		ev__add(&e, "n1", i / 2 + i % 2 * 1000, i * 50, i * 50 + 5,
+			i >= 200 && i % 2 ? "fail" : "ok");
+	ev__phase(&e, 30000, "final");
+	ev__final(&e, "n1", 1, 30100, true, "[0,299]");
+	s = ev__complete(&e, 31000);
+	assert_default(s, "recovery.time != never", "fail");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -910,6 +929,7 @@ int main(void)
 		cmocka_unit_test(half_of_all_responses_are_errors),
 		cmocka_unit_test(requests_against_their_baseline),
 		cmocka_unit_test(rows_that_stay_locked),
+		cmocka_unit_test(a_lost_shard_does_not_lower_the_baseline),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
