@@ -27,13 +27,13 @@
 /* A probe with an interval of a second may miss a shorter fault. */
 #define BRIEF_FAULT_NS (1500 * NS_PER_MS)
 
-static bool near_fault(const struct history *h, int64_t t_ns)
+static bool near_fault(const struct history *h, const struct history_probe_result *a)
 {
 	for (size_t i = 0; i < h->n_faults; i++) {
 		const struct windows *w = &h->faults[i].actual;
-		const size_t k = windows__after(w, t_ns - AFTER_FAULT_NS);
+		const size_t k = windows__after(w, MIN(a->send_ns, a->t_ns - AFTER_FAULT_NS));
 
-		if (k < w->n && w->v[k].start_ns <= t_ns)
+		if (k < w->n && w->v[k].start_ns <= a->t_ns)
 			return true;
 	}
 	return false;
@@ -44,7 +44,7 @@ static bool is_unavailable(const struct history *h, const struct history_probe_r
 	return a->error &&
 	       (a->cause == CAUSE_OTHER || a->status / 100 == 5 || a->status == 408 ||
 		a->status == 429) &&
-	       near_fault(h, a->t_ns);
+	       near_fault(h, a);
 }
 
 static bool is_response(const struct history *h, const struct history_probe_result *a)
@@ -124,7 +124,7 @@ static size_t count_node(const struct history *h, const struct history_probe *p,
 		t->unavailable |= is_unavailable(h, a);
 		if (!a->error)
 			conclusive = 0;
-		else if (is_response(h, a) || (responded && !near_fault(h, a->t_ns)))
+		else if (is_response(h, a) || (responded && !near_fault(h, a)))
 			conclusive++;
 		t->conclusive |= failed && conclusive >= p->failures;
 	}

@@ -97,11 +97,30 @@ static void failures_of_two_pulses_are_not_consecutive(void **state)
 	assert_string_at(s, "expectations.0.found", "1");
 }
 
+static void a_long_timeout_is_due_to_the_fault(void **state)
+{
+	_cleanup_json_ json_t *s = NULL;
+	struct ev_record e;
+
+	(void)state;
+	ev__run(&e, (struct ev_run){.more = PROBE("1", "0"), .resources = "", .workloads = ""});
+	ev__line(&e, "{\"t_ns\":1000" MS_JSON
+		     ",\"type\":\"probe\",\"probe\":\"p\",\"node\":\"n1\",\"good\":true}");
+	ev__armed(&e, "cut", 1500);
+	ev__cleared(&e, "cut", 3000, 5);
+	ev__line(&e, "{\"t_ns\":12000" MS_JSON
+		     ",\"type\":\"probe\",\"probe\":\"p\",\"node\":\"n1\",\"send_ns\":2000" MS_JSON
+		     ",\"good\":false,\"cause\":\"timeout\",\"error\":\"timed out\"}");
+	s = ev__complete(&e, 13000);
+	assert_string_at(s, "verdict", "unknown");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_verdicts),
 		cmocka_unit_test(failures_of_two_pulses_are_not_consecutive),
+		cmocka_unit_test(a_long_timeout_is_due_to_the_fault),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
