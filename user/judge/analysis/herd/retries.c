@@ -36,6 +36,7 @@
 #define BUDGET_RATIO 0.1
 #define BUDGET_BURST 10
 #define INFERRED_STORM 1.5
+#define BRIEF_NS (1500 * NS_PER_MS)
 #define MAIN_CLIENT 0.9
 #define ATTEMPTS_MIN 20
 /* A lower rate of new connections is normal among the members of a cluster. */
@@ -386,6 +387,26 @@ static void check_service(const struct history *h, struct herd *x, const struct 
 	herd__add_evidence(x, sign, syn, usual, &t);
 }
 
+/* The outage that an action or a brief fault causes may only follow it. The backlog comes first. */
+static void check_after_brief_faults(const struct history *h, struct herd *x,
+				     const struct herd_metric *m)
+{
+	for (size_t i = 0; i < x->episodes.n && !x->kind_unknown; i++) {
+		struct episode e = x->episodes.v[i];
+		const struct window last = e.active.v[e.active.n - 1];
+		struct window after = {last.end_ns + NS_PER_S, last.end_ns + 4 * NS_PER_S};
+
+		if (window__length(last) > BRIEF_NS || after.end_ns > x->run.end.end_ns ||
+		    windows__overlap(&x->run.active, after))
+			continue;
+		e.active = (struct windows){&after, 1};
+		x->kind_unknown =
+			service_sign(h, x, m, &e) == HERD_SIGNS
+				? NULL
+				: "a service got more connections after a brief fault or an action, but its traffic does not show whether they were retries";
+	}
+}
+
 /* A storm that is spread over a pool may be too small at each of its servers. */
 static void check_pool(const struct history *h, struct herd *x, int port, const struct episode *e)
 {
@@ -440,7 +461,9 @@ void retries__find(const struct history *h, const struct timing *t, struct herd 
 			if (check_workload(h, t, x, &x->v[i], &x->episodes.v[k]))
 				break;
 	for (size_t i = 0; !stampede && i < x->n; i++)
-		if (x->v[i].is_first)
+		if (x->v[i].is_first) {
 			check_service(h, x, &x->v[i]);
+			check_after_brief_faults(h, x, &x->v[i]);
+		}
 	check_pools(h, x);
 }
