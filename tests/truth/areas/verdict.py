@@ -170,6 +170,10 @@ def expectations_follow_the_rules(t, run):
     for (e, value), result in zip(drawn, s['expectations']):
         if not e.window and not e.row['any_percentile'] and result['value'] != value:
             yield f"`{e.text}` is judged by {result['value']}, but summary.json has {value}"
+        # The end of the run may cut a failover short.
+        if result['value'] == 'never' and result['verdict'] == 'unknown' and re.search(r'\.t_(elect|stepdown)', e.path) and \
+                t.end - max(a for f in t.faults.values() for a, _ in f.windows) < e.limit + t.slack < math.inf:
+            continue
         if result['verdict'] not in e.verdicts(result, weak, uncertain, any(i['kind'] in ('nodes_disagreed', 'not_restarted') for i in t.s['impairments'])):
             yield f"`{e.text}` is {result['verdict']}: found {result['found']}, reason {result['reason']}"
         if result['verdict'] == 'unknown' and not result['reason']:

@@ -682,7 +682,17 @@ static int64_t time_since(const struct analysis *a, bool heal)
 
 static int64_t since_fault_start(const struct analysis *a)
 {
-	return time_since(a, false);
+	int64_t ns = time_since(a, false);
+
+	/* The failover that has not ended may be that of an earlier fault. */
+	for (size_t r = 0; r < a->h->n_resources; r++)
+		for (size_t i = 0; i < a->failovers[r].n; i++) {
+			const struct failover *x = &a->failovers[r].v[i];
+
+			if (x->elect_ns == HISTORY_NEVER || x->stepdown_ns == HISTORY_NEVER)
+				ns = CLAMP(ns, a->timing.end_ns - x->at_ns, INT64_MAX);
+		}
+	return ns;
 }
 
 static int64_t unrecovered_for(const struct analysis *a)

@@ -102,6 +102,8 @@ static const struct {
 	{.rule = "An expectation is on staleness or convergence, but no write was sent during such a fault on packets."},
 	/* test: rows_that_stay_locked */
 	{.rule = "After the last heal, conflicts left at most half the baseline's share of successful writes, or nobody got a lock for two leases."},
+	/* test: an_election_that_the_end_cuts_short */
+	{.rule = "A failover was under way at the end of the run, and had not yet taken as long as an expectation allows."},
 	/* test: a_slow_closed_loop_recovers */
 	{.rule = "A closed loop was slower after the last heal, but had too few responses for that to be significant."},
 	/* test: a_command_that_misses_the_faults */

@@ -707,6 +707,15 @@ static bool is_premature(const struct judgement *x, const struct evaluation *j)
 	       (m->unit == UNIT_RATIO || m->unit == UNIT_PER_S || m->unit == UNIT_MS);
 }
 
+/* A failover is `never` if it is under way at the end. A recovery has its own minimum time for that. */
+static bool is_cut_short(const struct judgement *x, const struct evaluation *j)
+{
+	const struct metric *m = j->e->metric;
+
+	return x->a && j->value.kind == VALUE_NEVER && m->so_far && !m->by_default &&
+	       !isinf(j->e->number) && metric__time_so_far(m, x->a).number < j->e->number;
+}
+
 /* For a comparison with `never`, a lower bound of a finite time is as good as the time itself. */
 static struct metric_value value_to_test(const struct judgement *x, const struct evaluation *j)
 {
@@ -735,6 +744,12 @@ static void evaluate(const struct judgement *x, const char *text, const json_t *
 		return;
 	}
 	find_value(x, j, &err);
+	if (is_cut_short(x, j)) {
+		add_once(
+			j->own,
+			"the run ended before the limit had passed since the fault; set a longer `duration`");
+		return;
+	}
 	met = expect__test(j->e, value_to_test(x, j));
 	if (!met && can_fail && !is_exempt(x, j) && !is_premature(x, j)) {
 		j->verdict = VERDICT_FAIL;
@@ -932,7 +947,7 @@ static void allow_for_requests_in_flight(const struct history *h, struct evaluat
 	struct error ignored = {0};
 	double ended;
 
-	if (!j->e->metric->failures || j->e->metric->unit != UNIT_RATIO ||
+	if (!j->e->metric->failures || j->e->metric->list || j->e->metric->unit != UNIT_RATIO ||
 	    j->value.kind != VALUE_EXACT)
 		return;
 	timing__compute(h, &a.timing);

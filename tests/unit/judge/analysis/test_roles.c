@@ -684,6 +684,51 @@ static void a_resource_without_a_failover_bounds_the_others(void **state)
 	assert_string_at(s, "expectations.0.bound", "at least");
 }
 
+/* The run ends 3 s after the cut, without a leader. */
+static void an_election_that_the_end_cuts_short(void **state)
+{
+	_cleanup_json_ json_t *s = NULL;
+	struct ev_record e;
+
+	(void)state;
+	ev__run(&e,
+		(struct ev_run){
+			.workloads = "",
+			.expect =
+				"\"availability.t_elect <= 2s\", \"availability.t_elect <= 10s\""});
+	ev__armed(&e, "cut", 1000);
+	ev__cleared(&e, "cut", 4000, 5);
+	for (int ms = 0; ms < 4000; ms += 20) {
+		ev__role(&e, "n1", ms, ms < 1500, 1);
+		ev__role(&e, "n2", ms, 0, 1);
+	}
+	s = ev__complete(&e, 4000);
+	assert_string_at(s, "expectations.0.verdict", "fail");
+	assert_string_at(s, "expectations.1.verdict", "unknown");
+}
+
+/* n2 takes over from n1, and stays with the witness n3 when n1 is cut off again. */
+static void an_isolated_standby_needs_no_failover(void **state)
+{
+	_cleanup_json_ json_t *s = NULL;
+	struct ev_record e;
+
+	(void)state;
+	ev__run(&e, (struct ev_run){.faults = CUT "," CUT_OF("again", ""),
+				    .workloads = "",
+				    .expect = "\"availability.t_elect <= 2s\""});
+	ev__armed(&e, "cut", 1000);
+	ev__cleared(&e, "cut", 3000, 5);
+	ev__armed(&e, "again", 4000);
+	ev__cleared(&e, "again", 9000, 5);
+	for (int ms = 0; ms < 10000; ms += 20) {
+		ev__role(&e, "n1", ms, ms < 1500, 1);
+		ev__role(&e, "n2", ms, ms > 2000, 2);
+	}
+	s = ev__complete(&e, 10000);
+	assert_string_at(s, "expectations.0.verdict", "pass");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -713,6 +758,8 @@ int main(void)
 		cmocka_unit_test(failing_probes_are_a_lost_source),
 		cmocka_unit_test(a_refusal_does_not_carry_the_fault_into_the_baseline),
 		cmocka_unit_test(a_resource_without_a_failover_bounds_the_others),
+		cmocka_unit_test(an_election_that_the_end_cuts_short),
+		cmocka_unit_test(an_isolated_standby_needs_no_failover),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

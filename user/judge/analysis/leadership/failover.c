@@ -155,6 +155,17 @@ static bool is_in_minority(const struct connectivity *net, int node, int64_t t_n
 	return g->of[node] >= 0 && 2 * g->size[g->of[node]] <= net->n_servers;
 }
 
+/* A pair has no majority of its own, and the leader that stays with the other nodes keeps any witness. */
+static bool isolates_standby(const struct connectivity *net, const struct history_fault *f,
+			     int leader)
+{
+	for (size_t i = 0; net->n_servers == 2 && f->n_sides == 2 && i < 2; i++)
+		if (f->sides[i].n == 1 && f->sides[!i].n > 1)
+			return f->sides[i].v[0] != leader &&
+			       f->sides[i].v[0] != net->h->endpoint_of[leader];
+	return false;
+}
+
 /* A leader may well go on with a slow disk or a wrong clock. */
 static enum failover_need need_of(const struct history_fault *f)
 {
@@ -169,7 +180,8 @@ static struct disruption disruption_of(const struct connectivity *net, const str
 				       const struct history_fault *f, struct window w)
 {
 	const struct claim *leader = claim_at(c, w.start_ns);
-	bool hits = leader && f->partition && is_in_minority(net, leader->node, w.start_ns);
+	bool hits = leader && f->partition && is_in_minority(net, leader->node, w.start_ns) &&
+		    !isolates_standby(net, f, leader->node);
 
 	for (size_t i = 0; leader && !f->command && i < f->processes_of.n; i++)
 		hits |= f->processes_of.v[i] == leader->node ||
