@@ -190,7 +190,7 @@ check "unguarded: a guard that needs them then aborts the run" grep -q 'guards c
 holds refills "old writes that are missing for 4 s are stale" '.reads.max_staleness_s > 4'
 holds snapshot "so are those that a restart has dropped" '.reads.max_staleness_s > 11'
 holds balanced "the servers behind a target are compared" '.verdict != "pass" and .writes.lost == 0 and .writes.diverged != false'
-holds uneven "a server that few reads reach is stale too" '.reads.max_staleness_s > 2 and .bounds["reads.max_staleness_s"] == "at least"'
+holds uneven "a server that few reads reach is stale too" '.reads.max_staleness_s > 5 and .bounds["reads.max_staleness_s"] == "at least"'
 holds recent "so is a write that was visible at first" '.reads.max_staleness_s > 3'
 holds rollback "the system gets time to react to the last heal" '.verdict == "fail" and .writes.lost == 2'
 holds garbage "output that matches no pattern may be wrong" '.requests.wrong == 1 and .bounds["requests.wrong"] == "at most"'

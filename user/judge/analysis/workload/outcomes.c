@@ -443,8 +443,8 @@ static enum request_result classify(struct classifier *c, const struct history_o
 /* Consecutive writes of one workload that were all conflicts. */
 struct conflict_run {
 	bool open;
-	size_t unmarked; /* the index of its first operation that is not yet marked as failed */
-	int64_t start_ns, n;
+	size_t unmarked;     /* the index of its first operation that is not yet marked as failed */
+	int64_t start_ns, n; /* of those after the last indeterminate write */
 };
 
 static bool is_transaction(const struct history_op *o)
@@ -469,12 +469,16 @@ static void fail_conflict_runs(const struct history *h, struct outcomes *x)
 		const struct history_op o = history__op(h, i);
 		struct conflict_run *run = &runs[o.workload];
 
+		/* A transaction without a response may be the one that has won. */
+		if (o.kind != OP_READ && o.outcome == OP_UNKNOWN)
+			run->n = 0;
 		if (o.kind == OP_READ || (is_transaction(&o) && !request__is_served(&o)))
 			continue;
 		if (!run->open || conflict_limit(&o) == INT64_MAX)
 			*run = (struct conflict_run){conflict_limit(&o) < INT64_MAX, i,
 						     o.return_ns};
-		run->n++;
+		if (!run->n++)
+			run->start_ns = o.return_ns;
 		if (!run->open || !is_too_long(run, &o))
 			continue;
 		for (; run->unmarked <= i; run->unmarked++) {
@@ -496,6 +500,11 @@ struct series_sums {
 	/* of the successes in the second half of the baseline: their number, and the two slowest */
 	int64_t n_warm, warm_ns[2];
 };
+
+static int64_t mean_response(const struct series_sums *s)
+{
+	return (int64_t)(s->response_ns / fmax(1, s->n));
+}
 
 static void add_warm(struct series_sums *s, int64_t ns)
 {
@@ -612,6 +621,15 @@ static int64_t baseline_start(const struct history *h, size_t workload, int64_t 
 	return all.start_ns;
 }
 
+/* Outliers of the baseline count only if the service was as slow later. */
+static int64_t slowest_without_fault(const struct request_series *s, const struct series_sums *sums)
+{
+	const int64_t later_ns = s->slowest_later_ns ?: s->usual_ns;
+
+	return s->censored ? MAX(s->slowest_ns, s->slowest_later_ns)
+			   : MIN(s->slowest_ns, MAX(later_ns, mean_response(sums)));
+}
+
 /* The requests in flight at any instant are slower than the mean, so this compares with the slowest. */
 static bool is_affected(const struct request_series *s, const struct history_op *o)
 {
@@ -619,7 +637,8 @@ static bool is_affected(const struct request_series *s, const struct history_op 
 }
 
 /* If a fault affects the requests in flight as it does the later ones, a choice by outcome would bias both phases. */
-static void find_hits_in_flight(const struct history *h, const struct timing *t, struct outcomes *x)
+static void find_hits_in_flight(const struct history *h, const struct timing *t,
+				const struct series_sums *sums, struct outcomes *x)
 {
 	_cleanup_free_ struct {
 		double n[2], affected[2]; /* due during a fault; in flight at its start */
@@ -627,8 +646,7 @@ static void find_hits_in_flight(const struct history *h, const struct timing *t,
 
 	for (struct request_series *s = x->series; s < x->series + 2 * h->n_workloads; s++)
 		s->affected_ns = (int64_t)((1 + STEADY) *
-					   (double)MAX(s->slowest_ns,
-						       s->censored ? s->slowest_later_ns : 0));
+					   (double)slowest_without_fault(s, &sums[s - x->series]));
 	for (size_t i = 0; i < h->n_ops; i++) {
 		const struct history_op o = history__op(h, i);
 		const size_t k = request__series(&o);
@@ -638,6 +656,7 @@ static void find_hits_in_flight(const struct history *h, const struct timing *t,
 			continue;
 		in_flight = o.scheduled_ns <
 			    t->faults.v[windows__after(&t->faults, o.scheduled_ns)].start_ns;
+		x->series[k].failed_in_flight |= in_flight && !request__is_served(&o);
 		v[k].n[in_flight]++;
 		v[k].affected[in_flight] += is_affected(&x->series[k], &o);
 	}
@@ -659,8 +678,8 @@ static void add_in_flight(const struct history *h, const struct series_sums *sum
 	struct request_series *s = &x->series[k];
 	const struct history_workload *w = &h->workloads[k / 2];
 	const int64_t end_ns = s->baseline_end_ns;
-	const int64_t mean_ns = (int64_t)(sums->response_ns / fmax(1, sums->n));
-	const int64_t overdue_ns = mean_ns + MAX(COLD_START_NS, (end_ns - w->active.start_ns) / 5);
+	const int64_t overdue_ns =
+		mean_response(sums) + MAX(COLD_START_NS, (end_ns - w->active.start_ns) / 5);
 	double overdue = 0;
 
 	/* A service that has stopped responding has an outage, and no slow responses. */
@@ -725,7 +744,6 @@ static void measure_series(const struct history *h, const struct timing *t, stru
 		if (t->faults.n)
 			add_in_flight(h, &sums[i], x, i);
 	}
-	find_hits_in_flight(h, t, x);
 	for (size_t w = 0; w < h->n_workloads; w++)
 		set_closed_loop(&h->workloads[w],
 				window__length(window__intersect(
@@ -737,6 +755,7 @@ static void measure_series(const struct history *h, const struct timing *t, stru
 		x->series[i].usual_ns = sums[i].n_warm < MANY_RESPONSES / 4
 						? x->series[i].slowest_ns
 						: sums[i].warm_ns[sums[i].n_warm >= MANY_RESPONSES];
+	find_hits_in_flight(h, t, sums, x);
 }
 
 /* Finds the runs of failures in series @k of a command. */

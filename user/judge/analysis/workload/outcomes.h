@@ -75,6 +75,7 @@ struct request_series {
 	int64_t affected_ns; /* a response that took this long was delayed by a fault */
 	/* Requests in flight at the start of a fault failed or were delayed about as often as later ones. */
 	bool hit_in_flight;
+	bool failed_in_flight; /* one of them has failed */
 	/*
 	 * The slow responses take much of the length of the baseline, so they are underrepresented among
 	 * those that arrived in it (right censoring), and it shows only the start-up of the load.

@@ -272,8 +272,9 @@ static void add_request(struct goodput_bins *b, const struct timing *t, const st
 /*
  * Returns for each operation whether it is a write that the service lost by itself. A later fault may
  * have destroyed the last writes that a node accepted before it, but not those that are followed by
- * one that survived, or by the refusals of a replica. It may also have destroyed one shard, so the
- * baseline has losses only if the service still has some after the faults. The caller frees the result.
+ * one that survived, or by the refusals of a replica. It may also have destroyed one shard, so losses
+ * in the baseline or right up to a fault count only if the service still has some after the faults.
+ * The caller frees the result.
  */
 static bool *find_losses(const struct history *h, const struct timing *t, const struct writes *w,
 			 const struct outcomes *x)
@@ -282,6 +283,8 @@ static bool *find_losses(const struct history *h, const struct timing *t, const 
 	_cleanup_free_ int64_t *proof_ns =
 		xcalloc(h->n_workloads * h->nodes.n + 1, sizeof(*proof_ns));
 	_cleanup_free_ bool *is_lossy = xcalloc(h->n_workloads + 1, sizeof(*is_lossy));
+	/* By workload: the last fault seen, going backwards, just before which a write was lost. */
+	_cleanup_free_ size_t *destroyer = xcalloc(h->n_workloads + 1, sizeof(*destroyer));
 	bool *lost = xcalloc(h->n_ops + 1, sizeof(*lost));
 
 	for (size_t i = h->n_ops; i--;) {
@@ -293,10 +296,15 @@ static bool *find_losses(const struct history *h, const struct timing *t, const 
 		is_lossy[o.workload] |=
 			w->op_lost[i] &&
 			o.return_ns - DOWN_MIN_NS > t->faults.v[t->faults.n - 1].end_ns;
+		if (w->op_lost[i] && next < t->faults.n &&
+		    t->faults.v[next].start_ns - o.return_ns < DOWN_MIN_NS && *proof &&
+		    *proof < t->faults.v[next].start_ns)
+			destroyer[o.workload] = next;
 		if (w->op_lost[i])
-			lost[i] =
-				next == t->faults.n || ((next || is_lossy[o.workload]) && *proof &&
-							*proof < t->faults.v[next].start_ns);
+			lost[i] = next == t->faults.n ||
+				  (((next && next != destroyer[o.workload]) ||
+				    is_lossy[o.workload]) &&
+				   *proof && *proof < t->faults.v[next].start_ns);
 		else if (o.kind == OP_ADD &&
 			 (o.outcome == OP_OK || x->result[i] == REQUEST_REPLICA_REFUSED))
 			*proof = o.return_ns;
