@@ -127,11 +127,9 @@ static json_t *with_bound(const json_t *row, const char *key, const char *value)
 {
 	const char *bound = json__text(row, key, NULL);
 
-	return json_sprintf("%s%s",
-			    !bound			 ? ""
-			    : !strcmp(bound, "at least") ? ">= "
-							 : "<= ",
-			    value);
+	if (!bound)
+		return json_string(value);
+	return json_sprintf("%s %s", strcmp(bound, "at least") ? "<=" : ">=", value);
 }
 
 enum { P_COLUMN = 5 };

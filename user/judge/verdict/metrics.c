@@ -816,7 +816,7 @@ static const struct metric_list links = {.names = NAMES_EDGES}; /* see explore/l
 	}
 #define WHOLE_FINAL "the final reads cover the whole run"
 #define SAMPLED_WRITES \
-	"At a high write rate, on a slow server, after a long lag or on several machines, not every write is read, so a few that later ones overtake may go unnoticed. A write that was found is read again only at random, about five of them a second."
+	"At a high write rate, on a slow server, after a long lag or on several machines, not every write is read, so a few that later ones overtake may go unnoticed. A write that was found is read again only at random, one to five of them a second."
 #define FROM_FAULT "it is measured from the start or the end of the fault"
 #define COUNTED "it is counted over the whole run"
 #define AGAINST_BASELINE "it compares the time after the faults with the baseline"
@@ -1706,7 +1706,7 @@ const struct metric metric_table[] = {
 	 .why = OF(goodput.why_no_baseline),
 	 .help = "Successful writes and HTTP requests per second before the faults, without writes that were lost later. "
 		 "If a closed loop had a clearly different rate at first, only the second half of that time counts. "
-		 "Nor does the time count that the first slow responses took, if it lowers the rate significantly.",
+		 "The time until the first slow responses arrived is left out if it lowers the rate significantly.",
 	 .needs = {&need_workloads},
 	 .if_absent = "there was no time before the first fault",
 	 .worse = WORSE_LOWER,

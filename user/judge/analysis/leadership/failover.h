@@ -34,8 +34,8 @@ struct failovers {
 	struct failover *v; /* only the faults after which a claim began or ended */
 	size_t n;
 	int64_t stepdown_ns, elect_ns, old_end_ns; /* the longest of them */
-	int64_t stepdown_pending_ns,
-		elect_pending_ns; /* the longest fault on the leader without one, or 0 */
+	/* The longest fault on the leader that had no step-down, and no election; or 0. */
+	int64_t stepdown_pending_ns, elect_pending_ns;
 	bool stepdown_at_least, elect_at_least;
 	/* The samples are too far apart for more than that. */
 	bool stepdown_at_most, elect_at_most, old_end_at_most;

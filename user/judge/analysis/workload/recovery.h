@@ -48,11 +48,11 @@ struct recovery {
 	bool before_heal; /* it was not failing, but no workload ran after the last heal */
 	/* A heal after which goodput stayed low under a background fault, or HISTORY_NONE. */
 	int64_t masked_ns;
-	const char *
-		turned_away; /* how requests are refused without an error since the faults, or NULL */
-	bool censored_baseline; /* of any series */
-	bool censored;		/* slow responses prove nothing; see request_series.censored */
-	bool masked_to_end;	/* it was still low at the end of the run */
+	bool masked_to_end; /* it was still low at the end of the run */
+	/* How requests are refused without an error since the faults, or NULL. */
+	const char *turned_away;
+	/* A series is censored (struct request_series); that has left its recovery undecided. */
+	bool censored_baseline, censored;
 	/* A fault that lasted until the end of the run, with requests still failing, or NULL. */
 	const struct history_fault *unhealed;
 	struct recovery_time *by_workload;

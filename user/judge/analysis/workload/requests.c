@@ -170,7 +170,10 @@ double requests__ended_fraction(const struct history *h, const struct timing *t,
 			per_s = x->rate_per_s;
 		else if (baseline_ns >= NS_PER_S / 2)
 			per_s = before / SECONDS(baseline_ns);
-		due += x->closed || x->command.exists ? n : fmax(n, per_s * ns / NS_PER_S);
+		due += n;
+		if (!x->closed && !x->command.exists)
+			due += fmax(
+				0, fmin(per_s * ns / NS_PER_S - n, per_s * SECONDS(x->timeout_ns)));
 	}
 	return due ? ended / due : 1;
 }
