@@ -617,7 +617,7 @@ static void describe_causes(struct finding *f)
 		[CAUSE_CONNECTION] = "a connection error",
 		[CAUSE_ERROR_RESPONSE] = "an error response",
 		[CAUSE_WRONG_RESPONSE] = "an unexpected result",
-		[CAUSE_CONFLICT] = "a conflict while no client made progress",
+		[CAUSE_CONFLICT] = "a conflict while no write was acknowledged",
 		[CAUSE_READ_ONLY] = "a read-only error from a replica",
 		[CAUSE_OTHER] = "an error",
 	};

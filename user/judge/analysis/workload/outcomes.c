@@ -443,8 +443,8 @@ static enum request_result classify(struct classifier *c, const struct history_o
 /* Consecutive writes of one workload that were all conflicts. */
 struct conflict_run {
 	bool open;
-	size_t unmarked;     /* the index of its first operation that is not yet marked as failed */
-	int64_t start_ns, n; /* of those after the last indeterminate write */
+	size_t unmarked; /* the index of its first operation that is not yet marked as failed */
+	int64_t start_ns, n;
 };
 
 static bool is_transaction(const struct history_op *o)
@@ -469,16 +469,12 @@ static void fail_conflict_runs(const struct history *h, struct outcomes *x)
 		const struct history_op o = history__op(h, i);
 		struct conflict_run *run = &runs[o.workload];
 
-		/* A transaction without a response may be the one that has won. */
-		if (o.kind != OP_READ && o.outcome == OP_UNKNOWN)
-			run->n = 0;
 		if (o.kind == OP_READ || (is_transaction(&o) && !request__is_served(&o)))
 			continue;
 		if (!run->open || conflict_limit(&o) == INT64_MAX)
 			*run = (struct conflict_run){conflict_limit(&o) < INT64_MAX, i,
 						     o.return_ns};
-		if (!run->n++)
-			run->start_ns = o.return_ns;
+		run->n++;
 		if (!run->open || !is_too_long(run, &o))
 			continue;
 		for (; run->unmarked <= i; run->unmarked++) {
