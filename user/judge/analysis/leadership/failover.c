@@ -212,6 +212,25 @@ static bool cuts_only_leader(const struct history_nodes *servers, const struct c
 	return cut;
 }
 
+static bool has_node(const struct history_nodes *nodes, int node)
+{
+	for (size_t i = 0; i < nodes->n; i++)
+		if (nodes->v[i] == node)
+			return true;
+	return false;
+}
+
+/* Returns whether @f leaves @leader with a node that is none of @servers, and may hold its lease. */
+static bool may_keep_witness(const struct history_nodes *servers, int leader,
+			     const struct history_fault *f)
+{
+	for (size_t s = 0; s < f->n_sides; s++)
+		for (size_t i = 0; i < f->sides[s].n; i++)
+			if (has_node(&f->sides[s], leader) && !has_node(servers, f->sides[s].v[i]))
+				return true;
+	return false;
+}
+
 static bool disables(const struct disruption *d)
 {
 	return d->need != NEED_NONE;
@@ -254,6 +273,8 @@ static struct disruption *find_disruptions(const struct history *h, const struct
 			*ARRAY_ADD(v, all) = disruption_of(&net, c, f, f->actual.v[k]);
 			v[all - 1].from_witness = cuts_only_leader(
 				&h->resources[r].nodes, claim_at(c, f->actual.v[k].start_ns), f);
+			if (may_keep_witness(&h->resources[r].nodes, v[all - 1].hit, f))
+				v[all - 1].need = NEED_POSSIBLE;
 			if (disables(&v[all - 1]))
 				*ARRAY_ADD(hits.v, hits.n) = f->actual.v[k];
 			if (f->partition)
