@@ -283,7 +283,7 @@ static bool *find_losses(const struct history *h, const struct timing *t, const 
 	_cleanup_free_ int64_t *proof_ns =
 		xcalloc(h->n_workloads * h->nodes.n + 1, sizeof(*proof_ns));
 	_cleanup_free_ bool *is_lossy = xcalloc(h->n_workloads + 1, sizeof(*is_lossy));
-	/* By workload: the last fault seen, going backwards, just before which a write was lost. */
+	/* By workload: the last fault seen, going backwards, shortly before which a write was lost. */
 	_cleanup_free_ size_t *destroyer = xcalloc(h->n_workloads + 1, sizeof(*destroyer));
 	bool *lost = xcalloc(h->n_ops + 1, sizeof(*lost));
 
@@ -296,9 +296,10 @@ static bool *find_losses(const struct history *h, const struct timing *t, const 
 		is_lossy[o.workload] |=
 			w->op_lost[i] &&
 			o.return_ns - DOWN_MIN_NS > t->faults.v[t->faults.n - 1].end_ns;
-		if (w->op_lost[i] && next < t->faults.n &&
-		    t->faults.v[next].start_ns - o.return_ns < DOWN_MIN_NS && *proof &&
-		    *proof < t->faults.v[next].start_ns)
+		if (w->op_lost[i] && next && next < t->faults.n &&
+		    t->faults.v[next].start_ns - o.return_ns <
+			    (o.return_ns - t->faults.v[next - 1].end_ns) / 2 &&
+		    *proof && *proof < t->faults.v[next].start_ns)
 			destroyer[o.workload] = next;
 		if (w->op_lost[i])
 			lost[i] = next == t->faults.n ||
@@ -944,8 +945,10 @@ static bool lacks_baseline(const struct goodput_bins *b, size_t i, struct window
 {
 	const struct request_series *s = b->outcomes->series;
 
+	if (is_recovered(x))
+		seen.end_ns = MIN(seen.end_ns, seen.start_ns + x.ns);
 	seen.start_ns += window__length(seen) / 2;
-	return x.ns != HISTORY_NONE && !is_recovered(x) && (s[i].censored || s[i ^ 1].censored) &&
+	return x.ns != HISTORY_NONE && (s[i].censored || s[i ^ 1].censored) &&
 	       !has_failures(b, i, seen);
 }
 
@@ -977,8 +980,9 @@ static void analyze_heal(const struct history *h, const struct timing *t,
 		if (ends)
 			x = review_trend(h, b, i, seen, x);
 		if (lacks_baseline(b, i, seen, x)) {
-			x = (struct recovery_time){0, true};
-			r->censored = true;
+			r->censored |= !is_recovered(x);
+			x.idle_ns = x.ns;
+			x = is_recovered(x) ? x : (struct recovery_time){0, true};
 		}
 		failing_ns = MAX(failing_ns, transient_failures(b, s, seen));
 		if (!ends && !is_recovered(x))
