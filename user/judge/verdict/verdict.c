@@ -947,7 +947,7 @@ static void allow_for_requests_in_flight(const struct history *h, struct evaluat
 	struct error ignored = {0};
 	double ended;
 
-	if (!j->e->metric->failures || j->e->metric->list || j->e->metric->unit != UNIT_RATIO ||
+	if (!j->e->metric->failures || j->e->metric->unit != UNIT_RATIO ||
 	    j->value.kind != VALUE_EXACT)
 		return;
 	timing__compute(h, &a.timing);
@@ -955,7 +955,7 @@ static void allow_for_requests_in_flight(const struct history *h, struct evaluat
 		*ARRAY_ADD(times.v, times.n) = (struct window){0, HISTORY_T_MAX};
 	else if (windowed__times(&a, j->e, &times, &ignored))
 		return;
-	ended = requests__ended_fraction(h, &a.timing, &times);
+	ended = requests__ended_fraction(h, &a.timing, &times, j->e->index[1]);
 	if (ended < 0.5)
 		j->value = (struct metric_value){VALUE_AT_LEAST, j->value.number * ended};
 }

@@ -494,11 +494,11 @@ static void staleness_needs_writes_during_a_fault(void **state)
 	}
 }
 
-/* In the fault, all that has ended has failed: each request, or each tenth while the others are in flight. */
+/* In the fault, all that has ended has failed: each request, or only a few while the others are in flight. */
 static void a_guard_allows_for_requests_in_flight(void **state)
 {
 	(void)state;
-	for (int every_ms = 20; every_ms <= 200; every_ms *= 10) {
+	for (int every_ms = 20; every_ms <= 2000; every_ms *= 10) {
 		_cleanup_(cleanup_history) struct history *h = NULL;
 		_cleanup_json_ json_t *s = NULL;
 		struct error err = {0};
@@ -508,6 +508,7 @@ static void a_guard_allows_for_requests_in_flight(void **state)
 		ev__armed(&e, "cut", 4000);
 		for (int ms = 0; ms < 4900; ms += ms < 4000 ? 20 : every_ms)
 			ev__add(&e, "n1", ms, ms, ms + 5, ms < 4000 ? "ok" : "fail");
+		ev__role(&e, "n1", 4900, 1, 1);
 		h = ev__history(&e);
 		s = judge__summary(h);
 		assert_int_equal(

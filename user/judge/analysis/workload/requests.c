@@ -141,7 +141,7 @@ bool requests__are_stalled(const struct request_counts *c)
 }
 
 double requests__ended_fraction(const struct history *h, const struct timing *t,
-				const struct windows *times)
+				const struct windows *times, const char *endpoint)
 {
 	double ended = 0, due = 0;
 
@@ -155,13 +155,19 @@ double requests__ended_fraction(const struct history *h, const struct timing *t,
 		for (size_t i = 0; i < h->n_ops; i++) {
 			const struct history_op o = history__op(h, i);
 
-			if ((size_t)o.workload != w)
+			if ((size_t)o.workload != w ||
+			    (endpoint &&
+			     strcmp(history__node(h, x->target < 0 ? o.node : x->target),
+				    endpoint) != 0))
 				continue;
 			before += o.scheduled_ns < t->first_fault_ns;
 			n += windows__overlap(times,
 					      (struct window){o.scheduled_ns, o.scheduled_ns + 1});
 			seen.end_ns = o.scheduled_ns > seen.end_ns ? o.scheduled_ns : seen.end_ns;
 		}
+		/* One or two errors may simply have been the first requests. */
+		if (n == 1 || n == 2)
+			seen.end_ns = timing__active(h, t, w).end_ns;
 		for (size_t k = 0; k < times->n; k++)
 			ns += (double)window__length(window__intersect(times->v[k], seen));
 		ended += n;

@@ -53,9 +53,10 @@ void requests__count(const struct history *h, const struct timing *t, const stru
 /*
  * In a run that goes on, returns which fraction has ended of the requests that were due in @times, up
  * to the latest that has. It assumes that open loops keep the rate of their baseline.
+ * Only those of @endpoint count, unless it is NULL.
  */
 double requests__ended_fraction(const struct history *h, const struct timing *t,
-				const struct windows *times);
+				const struct windows *times, const char *endpoint);
 void requests__free(struct requests *r);
 /*
  * Returns whether a kill, a restart or an action may have cut off the response to @o, attempt @i.
