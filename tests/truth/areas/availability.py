@@ -630,6 +630,20 @@ def a_latency_tail_is_not_blamed_on_a_fault(t, _):
 
 
 @prop
+def a_slow_request_in_flight_hides_no_slowdown(t, _):
+    """The baseline has eight requests, and the fifth is still in flight at the fault."""
+    if t.real or t.s['family'] != 'stragglers':
+        return
+    s = one_server(t, 45)
+    add_workload(s, 'http', ['c1'], 'n1', rate=2, clients=20, timeout=20)
+    add_episode(s, 'slow', ['n1'], 2, 2.5, seconds=4)
+    add_episode(s, 'slow', ['n1'], 4.5, seconds=5)
+    add_fault(s, 'delay', 4, 2, source='c1', target='n1', latency=0.02)
+    if chaos.run_virtual(s)[1].summary['verdict'] == 'pass':
+        yield 'a service that takes 5 s for good passes'
+
+
+@prop
 def cache_hits_are_no_baseline(t, _):
     """At first only the hits arrive, although most requests miss from the start."""
     if t.real or t.s['family'] != 'stragglers':

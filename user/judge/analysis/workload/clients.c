@@ -635,7 +635,7 @@ static void find_streaks(const struct history *h, const struct timing *t, struct
 			hist__add(x->hist, history_op__service_time(&o));
 	}
 	for (struct slow_series *x = c; !x->last; x++)
-		if (x->hist && x->hist->n >= STREAK_SAMPLES && !x->censored)
+		if (x->hist && x->hist->n >= STREAK_SAMPLES)
 			x->baseline_ns = hist__quantile(x->hist, 0.5);
 	for (size_t i = 0; i < h->n_ops; i++) {
 		const struct history_op o = history__op(h, i);
