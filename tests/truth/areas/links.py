@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0-only
 """`chaos explore --links`. A sweep runs its own trials, so it has no counterpart in virtual time."""
-from compare import ANY, UNKNOWN, finding, metric, near, prop
+from compare import ANY, UNKNOWN, at_least, between, finding, metric, near, one_of, prop
 from scenario import add_episode, add_nodes, add_workload, family
 from truth import fact
 
@@ -112,8 +112,13 @@ def _(c):
 
 @link_metric('retries')
 def _(c):
-    """The calls of the last requests of a fault fall after its end, so the factor may be up to a quarter too low."""
-    return near(c['attempts'], relative=0.25)
+    """
+    The calls of the last requests of a fault fall after its end, so the factor may be up to a quarter too low. One call
+    more at the end of the fault makes it a lower bound, which must not exceed the truth by more than one request can add.
+    """
+    n = c['attempts']
+    value = near(n, relative=0.25)
+    return one_of(value, at_least(between(0.75 * n, 1.06 * n))) if n > 1 else value
 
 
 def link_finding(name, function):

@@ -45,6 +45,7 @@ struct scenario {
 	bool spaced;   /* the retries begin in the last second of the fault */
 	bool indirect; /* the fault is on a link behind db */
 	bool periodic; /* the control run has the further calls too */
+	bool cancels;  /* the further segments in the fault have a tenth of the size of a request */
 	bool control;  /* the fault has no effect */
 };
 
@@ -137,6 +138,9 @@ static struct history *record(const struct scenario *x)
 		fprintf(f, "%s%d", ms ? "," : "",
 			in_fault ? (x->route ? 2 : 10) * x->calls : usual);
 	}
+	if (x->cancels)
+		fprintf(f, "],\"bytes\":[900,1000,%1$d,%1$d,%1$d,1000,1000,1000,1000",
+			x->control ? 1000 : 900 + 100 * x->calls);
 	fputs("]}\n", f);
 	fclose(f);
 	f = fmemopen(text, len, "r");
@@ -168,6 +172,8 @@ static void impact_is_classified(void **state)
 		{"errors behind repeated calls", 300, "fail", 7, false, "errors", 7},
 		{"the same on one connection", 300, "fail", 7, false, "errors", 7,
 		 .keepalive = true},
+		{"cancellations", 300, "fail", 4, false, "errors", 1.3, .keepalive = true,
+		 .cancels = true, .retries_at_most = 4},
 		{"errors for ever", 10, "fail", 1, true, "never came back", 1},
 		{"rare requests, none in the last second", 20, "ok", 0, false, "unaffected", 1,
 		 .every = 25},

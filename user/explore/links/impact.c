@@ -485,11 +485,14 @@ static void narrow_to_worst(struct link_episode *x)
 
 /* ---- calls between services ---- */
 
+#define HEADER_BYTES 66 /* Ethernet, IPv4, and TCP with timestamps */
+
 /* The traffic of one link in a period, and the requests that users sent in it. */
 struct link_calls {
 	double seconds, requests;
 	double connections;
 	double segments, responses; /* those with payload of each side, without retransmissions */
+	double payload;		    /* the bytes of the caller, by estimate */
 	double idle_seconds, idle_connections; /* while no request was in flight */
 };
 
@@ -519,6 +522,9 @@ static void add_bins(const struct history_bins *b, struct window w, const struct
 		c->segments += b->proto != IPPROTO_TCP ? bin_of(b, BINS_PACKETS, i)
 						       : bin_of(b, BINS_DATA_PACKETS, i) -
 								 bin_of(b, BINS_RETRANSMITS, i);
+		if (b->proto == IPPROTO_TCP)
+			c->payload += bin_of(b, BINS_BYTES, i) -
+				      HEADER_BYTES * bin_of(b, BINS_PACKETS, i);
 		c->responses += bin_of(b, BINS_REPLY_DATA_PACKETS, i) -
 				bin_of(b, BINS_REPLY_RETRANSMITS, i);
 		if (k == busy->n || busy->v[k].start_ns >= start + b->bin_ns) {
@@ -528,10 +534,20 @@ static void add_bins(const struct history_bins *b, struct window w, const struct
 	}
 }
 
-/* Counts @link, which is one of the trial, in the period @w of the run @h. */
-static struct link_calls count_calls(const struct link_episode *x, const struct history_bins *link,
-				     const struct history *h, struct window w)
+static int64_t nearest_bin_start(const struct history_bins *b, int64_t t_ns)
 {
+	return b->start_ns + llround((double)(t_ns - b->start_ns) / (double)b->bin_ns) * b->bin_ns;
+}
+
+/*
+ * Counts @link, which is one of the trial, in about the @period of the run @h. Calls are known only by
+ * bin, and the requests must be those of the same time.
+ */
+static struct link_calls count_calls(const struct link_episode *x, const struct history_bins *link,
+				     const struct history *h, struct window period)
+{
+	const struct window w = {nearest_bin_start(link, period.start_ns),
+				 nearest_bin_start(link, period.end_ns)};
 	_cleanup_(cleanup_windows) struct windows busy = {0};
 	struct link_calls c = {.seconds = SECONDS(window__length(w))};
 	struct history_op o;
@@ -613,6 +629,17 @@ static double calls_per_request(const struct link_load *l, double usual, double 
 	return factor;
 }
 
+/*
+ * Returns the fraction of the segments in the fault that their payload can fill to the usual size. A retry
+ * repeats its request, whereas a cancellation or a ping, as in HTTP/2, is a small segment and no call.
+ */
+static double full_size_fraction(const struct link_load *l)
+{
+	if (l->usual.payload <= 0 || l->fault.segments <= 0)
+		return 1;
+	return fmin(1, l->fault.payload / l->fault.segments * l->usual.segments / l->usual.payload);
+}
+
 /* The calls per request in the fault, relative to the usual ones. */
 struct amplification {
 	double least, most;
@@ -649,7 +676,7 @@ static struct amplification amplification(const struct link_episode *x,
 			a.most = fmax(a.most, calls_per_request(&l, u->segments, f->segments,
 								least_share(x, link)));
 		if (u->segments >= 0.9 * u->requests)
-			a.least = fmax(a.least, by_segments);
+			a.least = fmax(a.least, by_segments * full_size_fraction(&l));
 	}
 	a.most = fmax(a.most, a.least);
 	return a;
