@@ -59,4 +59,20 @@ is "every value read was written" '[]' "$(jq -s -c '
 	map(select(.type == "op")) as $o |
 	[$o[] | select(.op == "read" and .outcome == "ok" and .value != null) | [.key, .value]] -
 	[$o[] | select(.op == "write") | [.key, .value]]' "$events")"
+
+# ---- a proxy whose server does not respond ----
+
+server proxy python3 -c '
+import socket
+listener = socket.create_server(("127.0.0.1", 11212))
+while True:
+    with listener.accept()[0] as c:
+        while request := c.recv(4096):
+            c.sendall(b"END\r\n" if request.startswith(b"get") else b"SERVER_ERROR Connection timed out\r\n")'
+check "the proxy is up" wait_until 60 sh -c "ip netns exec $netns ss -ltn | grep -q :11212"
+rec_up -w memcached,11212,127.0.0.1 -k register -c 1 -r 20 -R 0.5
+check "writes get its error" wait_until 60 grep -q SERVER_ERROR "$events"
+rec_down
+is "they are indeterminate" '["unknown"]' \
+	"$(jq -s -c '[.[] | select(.op == "write" and (.error // "" | test("SERVER_ERROR"))).outcome] | unique' "$events")"
 finish

@@ -110,11 +110,21 @@ static bool exchange(struct memcached *m, const char *command, struct response *
 	return !r;
 }
 
-/* Set @resp to the error in the response. The server reports errors before it changes anything. */
+/*
+ * Set @resp to the error in the response. A proxy reports a timeout of its server as a SERVER_ERROR, so
+ * only the errors that memcached itself gives before it stores a value are definite.
+ */
 static void set_error(const struct memcached *m, struct response *resp)
 {
-	response__error(resp, strstr(m->response, "ERROR") ? OUTCOME_FAIL : OUTCOME_UNKNOWN, "%.*s",
-			(int)strcspn(m->response, "\r\n"), m->response);
+	static const char *const definite_failures[] = {"ERROR", "CLIENT_ERROR",
+							"SERVER_ERROR out of memory storing",
+							"SERVER_ERROR object too large"};
+	enum outcome outcome = OUTCOME_UNKNOWN;
+
+	for (size_t i = 0; i < ARRAY_SIZE(definite_failures); i++)
+		if (!strncmp(m->response, definite_failures[i], strlen(definite_failures[i])))
+			outcome = OUTCOME_FAIL;
+	response__error(resp, outcome, "%.*s", (int)strcspn(m->response, "\r\n"), m->response);
 }
 
 static bool read_key(struct memcached *m, const char *key, struct memcached_item *ret,
