@@ -354,7 +354,7 @@ static struct metric_value failed_requests(const struct metric_at *at)
 
 static struct metric_value error_rate_of(const struct request_counts *c)
 {
-	return of_failures(c, (double)(c->failed + c->would_fail) / (double)(c->due ?: 1));
+	return of_failures(c, requests__error_rate(c));
 }
 
 static struct metric_value error_rate(const struct metric_at *at)

@@ -53,12 +53,17 @@ static const struct {
 static void set_column(json_t *row, size_t column, const struct analysis *part)
 {
 	_cleanup_(cleanup_expect) struct expect *e = NULL;
+	const json_t *first = json_object_get(row, columns[column].name);
 	struct error ignored = {0};
 	struct metric_value v;
 
 	if (expect__parse(columns[column].expectation, &e, &ignored))
 		return;
 	v = summary__value(part, e->metric);
+	if (first &&
+	    !windowed__is_diluted(e->metric, metric_value__from_json(first, e->metric->unit), v))
+		return;
+	json_object_del(json_object_get(row, "bounds"), columns[column].name);
 	json_object_set_new(row, columns[column].name, metric_value__json(v, e->metric->unit));
 	if (metric_value__bound(v))
 		json_object_set_new(json_object_get(row, "bounds"), columns[column].name,
@@ -67,7 +72,6 @@ static void set_column(json_t *row, size_t column, const struct analysis *part)
 
 static void set_columns(const struct analysis *part, json_t *row)
 {
-	json_object_set_new(row, "bounds", json_object());
 	for (size_t i = 0; i < ARRAY_SIZE(columns); i++)
 		set_column(row, i, part);
 }
@@ -234,6 +238,7 @@ static double rate_in(const struct analysis *a, const struct request_filter *f)
 /* Adds the numbers of the requests of @f to @row. Returns false if there are none. */
 static bool measure(const struct analysis *a, const struct request_filter *f, json_t *row)
 {
+	json_object_set_new(row, "bounds", json_object());
 	windowed__requests(a, f, set_columns, row);
 	json_object_set_new(row, "requests_per_s", json_rate(rate_in(a, f)));
 	return json__number(row, "requests", 0) > 0;

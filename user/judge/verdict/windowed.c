@@ -43,6 +43,9 @@
 #include <stdlib.h>
 #include <string.h>
 
+/* A smaller fraction of requests in flight at the start of a phase hardly changes its numbers. */
+#define IN_FLIGHT_MIN 0.02
+
 /* ---- the windows ---- */
 
 /* If @s begins with @word and a dash, returns what follows them, or else NULL. */
@@ -147,6 +150,9 @@ struct history_slice {
 	uint32_t *ops, *attempts;
 	struct claims *claims;
 	const struct request_filter *filter;
+	size_t n_in_flight; /* those of @ops that were due before the phase */
+	uint32_t *censored; /* the requests that were due in the phase, but count for the next */
+	size_t n_censored;
 };
 
 static bool has_workload(const struct history_slice *p, const struct history_op *o)
@@ -165,6 +171,7 @@ static void cleanup_slice(struct history_slice *p)
 {
 	free(p->probe_results);
 	free(p->ops);
+	free(p->censored);
 	free(p->attempts);
 	claims__free(p->claims, p->h.n_resources);
 }
@@ -173,18 +180,51 @@ static void slice_ops(const struct analysis *a, const struct windows *s, bool by
 		      struct history_slice *p)
 {
 	const struct history *h = a->h;
-	struct history_op o;
 	size_t n = 0;
 
 	p->ops = xcalloc(h->n_ops + 1, sizeof(*p->ops));
 	for (size_t i = 0; i < h->n_ops; i++) {
-		o = history__op(h, i);
-		if (has_workload(p, &o) &&
-		    contains(s, by_schedule ? due_time(a, &o) : o.return_ns, a->timing.end_ns))
+		const struct history_op o = history__op(h, i);
+		int64_t t_ns;
+		bool counts, was_due;
+
+		if (!has_workload(p, &o))
+			continue;
+		t_ns = by_schedule ? due_time(a, &o) : o.return_ns;
+		counts = was_due = contains(s, t_ns, a->timing.end_ns);
+		if (by_schedule && t_ns != o.scheduled_ns)
+			was_due = contains(s, o.scheduled_ns, a->timing.end_ns);
+		if (counts && (was_due || !p->filter->only_due)) {
 			p->ops[n++] = (uint32_t)i;
+			p->n_in_flight += !was_due;
+		} else if (was_due) {
+			*ARRAY_ADD(p->censored, p->n_censored) = (uint32_t)i;
+		}
 	}
 	p->h.ops_in = p->ops;
 	p->h.n_ops = n;
+}
+
+static void add_censored(const struct history *whole, const struct history_slice *p,
+			 struct requests *r)
+{
+	for (size_t i = 0; i < p->n_censored; i++) {
+		const struct history_op o = history__op(whole, p->censored[i]);
+
+		requests__add_censored(whole, &o, r);
+	}
+}
+
+static bool may_be_diluted(const struct history_slice *p)
+{
+	return (double)p->n_in_flight > IN_FLIGHT_MIN * (double)p->h.n_ops &&
+	       p->n_in_flight < p->h.n_ops;
+}
+
+bool windowed__is_diluted(const struct metric *m, struct metric_value all, struct metric_value due)
+{
+	return m->worse == WORSE_HIGHER && all.kind != VALUE_UNKNOWN && due.kind != VALUE_UNKNOWN &&
+	       due.number > all.number;
 }
 
 static void slice_attempts(const struct analysis *a, const struct windows *s,
@@ -316,6 +356,7 @@ static void analyze(const struct analysis *whole, const struct windows *s, struc
 	/* Whether a server was a replica shows only in the whole run. */
 	outcomes__slice(&whole->outcomes, &p->h, &a->outcomes);
 	analysis__finish(a);
+	add_censored(whole->h, p, &a->requests);
 	replication__compute(whole->h, &whole->timing, &whole->writes, s, &a->replication);
 	consumers__free(a->consumers, p->h.n_consumers);
 	a->consumers = consumers__compute(whole->h, &whole->timing, &whole->writes, s);
@@ -333,7 +374,8 @@ static void summarize(const struct analysis *a, const struct expect *e, json_t *
 	*ret_worst = summary__worst_case(a);
 }
 
-static void summarize_slice(const struct analysis *whole, const struct request_filter *f,
+/* Returns whether requests in flight at the start may have diluted the result. */
+static bool summarize_slice(const struct analysis *whole, const struct request_filter *f,
 			    const struct expect *e, json_t **ret, json_t **ret_worst)
 {
 	_cleanup_(cleanup_slice) struct history_slice p = {.h = *whole->h, .filter = f};
@@ -348,6 +390,25 @@ static void summarize_slice(const struct analysis *whole, const struct request_f
 	summarize(&a, e, ret, ret_worst);
 	a.claims = NULL; /* @p frees them */
 	analysis__free(&a);
+	return may_be_diluted(&p);
+}
+
+static void summarize_phase(const struct analysis *a, const struct windows *s,
+			    const struct expect *e, json_t **ret, json_t **ret_worst)
+{
+	struct request_filter f = {s, ALL_WORKLOADS};
+	json_auto_t *due = NULL, *unused = NULL;
+	struct error ignored = {0};
+
+	if (!summarize_slice(a, &f, e, ret, ret_worst))
+		return;
+	f.only_due = true;
+	summarize_slice(a, &f, e, &due, &unused);
+	if (!windowed__is_diluted(e->metric, expect__value(e, *ret, NULL, &ignored),
+				  expect__value(e, due, NULL, &ignored)))
+		return;
+	json_decref(*ret);
+	*ret = TAKE_PTR(due);
 }
 
 /* The place of a test on the timeline is an estimate, which is far off if the tests ran in parallel. */
@@ -379,7 +440,7 @@ int windowed__summary(const struct analysis *a, const struct expect *e, json_t *
 	if (e->phase == IN_WHOLE_RUN || e->metric->scope == SCOPE_SIBLING)
 		summarize(a, e, ret, ret_worst);
 	else
-		summarize_slice(a, &(struct request_filter){&s, ALL_WORKLOADS}, e, ret, ret_worst);
+		summarize_phase(a, &s, e, ret, ret_worst);
 	return 0;
 }
 
@@ -392,9 +453,13 @@ void windowed__requests(const struct analysis *a, const struct request_filter *f
 	slice_ops(a, f->times, true, &p);
 	outcomes__slice(&a->outcomes, &p.h, &part.outcomes);
 	requests__count(&p.h, &a->timing, &part.outcomes, &part.requests);
+	add_censored(a->h, &p, &part.requests);
 	latency__compute(&p.h, &part.outcomes, &part.latency);
 	fn(&part, arg);
 	latency__free(&part.latency);
 	requests__free(&part.requests);
 	outcomes__free(&part.outcomes);
+	if (may_be_diluted(&p))
+		windowed__requests(a, &(struct request_filter){f->times, f->workload, true}, fn,
+				   arg);
 }

@@ -3,6 +3,7 @@
 #ifndef CHAOS_VERDICT_WINDOWED_H
 #define CHAOS_VERDICT_WINDOWED_H
 
+#include "judge/verdict/metrics.h"
 #include "lib/error.h"
 
 #include <jansson.h>
@@ -23,15 +24,23 @@ int windowed__times(const struct analysis *a, const struct expect *e, struct win
 int windowed__summary(const struct analysis *a, const struct expect *e, json_t **ret,
 		      json_t **ret_worst, struct error *why);
 
+/*
+ * Requests that were in flight at the start of a fault may make its numbers worse, but never better.
+ * Returns whether @due, the value of @m without them, must therefore replace @all.
+ */
+bool windowed__is_diluted(const struct metric *m, struct metric_value all, struct metric_value due);
+
 /* Some of the requests of a run. */
 struct request_filter {
 	const struct windows *times;
-	int workload; /* or ALL_WORKLOADS */
+	int workload;  /* or ALL_WORKLOADS */
+	bool only_due; /* without those that were in flight at the start of @times */
 };
 
 /*
  * Calls @fn with an analysis of the requests that were due in @f->times. It has only their counts and
- * their latency, which is far cheaper than a summary.
+ * their latency, which is far cheaper than a summary. If many were already in flight at the start, it
+ * calls @fn again without those; see windowed__is_diluted().
  */
 void windowed__requests(const struct analysis *a, const struct request_filter *f,
 			void (*fn)(const struct analysis *part, json_t *arg), json_t *arg);

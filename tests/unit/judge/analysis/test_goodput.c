@@ -2,6 +2,8 @@
 /* test_goodput.c: when goodput recovers, whether it stays recovered, and latency percentiles. */
 #include "unit/judge/analysis/events.h"
 
+#include "judge/verdict/phases.h"
+
 /* @per_s acknowledged writes from @from_ms to @to_ms, evenly. */
 static int64_t acks(struct ev_record *e, const char *node, int64_t value, int64_t from_ms,
 		    int64_t to_ms, int per_s)
@@ -585,6 +587,44 @@ static void an_early_action_does_not_hide_a_stall(void **state)
 	assert_true(json_number_value(at(s, "recovery.time_s")) > 5);
 }
 
+/*
+ * One request in 20 fails at once, and the others take 3 s. All that are due during the fault fail. Those
+ * in flight at its start fail too, or succeed late.
+ */
+static void a_phase_has_the_error_rate_of_its_own_requests(void **state)
+{
+	(void)state;
+	for (int killed = 0; killed < 2; killed++) {
+		_cleanup_finished_ struct finished_record m = {0};
+		_cleanup_json_ json_t *s = NULL;
+		struct ev_record e;
+
+		ev__run(&e,
+			(struct ev_run){
+				.resources = "",
+				.expect =
+					"\"requests.error_rate in fault < 60%\", \"requests.error_rate in baseline < 6%\""});
+		ev__armed(&e, "cut", 6000);
+		ev__cleared(&e, "cut", 9000, 5);
+		for (int ms = 10; ms < 9000; ms += 20)
+			if (ms % 400 == 10 || ms > 6000)
+				ev__add(&e, "n1", ms, ms, ms, "fail");
+			else
+				ev__add(&e, "n1", ms, ms, ms + (ms > 3000 ? 6000 : 3000),
+					killed && ms > 3000 ? "unknown" : "ok");
+		ev__end(&e, 13000, "complete", 0);
+		ev__analyze(&e, &m);
+		s = judge__summary(m.h);
+		json_object_set_new(s, "phases", phases__json(&m.a));
+		assert_number(s, "expectations.0.value", 1);
+		assert_number(s, "phases.1.error_rate", 1);
+		assert_number(s, "expectations.1.value", 0.05);
+		assert_number(s, "phases.0.error_rate", 0.05);
+		assert_number(s, "requests.baseline_error_rate", 0.05);
+		assert_float_equal(json_number_value(at(s, "requests.failed_excess")), 0.05, 0.002);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -613,6 +653,7 @@ int main(void)
 		cmocka_unit_test(a_guard_waits_for_the_last_fifth),
 		cmocka_unit_test(a_guard_takes_no_think_time_for_a_gap),
 		cmocka_unit_test(latencies_are_order_statistics),
+		cmocka_unit_test(a_phase_has_the_error_rate_of_its_own_requests),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -44,13 +44,48 @@
 #define PENDING_MAX 0.1
 /* A process may still accept requests for this long after `kill` has begun. */
 #define DYING_NS NS_PER_S
+/* A phase that loses less than this fraction of its requests to a fault needs no estimate. */
+#define CENSORED_MIN 0.05
 
 /* ---- counts ---- */
+
+/*
+ * Returns the error rate of a phase in which @failed of @n requests failed. It has lost its slow
+ * requests to the next fault, but kept the fast ones of the same time, which are often the errors.
+ * A request is in flight at a given instant in proportion to its response time (length-biased
+ * sampling), so that is the weight with which the others estimate the lost outcomes.
+ */
+static double uncensored_rate(double failed, double n, const struct censoring *c)
+{
+	if (c->n < CENSORED_MIN * n || c->response_ns <= 0)
+		return failed / fmax(1, n);
+	return (failed + c->n * c->failed_ns / c->response_ns) / (n + c->n);
+}
+
+double requests__error_rate(const struct request_counts *c)
+{
+	return uncensored_rate((double)(c->failed + c->would_fail), (double)c->due, &c->censored);
+}
+
+void requests__add_censored(const struct history *h, const struct history_op *o, struct requests *r)
+{
+	const int target = h->workloads[o->workload].target;
+
+	r->all.censored.n++;
+	r->by_endpoint[target < 0 ? o->node : target].censored.n++;
+}
+
+static void add_response_time(struct censoring *c, const struct history_op *o, bool failed)
+{
+	c->response_ns += (double)(o->return_ns - o->scheduled_ns);
+	c->failed_ns += failed ? (double)(o->return_ns - o->scheduled_ns) : 0;
+}
 
 static void count(struct request_counts *c, const struct history_op *o, enum request_result result)
 {
 	const bool sent = o->invoke_ns != HISTORY_NONE;
 
+	add_response_time(&c->censored, o, request__has_failed(result));
 	c->due++;
 	c->sent += sent;
 	c->shed += request__is_shed(o);
@@ -95,6 +130,8 @@ static void count_all(const struct history *h, const struct timing *t, const str
 		if (is_in_baseline(h, t, x, i)) {
 			count(&r->baseline, &o, x->result[i]);
 			r->baseline.would_fail += would_fail && is_in_baseline(h, t, x, k);
+		} else if (!h->workloads[o.workload].command.junit) {
+			r->baseline.censored.n += o.scheduled_ns < t->first_fault_ns;
 		}
 		r->all.has_unknown_causes |=
 			request__has_failed(x->result[i]) && h->workloads[o.workload].command.junit;
@@ -298,6 +335,7 @@ static void count_wrong(const struct history *h, struct requests *r)
 
 struct tally {
 	double n, failed;
+	struct censoring censored;
 };
 
 struct fault_free {
@@ -344,6 +382,9 @@ static void tally__add(struct tally *to, struct tally x, int sign)
 {
 	to->n += sign * x.n;
 	to->failed += sign * x.failed;
+	to->censored.n += sign * x.censored.n;
+	to->censored.response_ns += sign * x.censored.response_ns;
+	to->censored.failed_ns += sign * x.censored.failed_ns;
 }
 
 /* One test of a whole part of the run needs three standard deviations. */
@@ -361,9 +402,11 @@ static bool is_burst(struct tally x)
 
 static void keep_worst(struct error_excess *e, size_t series, struct tally x, struct window when)
 {
-	if (x.failed / x.n <= e->rate)
+	const double rate = uncensored_rate(x.failed, x.n, &x.censored);
+
+	if (rate <= e->rate)
 		return;
-	e->rate = x.failed / x.n;
+	e->rate = rate;
 	e->workload = (int)(series / 2);
 	e->of_reads = series % 2;
 	e->when = when;
@@ -377,13 +420,11 @@ static void find_bursts(const struct tally *v, size_t n, int64_t width_ns, size_
 	size_t first = 0, used = 0;
 
 	for (size_t i = 0; i < n; i++) {
-		if (!v[i].n)
-			continue;
 		tally__add(&sum, v[i], 1);
-		if (++used < BURST_SECONDS)
+		if (!v[i].n || ++used < BURST_SECONDS)
 			continue;
 		while (!v[first].n)
-			first++;
+			tally__add(&sum, v[first++], -1);
 		if (is_burst(sum))
 			keep_worst(e, series, sum,
 				   (struct window){(int64_t)first * width_ns,
@@ -486,6 +527,15 @@ static bool fails_between_faults(const struct history *h, const struct timing *t
 	return failing_ns > EFFECT_MAX_NS && is_significant(ends);
 }
 
+/* Returns whether only the fault that began while @o was in flight explains it. */
+static bool is_censored(const struct timing *t, const struct recovery *recovery,
+			const struct history_op *o)
+{
+	const size_t k = LOWER_BOUND(t->faults.n, i, recovery->effect_end_ns[i] <= o->scheduled_ns);
+
+	return k < t->faults.n && o->scheduled_ns < t->faults.v[k].start_ns - IN_FLIGHT_MARGIN_NS;
+}
+
 static void measure_excess(const struct history *h, const struct timing *t,
 			   const struct outcomes *x, const struct recovery *recovery,
 			   struct error_excess *e)
@@ -501,20 +551,25 @@ static void measure_excess(const struct history *h, const struct timing *t,
 		const struct history_op o = history__op(h, i);
 		const size_t k = request__series(&o);
 		const size_t at = o.scheduled_ns > 0 ? (size_t)(o.scheduled_ns / width) : 0;
-		struct tally one = {1, 0};
+		const bool later = t->faults.n && o.scheduled_ns >= t->first_fault_ns;
+		struct tally one = {1, 0}, *second = &seconds[k * n + (at < n ? at : n - 1)];
 
-		if (x->result[i] == REQUEST_REPLICA_REFUSED || is_explained(t, x, recovery, &o) ||
-		    may_be_explained(h, t, &o))
+		if (x->result[i] == REQUEST_REPLICA_REFUSED || may_be_explained(h, t, &o))
 			continue;
+		if (is_explained(t, x, recovery, &o)) {
+			series[k].part[later].censored.n += is_censored(t, recovery, &o);
+			second->censored.n += is_censored(t, recovery, &o);
+			continue;
+		}
 		series[k].dropped += x->result[i] == REQUEST_NO_FREE_CLIENT;
 		series[k].stalled += x->result[i] == REQUEST_STALLED;
 		if (x->result[i] == REQUEST_FAILED)
 			one.n = one.failed = fmax(1, round(outcomes__weight(x, &o)));
 		else if (x->result[i] != REQUEST_SUCCEEDED)
 			continue;
-		add_to_part(&series[k], t->faults.n && o.scheduled_ns >= t->first_fault_ns, one,
-			    o.scheduled_ns);
-		tally__add(&seconds[k * n + (at < n ? at : n - 1)], one, 1);
+		add_response_time(&one.censored, &o, one.failed > 0);
+		add_to_part(&series[k], later, one, o.scheduled_ns);
+		tally__add(second, one, 1);
 	}
 	for (size_t k = 0; k < n_series; k++) {
 		judge_series(&series[k], k, e);

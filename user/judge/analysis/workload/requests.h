@@ -12,7 +12,15 @@
 
 enum { HTTP_STATUSES = 1000 };
 
+/* What is needed to estimate the outcomes of the requests that were in flight when a fault began. */
+struct censoring {
+	double n; /* those that count for that fault instead */
+	double response_ns,
+		failed_ns; /* the sum of the response times of the others, and of their failures */
+};
+
 struct request_counts {
+	struct censoring censored;
 	int64_t due, sent, failed;
 	int64_t declined;	     /* refused by a replica, which is not a failure */
 	int64_t would_fail;	     /* among the declined: at the primary, by estimate */
@@ -50,6 +58,11 @@ void requests__compute(const struct history *h, const struct timing *t, const st
 /* Like requests__compute(), without the wrong responses and the excess. */
 void requests__count(const struct history *h, const struct timing *t, const struct outcomes *x,
 		     struct requests *ret);
+/* Notes that @o was due in the phase of @r, but counts for the fault that followed. */
+void requests__add_censored(const struct history *h, const struct history_op *o,
+			    struct requests *r);
+/* Returns the error rate of @c, from 0 to 1. */
+double requests__error_rate(const struct request_counts *c);
 /*
  * In a run that goes on, returns which fraction has ended of the requests that were due in @times, up
  * to the latest that has. It assumes that open loops keep the rate of their baseline.
