@@ -124,6 +124,9 @@ static json_t *fault_json(const struct plan *plan, const struct dataplane *dp, s
 	}
 	if (is_total_loss(f))
 		json_object_set_new(o, "total_loss", json_true());
+	if ((f->types & CHAOS_BIT_DELAY) &&
+	    (f->delay.latency_ns.from >= NS_PER_S || f->delay.latency_ns.to >= NS_PER_S))
+		json_object_set_new(o, "long_delay", json_true());
 	if (f->only_if.resource)
 		json_object_set_new(o, "by_role", json_true());
 	if (fault__is_process(f))
@@ -131,6 +134,15 @@ static json_t *fault_json(const struct plan *plan, const struct dataplane *dp, s
 	if (fault__is_process(f) && (f->process.name || f->process.container))
 		fields__string(o, "process", f->process.name ?: f->process.container);
 	return o;
+}
+
+static json_t *guards_json(const struct experiment *e)
+{
+	json_t *a = json_array();
+
+	for (size_t i = 0; i < e->n_guards; i++)
+		json_array_append_new(a, json_string(e->guards[i].text));
+	return a;
 }
 
 static json_t *faults_json(const struct plan *plan, const struct dataplane *dp)
@@ -550,6 +562,7 @@ json_t *run_event__build(const struct experiment *e, const char *run_id, const c
 	json_object_set_new(o, "servers", json_integer((json_int_t)injector__n_servers(injector)));
 	json_object_set_new(o, "expect", expect);
 	json_object_set_new(o, "allow", allow);
+	json_object_set_new(o, "guards", guards_json(e));
 	json_object_set_new(o, "exempt", exempt);
 	return o;
 }

@@ -680,6 +680,15 @@ def slow_successes_count_like_fast_errors(t, run):
 
 
 @prop
+def a_guard_that_is_true_at_the_end_does_not_pass(t, run):
+    if t.s['family'] != 'web' or t.s['seed'] % 4 or run.summary['verdict'] != 'pass' or not failures_are_unambiguous(t):
+        return
+    for op, verdict in (('>=', 'unknown'), ('>', 'pass')):
+        if (found := run.judge(guards=[f'requests.failed {op} {len(failed(t))}'])['verdict']) != verdict:
+            yield f'with {op}, the verdict is {found}'
+
+
+@prop
 def clients_in_step_see_no_outage(t, run):
     """The clients of a closed loop all wait for a server that is always slow."""
     if t.s['family'] != 'comeback' or t.s['seed'] % 4 != 3:
@@ -732,7 +741,7 @@ defect('requests: a leader that refuses all writes is a replica', WORKLOAD + 'ou
 defect('requests: a paused leader excuses the refusals of its followers', WORKLOAD + 'outcomes.c',
        'gap && gap->sent_ns <= o->return_ns', 'gap && !gap->sent_ns', family='returning_leader', caught_by='requests.declined')
 defect('requests: errors during a fault count against the service', WORKLOAD + 'requests.c',
-       '|| is_explained(t, x, recovery, &o) ||', '|| (is_explained(t, x, recovery, &o) && o.cause != CAUSE_ERROR_RESPONSE) ||',
+       'if (is_explained(t, x, recovery, &o))', 'if (is_explained(t, x, recovery, &o) && o.cause != CAUSE_ERROR_RESPONSE)',
        family='web', caught_by='requests.failed_excess')
 defect('requests: a run does not say how many failed', 'user/judge/findings/requests.c', 'if (!failed)\n', 'if (!failed || f->a->requests.all.timed_out)\n',
        family='web', caught_by='finding requests.failed')

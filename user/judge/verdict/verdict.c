@@ -871,6 +871,28 @@ static json_t *apply_default(struct judgement *x, const json_t *pending)
 	return result;
 }
 
+/*
+ * A guard sees a request only when it ends, and one that hangs may outlast the run. The same failures
+ * would have aborted the run if they had been fast, so it must not pass.
+ */
+static void apply_guard(struct judgement *x, const char *text)
+{
+	_cleanup_(cleanup_evaluation) struct evaluation j = {.own = json_array()};
+	_cleanup_free_ char *found = NULL;
+	struct error ignored = {0};
+
+	if (strcmp(x->a->h->end.status, "complete") != 0 || expect__parse(text, &j.e, &ignored))
+		return;
+	find_value(x, &j, &ignored);
+	if (expect__test(j.e, j.value) != 1 || is_cut_short(x, &j))
+		return;
+	found = expect__format(j.e, j.value);
+	add_reason(j.own, "", "guard `%s` became true too late to abort the run: found %s", text,
+		   found);
+	add_inconclusive(x, j.own);
+	json_array_extend(x->reasons, j.own);
+}
+
 static void decide(struct judgement *x, const json_t *defaults)
 {
 	json_t *summary = x->run.summary, *own = json_array(), *standard = json_array(), *d;
@@ -888,6 +910,8 @@ static void decide(struct judgement *x, const json_t *defaults)
 	json_array_foreach(defaults, i, d)
 		if (!json_object_get(x->replaced, json__text(d, "path", "")))
 			json_array_append_new(standard, apply_default(x, d));
+	for (i = 0; x->a && i < x->a->h->guards.n; i++)
+		apply_guard(x, x->a->h->guards.v[i]);
 	json_array_extend(x->reasons, x->gaps.record);
 	json_array_extend(x->reasons, x->gaps.faults);
 	json_array_extend(x->reasons, x->gaps.workloads);

@@ -65,6 +65,7 @@ void history__free(struct history *h)
 	free(h->nodes.v);
 	free(h->expect.v);
 	free(h->allow.v);
+	free(h->guards.v);
 	free(h->exempt.v);
 	free(h->roles);
 	history_ops__free(&h->ops);

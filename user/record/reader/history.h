@@ -115,6 +115,7 @@ struct history_fault {
 	bool partition;		    /* or a loss or a reject of 100 %, which has no sides */
 	bool command;		    /* an operator's action, which runs in @processes_of */
 	bool slow_disk;
+	bool long_delay;	/* of a second or more */
 	bool filtered;		/* it affects only the packets that its `match` selects */
 	struct windows windows; /* as planned */
 	struct history_edge *edges;
@@ -624,7 +625,7 @@ struct history {
 	size_t n_probes;
 	struct history_workload *workloads;
 	size_t n_workloads;
-	struct history_names expect, allow, exempt;
+	struct history_names expect, allow, guards, exempt;
 	bool monitors_servers; /* outside of a lab */
 	bool no_server_exits;  /* the record is from a version without "server_exit" */
 

@@ -280,6 +280,7 @@ static void parse_fault_plan(struct event_parser *ep, struct history *h, const j
 	parse_sides(ep, o, f);
 	f->waits_for = event__string(ep, o, "waits_for");
 	f->partition = event__bool(ep, o, "total_loss");
+	f->long_delay = event__bool(ep, o, "long_delay");
 	f->filtered = event__bool(ep, o, "filtered");
 	f->match = event__string(ep, o, "match");
 	f->process = event__string(ep, o, "process");
@@ -408,6 +409,7 @@ static void parse_run(struct event_parser *ep, struct history *h, const json_t *
 	parse_instances(ep, h, o);
 	parse_cluster(ep, h, o);
 	parse_strings(ep, o, "expect", &h->expect);
+	parse_strings(ep, o, "guards", &h->guards);
 	parse_strings(ep, o, "allow", &h->allow);
 	h->no_server_exits = !event__has(ep, o, "allow"); /* both were added in the same version */
 	h->monitors_servers = event__int(ep, o, "servers") > 0;

@@ -729,6 +729,48 @@ static void an_isolated_standby_needs_no_failover(void **state)
 	assert_string_at(s, "expectations.0.verdict", "pass");
 }
 
+/* n2 takes over from n1 and never steps down, whatever the second fault is. n3 may be its lease store. */
+static void a_leader_that_outlasts_its_lease_bounds_the_stepdown(void **state)
+{
+#define SECOND(type, more) \
+	CUT ",{\"name\":\"second\",\"windows\":[],\"parts\":[\"" type "\"]," more "}"
+#define FROM_N2 "\"edges\":[[\"n2\",\"other\"]]"
+#define TO_N3 "\"edges\":[[\"n1\",\"n3\"],[\"n2\",\"n3\"]]"
+	static const struct {
+		const char *faults, *client, *server, *verdict;
+	} cases[] = {
+		{SECOND("delay", FROM_N2), "n2", "n3", "pass"},
+		{SECOND("delay", FROM_N2 ",\"long_delay\":true"), "n3", "n2", "unknown"},
+		{SECOND("partition", TO_N3), "n3", "n2", "pass"},
+		{SECOND("partition", TO_N3), "n2", "n3", "unknown"},
+	};
+
+	(void)state;
+	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+		_cleanup_json_ json_t *s = NULL;
+		struct ev_record e;
+
+		ev__run(&e, (struct ev_run){.faults = cases[i].faults,
+					    .workloads = "",
+					    .expect = "\"availability.t_stepdown <= 2s\""});
+		ev__armed(&e, "cut", 1000);
+		ev__cleared(&e, "cut", 3000, 5);
+		ev__armed(&e, "second", 4000);
+		ev__cleared(&e, "second", 9000, 5);
+		ev__line(
+			&e,
+			"{\"t_ns\":0,\"type\":\"bins\",\"client\":\"%s\",\"server\":\"%s\",\"proto\":\"tcp\","
+			"\"port\":1,\"start_ns\":0,\"bin_ns\":100" MS_JSON ",\"n\":1,\"syn\":[1]}",
+			cases[i].client, cases[i].server);
+		for (int ms = 0; ms < 10000; ms += 20) {
+			ev__role(&e, "n1", ms, ms < 1500, 1);
+			ev__role(&e, "n2", ms, ms > 2000, 2);
+		}
+		s = ev__complete(&e, 10000);
+		assert_string_at(s, "expectations.0.verdict", cases[i].verdict);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -760,6 +802,7 @@ int main(void)
 		cmocka_unit_test(a_resource_without_a_failover_bounds_the_others),
 		cmocka_unit_test(an_election_that_the_end_cuts_short),
 		cmocka_unit_test(an_isolated_standby_needs_no_failover),
+		cmocka_unit_test(a_leader_that_outlasts_its_lease_bounds_the_stepdown),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -139,7 +139,7 @@ struct disruption {
 	enum failover_need need;
 	int hit;	   /* the leader that it hit, or -1 */
 	int64_t joined_ns; /* when the first fault began that was merged into it later, or 0 */
-	bool from_witness; /* see cuts_only_leader() */
+	bool from_witness; /* see cuts_only_leader() and may_cost_lease() */
 };
 
 ORDER_BY(by_start, struct disruption, start_ns, end_ns);
@@ -220,6 +220,41 @@ static bool has_node(const struct history_nodes *nodes, int node)
 	return false;
 }
 
+static bool is_between(const struct history_fault *f, int from, int to)
+{
+	for (const struct history_edge *e = f->edges; e < f->edges + f->n_edges; e++)
+		if ((e->from == from || e->from == HISTORY_OTHER) &&
+		    (e->to == to || e->to == HISTORY_OTHER))
+			return true;
+	return false;
+}
+
+/* Returns whether @leader was seen to be a client of @node. */
+static bool calls(const struct history *h, int leader, int node)
+{
+	for (size_t i = 0; i < h->n_bins; i++)
+		if (h->bins[i].client == leader && h->bins[i].server == node)
+			return true;
+	return false;
+}
+
+/* Returns whether @f keeps @leader from a store that it uses, or delays it for long towards its quorum. */
+static bool may_cost_lease(const struct history *h, const struct history_nodes *servers, int leader,
+			   const struct history_fault *f)
+{
+	size_t delayed = 0;
+
+	for (int node = 0; (f->partition || f->long_delay) && (size_t)node < h->nodes.n; node++) {
+		if (node == leader || !(is_between(f, leader, node) || is_between(f, node, leader)))
+			continue;
+		if (has_node(servers, node))
+			delayed += f->long_delay;
+		else if (calls(h, leader, node))
+			return true;
+	}
+	return 2 * delayed >= servers->n;
+}
+
 /* Returns whether @f leaves @leader with a node that is none of @servers, and may hold its lease. */
 static bool may_keep_witness(const struct history_nodes *servers, int leader,
 			     const struct history_fault *f)
@@ -265,15 +300,19 @@ static struct disruption *find_disruptions(const struct history *h, const struct
 	_cleanup_(connectivity__free) struct connectivity net = {0};
 	_cleanup_(cleanup_windows) struct windows hits = {0}, partitions = {0};
 	struct disruption *v = NULL;
+	const struct history_nodes *servers = &h->resources[r].nodes;
 	size_t all = 0, n = 0;
 
-	connectivity__compute(h, &h->resources[r].nodes, &net);
+	connectivity__compute(h, servers, &net);
 	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++)
 		for (size_t k = 0; k < f->actual.n; k++) {
+			const struct claim *leader = claim_at(c, f->actual.v[k].start_ns);
+
 			*ARRAY_ADD(v, all) = disruption_of(&net, c, f, f->actual.v[k]);
-			v[all - 1].from_witness = cuts_only_leader(
-				&h->resources[r].nodes, claim_at(c, f->actual.v[k].start_ns), f);
-			if (may_keep_witness(&h->resources[r].nodes, v[all - 1].hit, f))
+			v[all - 1].from_witness =
+				cuts_only_leader(servers, leader, f) ||
+				(leader && may_cost_lease(h, servers, leader->node, f));
+			if (may_keep_witness(servers, v[all - 1].hit, f))
 				v[all - 1].need = NEED_POSSIBLE;
 			if (disables(&v[all - 1]))
 				*ARRAY_ADD(hits.v, hits.n) = f->actual.v[k];
@@ -421,7 +460,7 @@ static void longest_time__add_pending(struct longest_time *x, const struct disru
 static int64_t longest_time__get(const struct longest_time *x, bool *ret_at_least)
 {
 	*ret_at_least = x->ns != HISTORY_NONE && x->ns < x->pending_ns;
-	return *ret_at_least ? max_ns(x->ns, x->certainly_pending_ns) : x->ns;
+	return *ret_at_least ? max_ns(x->certain_ns, x->certainly_pending_ns) : x->ns;
 }
 
 static void longest_time__add(struct longest_time *x, int64_t ns, bool at_most)
@@ -472,7 +511,7 @@ static void find_failovers(const struct history *h, const struct timing *t, cons
 
 			if (!elected)
 				longest_time__add_pending(&elect, &d[i], end_ns - v.at_ns);
-			if (v.stepdown_ns == HISTORY_NONE && v.partition &&
+			if (v.stepdown_ns == HISTORY_NONE && (v.partition || d[i].from_witness) &&
 			    (!elected || (old && last_part(c, old)->inner.end_ns >= end_ns)))
 				longest_time__add_pending(&stepdown, &d[i], end_ns - v.at_ns);
 		}
@@ -493,8 +532,8 @@ static void find_failovers(const struct history *h, const struct timing *t, cons
 	ret->elect_ns = longest_time__get(&elect, &ret->elect_at_least);
 	ret->stepdown_pending_ns = stepdown.pending_ns;
 	ret->elect_pending_ns = elect.pending_ns;
-	ret->stepdown_at_most = stepdown.certain_ns < stepdown.ns;
-	ret->elect_at_most = elect.certain_ns < elect.ns;
+	ret->stepdown_at_most = !ret->stepdown_at_least && stepdown.certain_ns < stepdown.ns;
+	ret->elect_at_most = !ret->elect_at_least && elect.certain_ns < elect.ns;
 	ret->old_end_ns = old_end.ns;
 	ret->old_end_at_most = old_end.certain_ns < old_end.ns;
 }
