@@ -99,6 +99,19 @@ static bool is_total_loss(const struct fault *f)
 	       ((f->types & CHAOS_BIT_REJECT) && is_certain(f->reject.probability.p));
 }
 
+static bool reaches(struct ramp r, double limit)
+{
+	return r.from >= limit || r.to >= limit;
+}
+
+static bool is_severe(const struct fault *f)
+{
+	return ((f->types & CHAOS_BIT_DELAY) && reaches(f->delay.latency_ns, NS_PER_S)) ||
+	       ((f->types & CHAOS_BIT_LOSS) && f->loss.model == LOSS_RANDOM &&
+		reaches(f->loss.probability.p, 0.5)) ||
+	       ((f->types & CHAOS_BIT_REJECT) && reaches(f->reject.probability.p, 0.5));
+}
+
 static json_t *fault_json(const struct plan *plan, const struct dataplane *dp, size_t i)
 {
 	const struct experiment *e = plan->e;
@@ -124,9 +137,8 @@ static json_t *fault_json(const struct plan *plan, const struct dataplane *dp, s
 	}
 	if (is_total_loss(f))
 		json_object_set_new(o, "total_loss", json_true());
-	if ((f->types & CHAOS_BIT_DELAY) &&
-	    (f->delay.latency_ns.from >= NS_PER_S || f->delay.latency_ns.to >= NS_PER_S))
-		json_object_set_new(o, "long_delay", json_true());
+	if (is_severe(f))
+		json_object_set_new(o, "severe", json_true());
 	if (f->only_if.resource)
 		json_object_set_new(o, "by_role", json_true());
 	if (fault__is_process(f))

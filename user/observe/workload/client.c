@@ -100,9 +100,7 @@ static void open_stores(struct load_client *c)
 	struct store_spec spec = load__spec(l, c->owner, c->index);
 
 	c->store = store__open(l->ops, &spec);
-	spec.ip = l->cfg.aux_ip;
-	spec.host = l->cfg.aux_host;
-	spec.port = l->cfg.aux_port ?: spec.port;
+	spec = load__aux_spec(l, c->owner, c->index);
 	if (spec.ip)
 		c->aux_store = store__open(l->ops, &spec);
 }

@@ -86,6 +86,7 @@ struct final_reader {
 	int64_t deadline_ns;
 	int attempt;   /* 0: before the start; it is not recorded */
 	bool confirms; /* an earlier read is final if this one fails, so a failure is not recorded */
+	bool of_replica; /* it reads the server of `read_from` */
 	bool unlocked;	 /* it reads a queue that another host may be using at the same time */
 	int64_t from_ns; /* run time at which it began, if @unlocked */
 	struct worker worker;
@@ -102,6 +103,12 @@ struct final_reader {
 	uint32_t checksum;	/* likewise */
 };
 
+/* Each instance has a reader. At the end, one more reads the server of `read_from` through the first. */
+static size_t count_readers(const struct load *l)
+{
+	return l->n_instances + (l->n_instances && l->cfg.w.read_from);
+}
+
 static void record(const struct final_reader *rd, const char *why, bool no_replica)
 {
 	const struct load *l = rd->load;
@@ -112,7 +119,7 @@ static void record(const struct final_reader *rd, const char *why, bool no_repli
 		return;
 	o = json_object();
 	fields__string(o, "workload", l->cfg.w.name);
-	fields__string(o, "node", rd->owner->instance.node);
+	fields__string(o, "node", rd->of_replica ? l->cfg.w.read_from : rd->owner->instance.node);
 	fields__bool(o, "ok", !why);
 	/* No other host can find the values that a failed read has popped. */
 	if (!why || popped)
@@ -222,7 +229,7 @@ static void check_old_values(const struct final_reader *rd, struct response *res
 static struct response read_store(struct final_reader *rd)
 {
 	const struct load *l = rd->load;
-	struct store_spec spec = load__spec(l, rd->owner, -1);
+	struct store_spec spec = (rd->of_replica ? load__aux_spec : load__spec)(l, rd->owner, -1);
 	struct store *s = store__open(l->ops, &spec);
 	const bool is_empty = !rd->attempt && l->ops->marks && l->object == OBJECT_SET;
 	struct response resp = {0};
@@ -390,10 +397,11 @@ static void read_queue(struct final_reader *rd, size_t instance, int64_t timeout
 static void start_all(const struct load *l, struct final_reader *readers, int attempt,
 		      int popped_fd, int64_t timeout_ns, const _Atomic int *stop)
 {
-	for (size_t i = 0; i < l->n_instances; i++) {
+	for (size_t i = 0; i < (attempt ? count_readers(l) : l->n_instances); i++) {
 		readers[i] = (struct final_reader){
 			.load = l,
-			.owner = &l->instances[i],
+			.owner = &l->instances[i < l->n_instances ? i : 0],
+			.of_replica = i == l->n_instances,
 			.attempt = attempt,
 			.popped_fd = popped_fd,
 			.deadline_ns = clock__now() + timeout_ns,
@@ -410,7 +418,7 @@ static void start_all(const struct load *l, struct final_reader *readers, int at
 
 static void end_all(const struct load *l, struct final_reader *readers, const _Atomic int *stop)
 {
-	for (size_t i = 0; i < l->n_instances; i++)
+	for (size_t i = 0; i < count_readers(l); i++)
 		end_reader(&readers[i], stop);
 }
 
@@ -480,7 +488,7 @@ struct read_history {
 struct settling {
 	const struct load *load;
 	struct final_reader *readers; /* NULL: it has ended */
-	struct read_history *reads;   /* by instance */
+	struct read_history *reads;   /* by reader */
 	size_t confirmations;	      /* the reads of needs_confirmation() */
 	int64_t confirming_ns;	      /* when the first of them began */
 	int popped_fd;
@@ -511,7 +519,7 @@ static struct final_state compare_reads(struct settling *s)
 	struct final_state x = {.held_back = s->load->ops->requeues &&
 					     ledger__has_indeterminate_pop(s->load->ledger)};
 
-	for (size_t i = 0; i < s->load->n_instances; i++) {
+	for (size_t i = 0; i < count_readers(s->load); i++) {
 		const struct final_reader *rd = &s->readers[i];
 		const int64_t missing = rd->report->missing;
 		const uint64_t digest = rd->report->digest;
@@ -548,11 +556,11 @@ static void add_peers(const struct load *l, bool popped, struct final_state *x)
 	const char *name;
 	json_t *o;
 
-	if (!peers->exchange || !x->remote || x->remote == l->n_instances)
+	if (!peers->exchange || !x->remote || x->remote == count_readers(l))
 		return;
 	all = peers->exchange(peers->arg, l->cfg.w.name,
 			      json_pack("{s:I,s:b,s:b,s:b,s:b,s:b,s:I,s:I}", "instances",
-					(json_int_t)(l->n_instances - x->remote), "responded",
+					(json_int_t)(count_readers(l) - x->remote), "responded",
 					x->responded > 0, "declined", x->rejecting > 0,
 					"unresponsive", x->unresponsive > 0, "differ", x->differ,
 					"held_back", x->held_back, "digest", (json_int_t)x->digest,
@@ -685,7 +693,7 @@ static void settling__end(struct settling *s)
 		return;
 	if (s->popped_fd > 0)
 		close(s->popped_fd);
-	free_readers(s->readers, s->load->n_instances);
+	free_readers(s->readers, count_readers(s->load));
 	free(s->reads);
 	s->readers = NULL;
 }
@@ -698,8 +706,8 @@ static int settling__init(struct settling *s, const struct load *l, int64_t back
 		return 0;
 	s->load = l;
 	s->backoff_end_ns = backoff_end_ns;
-	s->readers = alloc_readers(l->n_instances);
-	s->reads = xcalloc(l->n_instances, sizeof(*s->reads));
+	s->readers = alloc_readers(count_readers(l));
+	s->reads = xcalloc(count_readers(l), sizeof(*s->reads));
 	if (l->object != OBJECT_QUEUE || !l->ops->drains || !l->n_instances)
 		return 0;
 	spec = load__spec(l, l->instances, -1);
@@ -747,7 +755,7 @@ static enum next_read settling__update(struct settling *s, int64_t ns, int64_t s
 	}
 	why = waits_for(s, ns, settle_ns);
 	confirms = !why && needs_confirmation(s, ns);
-	for (size_t i = 0; i < s->load->n_instances; i++)
+	for (size_t i = 0; i < count_readers(s->load); i++)
 		s->readers[i].confirms = confirms;
 	if (why) {
 		show_progress(s, why, settle_ns >= 0 ? settle_ns : SETTLE_MAX_NS);
@@ -868,7 +876,7 @@ int load__initial_read(struct load *l, int64_t until_ns, const _Atomic int *stop
 	/* Each attempt would start the program again. */
 	if (until_ns && l->cfg.custom && l->cfg.custom->session && l->cfg.custom->ready)
 		limit = SESSION_START_NS;
-	readers = alloc_readers(l->n_instances);
+	readers = alloc_readers(count_readers(l));
 	do {
 		l->base = awaits_setup ? 0 : l->base;
 		start_all(l, readers, 0, 0, limit, stop);
@@ -906,6 +914,6 @@ int load__initial_read(struct load *l, int64_t until_ns, const _Atomic int *stop
 		memcpy(l->unresponsive_why, unresponsive->report->why,
 		       sizeof(l->unresponsive_why) - 1);
 	}
-	free_readers(readers, l->n_instances);
+	free_readers(readers, count_readers(l));
 	return r;
 }

@@ -71,6 +71,16 @@ struct store_spec load__spec(const struct load *l, const struct load_worker *p, 
 	return spec;
 }
 
+struct store_spec load__aux_spec(const struct load *l, const struct load_worker *p, int client)
+{
+	struct store_spec spec = load__spec(l, p, client);
+
+	spec.ip = l->cfg.aux_ip;
+	spec.host = l->cfg.aux_host;
+	spec.port = l->cfg.aux_port ?: spec.port;
+	return spec;
+}
+
 int load__open_tls(const struct load_worker *p, struct error *err)
 {
 	/* The worker has a copy of the workload, which it may change. */

@@ -141,6 +141,8 @@ struct request_variables load__variables(const struct load *l, const struct load
 
 /* The store for client @client (-1: for none of them) at @p. */
 struct store_spec load__spec(const struct load *l, const struct load_worker *p, int client);
+/* The same for the auxiliary server. Its address is NULL if there is none. */
+struct store_spec load__aux_spec(const struct load *l, const struct load_worker *p, int client);
 /* Call tls__open_files() for those stores, in a worker. */
 int load__open_tls(const struct load_worker *p, struct error *err);
 

@@ -115,7 +115,7 @@ struct history_fault {
 	bool partition;		    /* or a loss or a reject of 100 %, which has no sides */
 	bool command;		    /* an operator's action, which runs in @processes_of */
 	bool slow_disk;
-	bool long_delay;	/* of a second or more */
+	bool severe;		/* a delay or a loss that may look like a partition */
 	bool filtered;		/* it affects only the packets that its `match` selects */
 	struct windows windows; /* as planned */
 	struct history_edge *edges;
@@ -172,8 +172,9 @@ struct history_workload {
 	const char *retry;	     /* the policy: "none", "immediate" ... or NULL */
 	/* the endpoint that all clients send to; HISTORY_OTHER: each client uses its own */
 	int target;
-	bool changing; /* replicas were still changing when the final reads ended */
-	bool partial;  /* a host stopped reading early, without knowing the other replicas */
+	bool has_read_replica; /* its reads go to another server than its writes */
+	bool changing;	       /* replicas were still changing when the final reads ended */
+	bool partial; /* a host stopped reading early, without knowing the other replicas */
 	/* When it generates load; the end may be HISTORY_T_MAX. Of a command: as it reported. */
 	struct window active;
 	struct history_command {

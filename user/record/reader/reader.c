@@ -280,7 +280,7 @@ static void parse_fault_plan(struct event_parser *ep, struct history *h, const j
 	parse_sides(ep, o, f);
 	f->waits_for = event__string(ep, o, "waits_for");
 	f->partition = event__bool(ep, o, "total_loss");
-	f->long_delay = event__bool(ep, o, "long_delay");
+	f->severe = event__bool(ep, o, "severe");
 	f->filtered = event__bool(ep, o, "filtered");
 	f->match = event__string(ep, o, "match");
 	f->process = event__string(ep, o, "process");
@@ -333,6 +333,7 @@ static void parse_workload(struct event_parser *ep, struct history *h, const jso
 	x->closed = mode && !strcmp(mode, "closed");
 	x->poisson = !strcmp(event__string(ep, o, "arrival") ?: "", "poisson");
 	x->target = event__node(ep, o, "target");
+	x->has_read_replica = event__has(ep, o, "read_from");
 	x->via = event__node(ep, o, "via");
 	parse_strings(ep, o, "unrelated", &x->unrelated);
 	x->retry = event__string(ep, event__json(ep, o, "retry"), "policy");

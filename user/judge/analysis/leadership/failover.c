@@ -139,7 +139,8 @@ struct disruption {
 	enum failover_need need;
 	int hit;	   /* the leader that it hit, or -1 */
 	int64_t joined_ns; /* when the first fault began that was merged into it later, or 0 */
-	bool from_witness; /* see cuts_only_leader() and may_cost_lease() */
+	bool from_witness; /* see cuts_only_leader() */
+	bool risks_lease;  /* that, or may_cost_lease() */
 };
 
 ORDER_BY(by_start, struct disruption, start_ns, end_ns);
@@ -238,21 +239,25 @@ static bool calls(const struct history *h, int leader, int node)
 	return false;
 }
 
-/* Returns whether @f keeps @leader from a store that it uses, or delays it for long towards its quorum. */
+/* Returns whether @f keeps @leader from a store that it uses, or nearly from its quorum. */
 static bool may_cost_lease(const struct history *h, const struct history_nodes *servers, int leader,
 			   const struct history_fault *f)
 {
-	size_t delayed = 0;
+	size_t impaired = 0;
 
-	for (int node = 0; (f->partition || f->long_delay) && (size_t)node < h->nodes.n; node++) {
+	for (size_t i = 0; !f->command && need_of(f) != NEED_NONE && i < f->processes_of.n; i++)
+		if (!has_node(servers, f->processes_of.v[i]) &&
+		    calls(h, leader, f->processes_of.v[i]))
+			return true;
+	for (int node = 0; (f->partition || f->severe) && (size_t)node < h->nodes.n; node++) {
 		if (node == leader || !(is_between(f, leader, node) || is_between(f, node, leader)))
 			continue;
 		if (has_node(servers, node))
-			delayed += f->long_delay;
+			impaired += f->severe;
 		else if (calls(h, leader, node))
 			return true;
 	}
-	return 2 * delayed >= servers->n;
+	return 2 * impaired >= servers->n;
 }
 
 /* Returns whether @f leaves @leader with a node that is none of @servers, and may hold its lease. */
@@ -309,8 +314,9 @@ static struct disruption *find_disruptions(const struct history *h, const struct
 			const struct claim *leader = claim_at(c, f->actual.v[k].start_ns);
 
 			*ARRAY_ADD(v, all) = disruption_of(&net, c, f, f->actual.v[k]);
-			v[all - 1].from_witness =
-				cuts_only_leader(servers, leader, f) ||
+			v[all - 1].from_witness = cuts_only_leader(servers, leader, f);
+			v[all - 1].risks_lease =
+				v[all - 1].from_witness ||
 				(leader && may_cost_lease(h, servers, leader->node, f));
 			if (may_keep_witness(servers, v[all - 1].hit, f))
 				v[all - 1].need = NEED_POSSIBLE;
@@ -505,13 +511,13 @@ static void find_failovers(const struct history *h, const struct timing *t, cons
 			old = first_sampled_claim(h, c, r, v.at_ns);
 		measure_failover(c, t, old, old || i,
 				 next < n ? failover_end(c, &d[next]) : INT64_MAX, &v);
-		if (disables(&d[i]) || d[i].from_witness) {
+		if (disables(&d[i]) || d[i].risks_lease) {
 			const int64_t end_ns = d[i].end_ns < t->end_ns ? d[i].end_ns : t->end_ns;
 			const bool elected = v.elect_ns != HISTORY_NONE;
 
 			if (!elected)
 				longest_time__add_pending(&elect, &d[i], end_ns - v.at_ns);
-			if (v.stepdown_ns == HISTORY_NONE && (v.partition || d[i].from_witness) &&
+			if (v.stepdown_ns == HISTORY_NONE && (v.partition || d[i].risks_lease) &&
 			    (!elected || (old && last_part(c, old)->inner.end_ns >= end_ns)))
 				longest_time__add_pending(&stepdown, &d[i], end_ns - v.at_ns);
 		}

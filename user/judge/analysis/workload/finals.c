@@ -416,7 +416,7 @@ void finals__compute(const struct history *h, size_t workload, const struct clai
 	}
 	/* The host whose record is missing may have had a replica. */
 	ret->unresponsive |= h->n_missing > 0;
-	if (w->target != HISTORY_OTHER && ret->responded)
+	if (w->target != HISTORY_OTHER && !w->has_read_replica && ret->responded)
 		ret->unresponsive = ret->loading = false;
 	ret->leader = leader_final(h, workload, claims, last);
 	join_popped(h, workload, ret);
