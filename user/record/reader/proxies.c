@@ -2,14 +2,20 @@
 #include "record/reader/proxies.h"
 #include "record/reader/history.h"
 #include "lib/cleanup.h"
+#include "lib/clock.h"
 #include "lib/memory.h"
 
 #include <string.h>
+
+/* The client and the role probe may be on different hosts. */
+#define CLOCK_MARGIN_NS NS_PER_S
 
 /* What is known about the server on one node. */
 struct probed_node {
 	bool is_probed;
 	const char *name; /* under which it has led or responded, or NULL */
+	bool may_have_led;
+	struct window follower; /* from its first sample until it may have led */
 };
 
 static bool is_resource_of(const struct history_workload *w, const struct history_resource *r)
@@ -32,6 +38,31 @@ static bool adopt_name(struct probed_node *nodes, size_t n, int node, const char
 	return true;
 }
 
+static void add_sample(struct probed_node *x, const struct history_role *s)
+{
+	if (!x->is_probed)
+		x->follower = (struct window){s->recv_ns, s->recv_ns};
+	x->is_probed = true;
+	x->may_have_led |= s->claim || s->role == ROLE_ERROR;
+	if (!x->may_have_led)
+		x->follower.end_ns = s->send_ns;
+	if (s->claim && s->leader)
+		x->name = s->leader;
+}
+
+/* A response of Redis does not name its server, but a replica never passes a write on. */
+static bool never_forwards(const struct history_workload *w)
+{
+	return !strcmp(w->system, "redis");
+}
+
+static bool is_acked_by_follower(const struct probed_node *x, const struct history_op *o)
+{
+	return o->kind == OP_ADD && o->outcome == OP_OK && history_op__changes_data(o) &&
+	       o->invoke_ns > x->follower.start_ns &&
+	       o->return_ns < x->follower.end_ns - CLOCK_MARGIN_NS;
+}
+
 static bool uses_proxy(const struct history *h, size_t workload)
 {
 	const struct history_workload *w = &h->workloads[workload];
@@ -40,16 +71,16 @@ static bool uses_proxy(const struct history *h, size_t workload)
 	for (const struct history_role *s = h->roles; s < h->roles + h->n_roles; s++) {
 		if (!is_resource_of(w, &h->resources[s->resource]))
 			continue;
-		nodes[s->node].is_probed = true;
-		if (s->claim && s->leader)
-			nodes[s->node].name = s->leader;
+		add_sample(&nodes[s->node], s);
 	}
 	for (size_t i = 0; i < h->n_ops; i++) {
 		const struct history_op o = history__op(h, i);
 		const int node = w->target >= 0 ? w->target : o.node;
 
-		if (o.workload == (int)workload && o.server && nodes[node].is_probed &&
-		    !adopt_name(nodes, h->nodes.n, node, o.server))
+		if (o.workload != (int)workload || !nodes[node].is_probed)
+			continue;
+		if (o.server ? !adopt_name(nodes, h->nodes.n, node, o.server)
+			     : is_acked_by_follower(&nodes[node], &o) && never_forwards(w))
 			return true;
 	}
 	return false;
@@ -58,9 +89,11 @@ static bool uses_proxy(const struct history *h, size_t workload)
 void proxies__find(struct history *h)
 {
 	for (size_t i = 0; i < h->n_workloads && h->n_roles; i++) {
-		if (!h->workloads[i].names_servers || h->workloads[i].routes || !uses_proxy(h, i))
+		struct history_workload *w = &h->workloads[i];
+
+		if (!(w->names_servers || never_forwards(w)) || w->routes || !uses_proxy(h, i))
 			continue;
-		h->workloads[i].routes = true;
-		h->workloads[i].via = -1;
+		w->routes = true;
+		w->via = -1;
 	}
 }

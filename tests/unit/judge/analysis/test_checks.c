@@ -768,6 +768,23 @@ static void violations_across_segments(void **state)
 	assert_string_at(queue, "checks.0.verdict", "fail");
 }
 
+static void a_lagging_replica_loses_no_message(void **state)
+{
+	_cleanup_json_ json_t *s = NULL;
+	struct ev_record e;
+
+	(void)state;
+	start(&e, WORKLOAD("queue"), NULL);
+	op(&e, 1, 1000, 1001, "push", "1", "ok", "");
+	op(&e, 1, 2000, 2001, "push", "2", "ok", "");
+	op(&e, 1, 3000, 3001, "pop", "1", "ok", "");
+	final_read(&e, "n1", "[2,2]");
+	final_read(&e, "n2", "[1,1]");
+	s = finish(&e);
+	assert_string_at(s, "checks.0.verdict", "pass");
+	assert_true(json_is_true(at(s, "writes.diverged")));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -796,6 +813,7 @@ int main(void)
 		cmocka_unit_test(set_check_with_write_accounting),
 		cmocka_unit_test(unsupported_operations),
 		cmocka_unit_test(violations_across_segments),
+		cmocka_unit_test(a_lagging_replica_loses_no_message),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -740,7 +740,8 @@ static void a_leader_that_outlasts_its_lease_bounds_the_stepdown(void **state)
 		const char *faults, *client, *server, *verdict;
 	} cases[] = {
 		{SECOND("delay", FROM_N2), "n2", "n3", "pass"},
-		{SECOND("delay", FROM_N2 ",\"long_delay\":true"), "n3", "n2", "unknown"},
+		{SECOND("delay", FROM_N2 ",\"severe\":true"), "n3", "n2", "unknown"},
+		{SECOND("pause", "\"processes_of\":[\"n3\"]"), "n2", "n3", "unknown"},
 		{SECOND("partition", TO_N3), "n3", "n2", "pass"},
 		{SECOND("partition", TO_N3), "n2", "n3", "unknown"},
 	};
@@ -768,6 +769,53 @@ static void a_leader_that_outlasts_its_lease_bounds_the_stepdown(void **state)
 		}
 		s = ev__complete(&e, 10000);
 		assert_string_at(s, "expectations.0.verdict", cases[i].verdict);
+	}
+}
+
+static void a_proxy_to_the_old_primary_is_no_replica(void **state)
+{
+	_cleanup_json_ json_t *s = NULL;
+	struct ev_record e;
+
+	(void)state;
+	ev__run(&e, (struct ev_run){.resources = "", .workloads = WORKLOAD_OF("redis")});
+	ev__armed(&e, "cut", 2000);
+	ev__cleared(&e, "cut", 3000, 5);
+	for (int ms = 0; ms < 6000; ms += 100) {
+		ev__add(&e, "n1", ms, ms, ms + 1, "ok");
+		if (ms < 2000)
+			ev__add(&e, "n2", ms + 10, ms + 10, ms + 11, "ok");
+		else
+			refuse(&e, "add", ms + 10, "read_only");
+	}
+	s = ev__complete(&e, 6000);
+	assert_number(s, "requests.failed", 40);
+}
+
+/* n2 is promoted at 3 s. Its clients have writes acknowledged from then on, or from the start. */
+static void a_write_at_a_redis_replica_shows_a_proxy(void **state)
+{
+	(void)state;
+	for (int proxy = 0; proxy < 2; proxy++) {
+		_cleanup_json_ json_t *s = NULL;
+		struct ev_record e;
+
+		ev__run(&e,
+			(struct ev_run){
+				"",
+				"{\"resource\":\"db\",\"system\":\"redis\",\"nodes\":[\"n1\",\"n2\"],\"every_ns\":20" MS_JSON
+				"}",
+				WORKLOAD_OF("redis")});
+		for (int ms = 0; ms < 6000; ms += 20) {
+			ev__role(&e, "n1", ms, ms < 5000, -1);
+			ev__role(&e, "n2", ms, ms >= 3000, -1);
+			if (ms < 5000)
+				ev__add(&e, "n1", ms, ms, ms + 1, "ok");
+			if (proxy || ms >= 3000)
+				ev__add(&e, "n2", ms + 10, ms + 10, ms + 11, "ok");
+		}
+		s = ev__complete(&e, 6000);
+		assert_string_at(s, "split_brain.level", proxy ? "L1" : "L3");
 	}
 }
 
@@ -803,6 +851,8 @@ int main(void)
 		cmocka_unit_test(an_election_that_the_end_cuts_short),
 		cmocka_unit_test(an_isolated_standby_needs_no_failover),
 		cmocka_unit_test(a_leader_that_outlasts_its_lease_bounds_the_stepdown),
+		cmocka_unit_test(a_proxy_to_the_old_primary_is_no_replica),
+		cmocka_unit_test(a_write_at_a_redis_replica_shows_a_proxy),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -398,15 +398,30 @@ static void pop_all(struct checks *c, const struct history_range *v, size_t n)
 		}
 }
 
-/* If the replicas differ, the queue is that of the leader, or else what all of them have. */
+/* Returns the final read of the node that acknowledged the last write, or NULL. */
+static const struct history_final *last_writer(const struct checks *c)
+{
+	for (size_t i = c->h->n_ops; i--;) {
+		const struct history_op o = history__op(c->h, i);
+
+		if (o.workload == (int)c->workload && o.verb == VERB_PUSH && o.outcome == OP_OK)
+			return c->finals->last[o.node];
+	}
+	return NULL;
+}
+
+/* If the replicas differ, the queue is that of the primary, or else what all of them have. */
 static void add_final_queue(struct checks *c)
 {
 	const struct finals *f = c->finals;
+	const struct history_final *primary = f->leader
+						      ?: f->differ && !f->overlapped
+							 ? last_writer(c)
+							 : NULL;
 	struct check_op empty;
 
 	c->after_ns++;
-	pop_all(c, f->leader ? f->leader->ranges : f->all.v,
-		f->leader ? f->leader->n_ranges : f->all.n);
+	pop_all(c, primary ? primary->ranges : f->all.v, primary ? primary->n_ranges : f->all.n);
 	pop_all(c, f->duplicates.v, f->duplicates.n);
 	empty = final_op(c, -1, CHECK_POP, CHECK_NIL);
 	empty.invoke_ns = empty.complete_ns = c->after_ns + 1;

@@ -9,10 +9,12 @@
  * - A built-in driver knows the refusal of a replica, and names it by CAUSE_READ_ONLY.
  * - With a custom system, or in a record without causes, any error may be such a refusal, unless
  *   the node claims to be the leader. In some systems only the leader serves reads, so a known
- *   follower may refuse reads too. A node is considered broken if it accepted writes alongside
- *   another node before the first fault. So is one without a known role that refuses reads, or
- *   whose error is not a definite failure: a replica knows that it has not written. That applies
- *   to a follower too if other nodes give such failures, or accept writes alongside each other.
+ *   follower may refuse reads too. A node without a known role is considered broken if it refuses
+ *   reads, or if its error is not a definite failure: a replica knows that it has not written. That
+ *   applies to a follower too if other nodes give such failures, or accept writes alongside each other.
+ *
+ * A node that accepted writes alongside another before the first fault is no replica, whatever its
+ * error says. It may be a proxy that has stayed with the old primary.
  *
  * A conflict is a success because another client has won. It is a failure if none has for 9 s without
  * a fault, or for three leases of a lock: servers let a lease run for up to twice its time, and start
@@ -169,8 +171,6 @@ static bool may_be_replica(const struct classifier *c, const struct history_op *
 	const int server = workload__server(c->h, (size_t)o->workload, o->node);
 	bool known_follower = false;
 
-	if (s->acked_in_baseline && c->baseline[o->workload].several)
-		return false;
 	if ((c->baseline[o->workload].several || c->has_refusals[o->workload]) &&
 	    (o->kind == OP_READ ? !s->has_refused : o->outcome != OP_FAIL))
 		return false;
@@ -335,6 +335,8 @@ static bool is_replica_at(const struct site *s, int64_t t_ns)
 
 static bool is_refused_by_replica(const struct classifier *c, const struct history_op *o)
 {
+	if (site_of(c, o)->acked_in_baseline && c->baseline[o->workload].several)
+		return false;
 	return (is_refused(c, o, OP_ADD) || is_refused(c, o, OP_READ)) &&
 	       is_replica_at(site_of(c, o), o->return_ns) &&
 	       (o->cause == CAUSE_READ_ONLY || may_be_replica(c, o));
