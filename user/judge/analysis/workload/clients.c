@@ -630,7 +630,9 @@ static void find_streaks(const struct history *h, const struct timing *t, struct
 		const struct history_op o = history__op(h, i);
 		struct slow_series *x = &c[request__series(&o)];
 
-		if (x->baseline_ns == INT64_MAX && o.return_ns < first_fault &&
+		/* Without the requests in flight, a censored baseline would have only the fast ones. */
+		if (x->baseline_ns == INT64_MAX &&
+		    (x->censored ? o.invoke_ns : o.return_ns) < first_fault &&
 		    is_sample(h, t, c, &o))
 			hist__add(x->hist, history_op__service_time(&o));
 	}

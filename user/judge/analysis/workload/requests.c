@@ -53,13 +53,14 @@
  * Returns the error rate of a phase in which @failed of @n requests failed. It has lost its slow
  * requests to the next fault, but kept the fast ones of the same time, which are often the errors.
  * A request is in flight at a given instant in proportion to its response time (length-biased
- * sampling), so that is the weight with which the others estimate the lost outcomes.
+ * sampling), so that is the weight with which the others estimate the lost outcomes. That never
+ * raises the rate, because the successes that are slower than all errors may be missing entirely.
  */
 static double uncensored_rate(double failed, double n, const struct censoring *c)
 {
 	if (c->n < CENSORED_MIN * n || c->response_ns <= 0)
 		return failed / fmax(1, n);
-	return (failed + c->n * c->failed_ns / c->response_ns) / (n + c->n);
+	return (failed + c->n * fmin(failed / n, c->failed_ns / c->response_ns)) / (n + c->n);
 }
 
 double requests__error_rate(const struct request_counts *c)
