@@ -490,6 +490,7 @@ static void narrow_to_worst(struct link_episode *x)
 /* The traffic of one link in a period, and the requests that users sent in it. */
 struct link_calls {
 	double seconds, requests;
+	double sampling; /* the reads with which chaos has measured staleness */
 	double connections;
 	double segments, responses; /* those with payload of each side, without retransmissions */
 	double payload;		    /* the bytes of the caller, by estimate */
@@ -557,6 +558,12 @@ static struct link_calls count_calls(const struct link_episode *x, const struct 
 			continue;
 		c.requests += o.invoke_ns >= w.start_ns && o.invoke_ns < w.end_ns;
 		*ARRAY_ADD(busy.v, busy.n) = (struct window){o.invoke_ns, o.return_ns};
+	}
+	for (size_t i = 0; i < h->n_replica_samples; i++) {
+		const struct history_replica_sample *s = &h->replica_samples[i];
+
+		if (s->t_ns >= w.start_ns && s->t_ns < w.end_ns && s->reads > 0)
+			c.sampling += (double)s->reads;
 	}
 	windows__merge(&busy);
 	for (size_t i = 0; i < h->n_bins; i++)
@@ -662,6 +669,8 @@ static struct amplification amplification(const struct link_episode *x,
 	const double calls = keepalive ? exchanges : u->connections;
 	const double by_timer =
 		f->idle_seconds ? f->idle_connections / f->idle_seconds * f->seconds : 0;
+	const double by_sampling =
+		fmax(1, f->sampling * u->seconds / fmax(1, u->sampling * f->seconds));
 	struct amplification a;
 
 	a.least = calls_per_request(&l, calls, f->connections - by_timer, 1);
@@ -679,7 +688,20 @@ static struct amplification amplification(const struct link_episode *x,
 			a.least = fmax(a.least, by_segments * full_size_fraction(&l));
 	}
 	a.most = fmax(a.most, a.least);
+	/* chaos reads more while a replica lags, and this link may carry those reads. */
+	if (u->sampling && calls > u->sampling)
+		a.least /= by_sampling;
 	return a;
+}
+
+/* Returns whether @link is the one on which chaos itself samples the target of a workload. */
+static bool is_sampled(const struct history *h, const struct history_bins *link)
+{
+	for (size_t i = 0; i < h->n_replica_samples; i++)
+		if (h->replica_samples[i].node == link->client &&
+		    h->workloads[h->replica_samples[i].workload].target == link->server)
+			return true;
+	return false;
 }
 
 /* Return the highest amplification of any link, at least 1. @ret_of points into @x->h. */
@@ -697,7 +719,7 @@ static struct amplification most_retried(const struct link_episode *x,
 
 		for (size_t k = 0; k < i && !duplicate; k++)
 			duplicate = same_link(x->h, &x->h->bins[k], x->h, first);
-		if (duplicate)
+		if (duplicate || is_sampled(x->h, first))
 			continue;
 		f = amplification(x, first, x->w);
 		/* Retries that are far apart reach their full rate only late in the fault. */
