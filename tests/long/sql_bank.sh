@@ -134,4 +134,13 @@ END
 "$CHAOS" run -q --out "$tmp/lag" "$tmp/lag.yaml" >"$tmp/log" 2>&1
 is "a replica that does not have the accounts yet refuses transfers as read-only" read_only \
 	"$(jq -r 'select(.op == "transfer" and .node == "replica").cause' "$tmp/lag/events.jsonl" | sort -u | xargs)" || diag "$(cat "$tmp/log")"
+
+# The replica catches up while the run settles, or it does not.
+for lag in 2s:false 1h:true; do
+	sed "s/apply_delay=2s/apply_delay=${lag%:*}/; s/clients: 4/target: primary, read_from: replica, &/; s/^spec:/&\n  settle: 10s/" \
+		"$tmp/lag.yaml" >"$tmp/read-from.yaml"
+	"$CHAOS" run -q --out "$tmp/$lag" "$tmp/read-from.yaml" >"$tmp/log" 2>&1
+	is "the final reads compare a read_from that lags by ${lag%:*}" "${lag#*:}" "$(jq .writes.diverged "$tmp/$lag/summary.json")" ||
+		diag "$(cat "$tmp/log")"
+done
 finish

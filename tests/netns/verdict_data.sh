@@ -91,14 +91,6 @@ for accounts in same:'130 70' differ:'60 140'; do
   observe: {workloads: [{name: w, system: files, check: bank, accounts: 2, endpoints: [a, b], rate: 5/s, timeout: 10s}]}
 END
 done
-start bank-replica <<'END'
-  duration: 2s
-  settle: 4s
-  lab: {nodes: {a: {run: sleep 1000}, b: {run: sleep 1000}}}
-  systems: [{name: files, workload: {bank: {transfer: {command: echo ok, ok: ok},
-    read: {sh: true, command: '[ ${ip} = ${a.ip} ] && echo 70 130 || echo 60 140', value: '([0-9]+)'}}}}]
-  observe: {workloads: [{name: w, system: files, check: bank, accounts: 2, target: a, read_from: b, rate: 5/s, timeout: 10s}]}
-END
 # It cannot be read from 24 s to 42 s, like a server whose peer waits for a retransmission. With so long a fault, the run
 # tries until 51 s; without one, until 36 s.
 start silent <<END
@@ -203,7 +195,6 @@ holds recent "so is a write that was visible at first" '.reads.max_staleness_s >
 holds rollback "the system gets time to react to the last heal" '.verdict == "fail" and .writes.lost == 2'
 holds garbage "output that matches no pattern may be wrong" '.requests.wrong == 1 and .bounds["requests.wrong"] == "at most"'
 holds bank-same "the order of balances does not matter" '.writes.diverged == false'
-holds bank-replica "the server of read_from is a replica" '.verdict == "fail" and .writes.diverged'
 holds bank-differ "an equal total does not hide other balances" '.verdict == "fail" and .writes.diverged'
 holds slow "settle waits longer" '.verdict == "pass" and .writes.lost == 0'
 holds late "a loss late in the settle time is no pause between batches" '.verdict == "fail" and .writes.lost == 2'

@@ -109,6 +109,17 @@ static size_t count_readers(const struct load *l)
 	return l->n_instances + (l->n_instances && l->cfg.w.read_from);
 }
 
+/* Clients on the node of `read_from` read the target, and one name must stand for one server. */
+static const char *node_of(const struct final_reader *rd)
+{
+	const struct workload *w = &rd->load->cfg.w;
+	const char *own = rd->owner->instance.node;
+
+	if (rd->of_replica)
+		return w->read_from;
+	return w->target && !strcmp(own, w->read_from ?: "") ? w->target : own;
+}
+
 static void record(const struct final_reader *rd, const char *why, bool no_replica)
 {
 	const struct load *l = rd->load;
@@ -119,7 +130,7 @@ static void record(const struct final_reader *rd, const char *why, bool no_repli
 		return;
 	o = json_object();
 	fields__string(o, "workload", l->cfg.w.name);
-	fields__string(o, "node", rd->of_replica ? l->cfg.w.read_from : rd->owner->instance.node);
+	fields__string(o, "node", node_of(rd));
 	fields__bool(o, "ok", !why);
 	/* No other host can find the values that a failed read has popped. */
 	if (!why || popped)
