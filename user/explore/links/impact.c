@@ -694,16 +694,6 @@ static struct amplification amplification(const struct link_episode *x,
 	return a;
 }
 
-/* Returns whether @link is the one on which chaos itself samples the target of a workload. */
-static bool is_sampled(const struct history *h, const struct history_bins *link)
-{
-	for (size_t i = 0; i < h->n_replica_samples; i++)
-		if (h->replica_samples[i].node == link->client &&
-		    h->workloads[h->replica_samples[i].workload].target == link->server)
-			return true;
-	return false;
-}
-
 /* Return the highest amplification of any link, at least 1. @ret_of points into @x->h. */
 static struct amplification most_retried(const struct link_episode *x,
 					 const struct history_bins **ret_of)
@@ -719,7 +709,7 @@ static struct amplification most_retried(const struct link_episode *x,
 
 		for (size_t k = 0; k < i && !duplicate; k++)
 			duplicate = same_link(x->h, &x->h->bins[k], x->h, first);
-		if (duplicate || is_sampled(x->h, first))
+		if (duplicate)
 			continue;
 		f = amplification(x, first, x->w);
 		/* Retries that are far apart reach their full rate only late in the fault. */
