@@ -625,6 +625,43 @@ static void a_phase_has_the_error_rate_of_its_own_requests(void **state)
 	}
 }
 
+/* Two responses in five take 3 s, and one of those is an error, with or without the fault. */
+static void slow_failures_stay_in_their_phase(void **state)
+{
+	_cleanup_json_ json_t *s = NULL;
+	struct ev_record e;
+
+	(void)state;
+	ev__run(&e, (struct ev_run){.resources = "",
+				    .expect = "\"requests.error_rate in fault < 25%\""});
+	ev__armed(&e, "cut", 5000);
+	ev__cleared(&e, "cut", 9000, 5);
+	for (int ms = 10; ms < 9000; ms += 20)
+		ev__add(&e, "n1", ms, ms, ms + (ms % 100 < 40 ? 3000 : 5),
+			ms % 100 == 10 ? "unknown" : "ok");
+	s = ev__complete(&e, 13000);
+	assert_number(s, "expectations.0.value", 0.2);
+	assert_number(s, "requests.baseline_error_rate", 0.2);
+}
+
+static void a_read_that_hangs_in_a_closed_loop_is_a_gap(void **state)
+{
+	_cleanup_json_ json_t *s = NULL;
+	struct ev_record e;
+
+	(void)state;
+	ev__run(&e, (struct ev_run){
+			    .resources = "",
+			    .workloads = "{\"name\":\"set\",\"system\":\"redis\",\"check\":\"set\","
+					 "\"nodes\":[\"n2\"],\"clients\":1,\"mode\":\"closed\"}"});
+	ev__armed(&e, "cut", 3000);
+	ev__cleared(&e, "cut", 9000, 5);
+	ev__read(&e, "n2", 0, 3000, 9000, "ok", true);
+	acks(&e, "n2", acks(&e, "n2", 0, 0, 3000, 20), 9000, 12000, 20);
+	s = ev__complete(&e, 12000);
+	assert_number(s, "availability.gap_s", 6.05);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -654,6 +691,8 @@ int main(void)
 		cmocka_unit_test(a_guard_takes_no_think_time_for_a_gap),
 		cmocka_unit_test(latencies_are_order_statistics),
 		cmocka_unit_test(a_phase_has_the_error_rate_of_its_own_requests),
+		cmocka_unit_test(slow_failures_stay_in_their_phase),
+		cmocka_unit_test(a_read_that_hangs_in_a_closed_loop_is_a_gap),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -84,6 +84,21 @@ static void add_request(struct demand *d, struct demand_builder *b, const struct
 		b->success_ns = o->return_ns;
 }
 
+/* In a closed loop, the late read @i has held back the next write of its client. */
+static void add_blocking_read(struct demand *d, const struct timing *t, size_t i,
+			      enum request_result result)
+{
+	const struct history_op o = history__op(d->h, i);
+	const struct window w = window__intersect(
+		(struct window){o.scheduled_ns, o.return_ns},
+		(struct window){0, timing__load_end(d->h, t, (size_t)o.workload)});
+
+	if (result == REQUEST_FAILED)
+		*ARRAY_ADD(d->failed, d->n_failed) = (uint32_t)i;
+	if (window__exists(w))
+		append(&d->busy, w);
+}
+
 /* Accounts for the requests of @workload that the record may lack, because they never ended. */
 static void add_silence(struct demand *d, const struct demand_builder *b, const struct timing *t,
 			size_t workload)
@@ -140,6 +155,11 @@ void demands__compute(const struct history *h, const struct timing *t, const str
 		if (demands__side_has(ret, &o)) {
 			v[k++] = demands__of_side(ret, side, o.workload);
 			v[k++] = demands__of_side(ret, side, ALL_WORKLOADS);
+		} else if (h->workloads[o.workload].closed && outcomes__is_late(x, &o)) {
+			add_blocking_read(demands__of_side(ret, side, o.workload), t, i,
+					  x->result[i]);
+			add_blocking_read(demands__of_side(ret, side, ALL_WORKLOADS), t, i,
+					  x->result[i]);
 		}
 		while (k--)
 			add_request(v[k], &b[v[k] - ret->v], t, i, &o, x->result[i]);

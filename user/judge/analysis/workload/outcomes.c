@@ -56,6 +56,7 @@
 #define FEW_RESPONSES 3
 /* With this many responses, those that are slower than all but one are too rare to matter. */
 #define MANY_RESPONSES 40
+#define OWN_FAILURES_MIN 5 /* fewer slow failures in a baseline give no rate */
 /* A rate is steady if it varies by less than this fraction in a baseline of this length. */
 #define STEADY 0.1
 #define STEADY_MIN_NS (2 * NS_PER_S)
@@ -520,6 +521,12 @@ static bool overlaps_fault(const struct timing *t, const struct history_op *o)
 	return i < t->faults.n && t->faults.v[i].start_ns < o->return_ns;
 }
 
+static bool is_in_flight_at_start(const struct timing *t, const struct history_op *o)
+{
+	return overlaps_fault(t, o) &&
+	       o->scheduled_ns < t->faults.v[windows__after(&t->faults, o->scheduled_ns)].start_ns;
+}
+
 static void set_closed_loop(const struct history_workload *w, int64_t baseline_ns,
 			    const struct series_sums *sums, struct request_series *ret)
 {
@@ -631,7 +638,41 @@ static int64_t slowest_without_fault(const struct request_series *s, const struc
 /* The requests in flight at any instant are slower than the mean, so this compares with the slowest. */
 static bool is_affected(const struct request_series *s, const struct history_op *o)
 {
-	return !request__is_served(o) || o->return_ns - o->scheduled_ns >= s->affected_ns;
+	return request__is_served(o) ? o->return_ns - o->scheduled_ns >= s->affected_ns
+				     : !s->fails_by_itself;
+}
+
+/*
+ * Returns whether the slow failures of the baseline of series @k explain those in flight at the starts
+ * of the faults. By Little's law, a failure that takes d adds d / T to the number in flight, where T is
+ * the time in which it could have been due, and still have ended in the baseline.
+ */
+static bool fails_by_itself(const struct history *h, const struct timing *t, size_t k)
+{
+	const double n_faults = (double)t->faults.n;
+	double expected = 0, variance = 0, before = 0, in_flight = 0;
+
+	for (size_t i = 0; t->faults.n && i < h->n_ops; i++) {
+		const struct history_op o = history__op(h, i);
+		const double ns = (double)(o.return_ns - o.scheduled_ns);
+		const double baseline_ns =
+			(double)(t->first_fault_ns - h->workloads[k / 2].active.start_ns);
+
+		if (o.return_ns >= t->first_fault_ns && before < OWN_FAILURES_MIN)
+			return false;
+		if (request__series(&o) != k || request__is_served(&o))
+			continue;
+		in_flight += is_in_flight_at_start(t, &o);
+		if (o.return_ns < t->first_fault_ns && ns > IN_FLIGHT_MARGIN_NS &&
+		    ns < 0.8 * baseline_ns) {
+			const double weight = n_faults * ns / (baseline_ns - ns);
+
+			before++;
+			expected += weight;
+			variance += weight + weight * weight;
+		}
+	}
+	return expected >= 1 && fabs(in_flight - expected) <= 3 * sqrt(variance);
 }
 
 /* If a fault affects the requests in flight as it does the later ones, a choice by outcome would bias both phases. */
@@ -642,9 +683,13 @@ static void find_hits_in_flight(const struct history *h, const struct timing *t,
 		double n[2], affected[2]; /* due during a fault; in flight at its start */
 	} *v = xcalloc(2 * h->n_workloads + 1, sizeof(*v));
 
-	for (struct request_series *s = x->series; s < x->series + 2 * h->n_workloads; s++)
-		s->affected_ns = (int64_t)((1 + STEADY) *
-					   (double)slowest_without_fault(s, &sums[s - x->series]));
+	for (size_t k = 0; k < 2 * h->n_workloads; k++) {
+		struct request_series *s = &x->series[k];
+
+		s->affected_ns =
+			(int64_t)((1 + STEADY) * (double)slowest_without_fault(s, &sums[k]));
+		s->fails_by_itself = fails_by_itself(h, t, k);
+	}
 	for (size_t i = 0; i < h->n_ops; i++) {
 		const struct history_op o = history__op(h, i);
 		const size_t k = request__series(&o);
@@ -652,8 +697,7 @@ static void find_hits_in_flight(const struct history *h, const struct timing *t,
 
 		if (!overlaps_fault(t, &o))
 			continue;
-		in_flight = o.scheduled_ns <
-			    t->faults.v[windows__after(&t->faults, o.scheduled_ns)].start_ns;
+		in_flight = is_in_flight_at_start(t, &o);
 		x->series[k].failed_in_flight |= in_flight && !request__is_served(&o);
 		v[k].n[in_flight]++;
 		v[k].affected[in_flight] += is_affected(&x->series[k], &o);
@@ -662,7 +706,8 @@ static void find_hits_in_flight(const struct history *h, const struct timing *t,
 		const double later = v[k].affected[0] / fmax(1, v[k].n[0]);
 		const double in_flight = v[k].affected[1] / fmax(1, v[k].n[1]);
 
-		x->series[k].hit_in_flight = fmax(later, in_flight) < 2 * fmin(later, in_flight);
+		x->series[k].hit_in_flight = !x->series[k].fails_by_itself &&
+					     fmax(later, in_flight) < 2 * fmin(later, in_flight);
 	}
 }
 

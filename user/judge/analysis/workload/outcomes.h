@@ -76,6 +76,7 @@ struct request_series {
 	/* Requests in flight at the start of a fault failed or were delayed about as often as later ones. */
 	bool hit_in_flight;
 	bool failed_in_flight; /* one of them has failed */
+	bool fails_by_itself;  /* as many of them have failed as would have without a fault */
 	/*
 	 * The slow responses take much of the length of the baseline, so they are underrepresented among
 	 * those that arrived in it (right censoring), and it shows only the start-up of the load.

@@ -360,10 +360,12 @@ static bool is_explained(const struct timing *t, const struct outcomes *x,
 			 const struct recovery *recovery, const struct history_op *o)
 {
 	const size_t k = LOWER_BOUND(t->faults.n, i, recovery->effect_end_ns[i] <= o->scheduled_ns);
+	const struct request_series *s = &x->series[request__series(o)];
 
 	/* Without the slow successes, the fast errors of the same time would weigh too much. */
-	if (k < t->faults.n && !x->series[request__series(o)].failed_in_flight &&
-	    o->outcome == OP_OK && o->scheduled_ns < t->faults.v[k].start_ns - IN_FLIGHT_MARGIN_NS)
+	if (k < t->faults.n &&
+	    (s->fails_by_itself || (!s->failed_in_flight && o->outcome == OP_OK)) &&
+	    o->scheduled_ns < t->faults.v[k].start_ns - IN_FLIGHT_MARGIN_NS)
 		return false;
 	return k < t->faults.n && is_hit(t, x, o, k);
 }
