@@ -268,6 +268,16 @@ def redirected(t):
     return found
 
 
+def gaps_with_reads(t, side, most):
+    """Returns for each workload on a side the longest time in which not even a read succeeded, if any read has had trouble."""
+    if all(served(o) and o[-1].ended - o[0].due <= IDLE for o in operations(t) if o[0].op == 'read'):
+        return []
+    if not most and (refusals(t)[1] or has_stalled(t) or any(a.sent is None for a in t.attempts)):
+        return []
+    series = ([o for o in operations(t) if o[0].node in side and o[0].workload == w['name']] for w in t.workloads('kv'))
+    return [gaps_in(t, ops, min([o[0].due for o in ops] + [a for a, _ in partition_windows(t)]), t.end, most) for ops in series if ops]
+
+
 @fact
 def gaps(t, most):
     """
@@ -286,7 +296,7 @@ def gaps(t, most):
             start = min(due + [a for a, _ in partition_windows(t)], default=None)
             redirects = [o[-1].ended for o in ops if id(o) in redirected(t)] * (not most)
             times += [gaps_in(t, ops, start, t.end, most, redirects)] if start is not None else []
-        found[name] = longest(times)
+        found[name] = longest(times + gaps_with_reads(t, name.split(','), most))
     return found
 
 

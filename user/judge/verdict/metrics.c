@@ -1275,7 +1275,7 @@ const struct metric metric_table[] = {
 	 .help = "Longest time in which a workload had no successful write or request on one side, with or without a fault. "
 		 "Idle time, in which none is due or in flight for over 250 ms, counts only between a failure and a later request. "
 		 "It is an upper bound if over a quarter of it is idle time that is not between two failures. "
-		 "A stall of the consumers of a log also counts, and so does a read that hangs in a closed loop. A conflict is a success, unless it counts in requests.failed. "
+		 "A stall of the consumers of a log also counts, and so does a time in which its reads did not succeed either. A conflict is a success, unless it counts in requests.failed. "
 		 "A side's gap also ends when it declines a write while another side accepts them, unless a partition separates the two.",
 	 .needs = {&need_workloads},
 	 .if_absent = "no operation succeeded",

@@ -640,8 +640,9 @@ static void slow_failures_stay_in_their_phase(void **state)
 		ev__add(&e, "n1", ms, ms, ms + (ms % 100 < 40 ? 3000 : 5),
 			ms % 100 == 10 ? "unknown" : "ok");
 	s = ev__complete(&e, 13000);
-	assert_number(s, "expectations.0.value", 0.2);
-	assert_number(s, "requests.baseline_error_rate", 0.2);
+	/* One error was due just before the fault, and counts for it. */
+	assert_number(s, "expectations.0.value", 41.0 / 201);
+	assert_number(s, "requests.baseline_error_rate", 49.0 / 249);
 }
 
 static void a_read_that_hangs_in_a_closed_loop_is_a_gap(void **state)
@@ -660,6 +661,24 @@ static void a_read_that_hangs_in_a_closed_loop_is_a_gap(void **state)
 	acks(&e, "n2", acks(&e, "n2", 0, 0, 3000, 20), 9000, 12000, 20);
 	s = ev__complete(&e, 12000);
 	assert_number(s, "availability.gap_s", 6.05);
+}
+
+/* No write is sent for 6 s. All reads in that time fail, or only the first and the last. */
+static void a_gap_among_reads_needs_all_of_them_to_fail(void **state)
+{
+	(void)state;
+	for (int all = 0; all < 2; all++) {
+		_cleanup_json_ json_t *s = NULL;
+		struct ev_record e;
+
+		ev__cut(&e);
+		for (int ms = 12000; ms < 18000; ms += 500)
+			ev__read(&e, "n2", 0, ms, ms + 300,
+				 all || ms % 5500 == 1000 ? "fail" : "ok", true);
+		acks(&e, "n2", acks(&e, "n2", 0, 0, 12000, 20), 18000, 22000, 20);
+		s = ev__complete(&e, 22000);
+		assert_number(s, "availability.gap_s", all ? 6.05 : 0.85);
+	}
 }
 
 int main(void)
@@ -693,6 +712,7 @@ int main(void)
 		cmocka_unit_test(a_phase_has_the_error_rate_of_its_own_requests),
 		cmocka_unit_test(slow_failures_stay_in_their_phase),
 		cmocka_unit_test(a_read_that_hangs_in_a_closed_loop_is_a_gap),
+		cmocka_unit_test(a_gap_among_reads_needs_all_of_them_to_fail),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -157,8 +157,8 @@ static void add_gaps(const struct history *h, const struct timing *t, const stru
 	}
 }
 
-void availability__gaps(const struct history *h, const struct timing *t, const struct outcomes *x,
-			const struct demands *d, const struct windows *in, struct gap *ret)
+static void find_gaps(const struct history *h, const struct timing *t, const struct outcomes *x,
+		      const struct demands *d, const struct windows *in, struct gap *ret)
 {
 	_cleanup_free_ int *writer = xcalloc(h->n_workloads + 1, sizeof(*writer));
 	struct op_cursor c = {0, writer};
@@ -169,6 +169,24 @@ void availability__gaps(const struct history *h, const struct timing *t, const s
 		add_gaps(h, t, x, d, (struct window){0, HISTORY_T_MAX}, t->cut_ns, &c, ret);
 	for (size_t k = 0; in && k < in->n; k++)
 		add_gaps(h, t, x, d, in->v[k], in->v[k].start_ns, &c, ret);
+}
+
+/* Writes may be rare, or wait behind reads that hang. So a time in which nothing at all succeeded counts too. */
+void availability__gaps(const struct history *h, const struct timing *t, const struct outcomes *x,
+			const struct demands *d, const struct windows *in, struct gap *ret)
+{
+	_cleanup_free_ struct gap *total = xcalloc(t->n_sides + 1, sizeof(*total));
+
+	find_gaps(h, t, x, d, in, ret);
+	if (!d->with_reads)
+		return;
+	find_gaps(h, t, x, d->with_reads, in, total);
+	for (size_t i = 0; i < t->n_sides; i++) {
+		const struct demand *writes = demands__of_side(d, i, total[i].workload);
+
+		if (writes->served || !writes->declined)
+			gap__add(&ret[i], total[i]);
+	}
 }
 
 /* ---- after the heal ---- */

@@ -84,21 +84,6 @@ static void add_request(struct demand *d, struct demand_builder *b, const struct
 		b->success_ns = o->return_ns;
 }
 
-/* In a closed loop, the late read @i has held back the next write of its client. */
-static void add_blocking_read(struct demand *d, const struct timing *t, size_t i,
-			      enum request_result result)
-{
-	const struct history_op o = history__op(d->h, i);
-	const struct window w = window__intersect(
-		(struct window){o.scheduled_ns, o.return_ns},
-		(struct window){0, timing__load_end(d->h, t, (size_t)o.workload)});
-
-	if (result == REQUEST_FAILED)
-		*ARRAY_ADD(d->failed, d->n_failed) = (uint32_t)i;
-	if (window__exists(w))
-		append(&d->busy, w);
-}
-
 /* Accounts for the requests of @workload that the record may lack, because they never ended. */
 static void add_silence(struct demand *d, const struct demand_builder *b, const struct timing *t,
 			size_t workload)
@@ -129,8 +114,8 @@ static void add_load(struct demand *d, const struct demand *workload)
 			(struct window){busy->v[0].start_ns, busy->v[busy->n - 1].end_ns};
 }
 
-void demands__compute(const struct history *h, const struct timing *t, const struct outcomes *x,
-		      struct demands *ret)
+static void compute(const struct history *h, const struct timing *t, const struct outcomes *x,
+		    bool with_reads, struct demands *ret)
 {
 	const size_t n = 2 * h->n_workloads + t->n_sides * (h->n_workloads + 1);
 	_cleanup_free_ struct demand_builder *b = xcalloc(n + 1, sizeof(*b));
@@ -139,7 +124,7 @@ void demands__compute(const struct history *h, const struct timing *t, const str
 				xcalloc(h->n_workloads + 1, sizeof(*ret->writes))};
 	for (size_t i = 0; i < n; i++)
 		ret->v[i].h = h;
-	for (size_t i = 0; i < h->n_ops; i++) {
+	for (size_t i = 0; !with_reads && i < h->n_ops; i++) {
 		const struct history_op o = history__op(h, i);
 
 		ret->writes[o.workload] |= o.kind != OP_READ;
@@ -150,16 +135,12 @@ void demands__compute(const struct history *h, const struct timing *t, const str
 		struct demand *v[3];
 		size_t k = 0;
 
-		if (x->result[i] != REQUEST_REPLICA_REFUSED)
+		if (!with_reads && x->result[i] != REQUEST_REPLICA_REFUSED)
 			v[k++] = demands__of_series(ret, request__series(&o));
 		if (demands__side_has(ret, &o)) {
 			v[k++] = demands__of_side(ret, side, o.workload);
-			v[k++] = demands__of_side(ret, side, ALL_WORKLOADS);
-		} else if (h->workloads[o.workload].closed && outcomes__is_late(x, &o)) {
-			add_blocking_read(demands__of_side(ret, side, o.workload), t, i,
-					  x->result[i]);
-			add_blocking_read(demands__of_side(ret, side, ALL_WORKLOADS), t, i,
-					  x->result[i]);
+			if (!with_reads)
+				v[k++] = demands__of_side(ret, side, ALL_WORKLOADS);
 		}
 		while (k--)
 			add_request(v[k], &b[v[k] - ret->v], t, i, &o, x->result[i]);
@@ -184,8 +165,26 @@ void demands__compute(const struct history *h, const struct timing *t, const str
 	}
 }
 
+void demands__compute(const struct history *h, const struct timing *t, const struct outcomes *x,
+		      struct demands *ret)
+{
+	compute(h, t, x, false, ret);
+	for (size_t i = 0; i < h->n_ops && !ret->with_reads; i++) {
+		const struct history_op o = history__op(h, i);
+
+		if (demands__side_has(ret, &o) ||
+		    (x->result[i] != REQUEST_FAILED && o.return_ns - o.scheduled_ns <= IDLE_NS))
+			continue;
+		ret->with_reads = xmalloc(sizeof(*ret->with_reads));
+		compute(h, t, x, true, ret->with_reads);
+	}
+}
+
 void demands__free(struct demands *d)
 {
+	if (d->with_reads)
+		demands__free(d->with_reads);
+	free(d->with_reads);
 	for (size_t i = 0; i < d->n; i++) {
 		free(d->v[i].busy.v);
 		free(d->v[i].loads.v);

@@ -27,6 +27,8 @@ struct demands {
 	struct demand *v;
 	size_t n, n_workloads;
 	bool *writes; /* by workload: it has other operations than reads */
+	/* The same with reads counted like writes, but only by side and workload; NULL if no read had trouble. */
+	struct demands *with_reads;
 };
 
 void demands__compute(const struct history *h, const struct timing *t, const struct outcomes *x,

@@ -651,6 +651,7 @@ static bool fails_by_itself(const struct history *h, const struct timing *t, siz
 {
 	const double n_faults = (double)t->faults.n;
 	double expected = 0, variance = 0, before = 0, in_flight = 0;
+	uint32_t causes = 0; /* of the slow failures of the baseline, which end first */
 
 	for (size_t i = 0; t->faults.n && i < h->n_ops; i++) {
 		const struct history_op o = history__op(h, i);
@@ -662,17 +663,20 @@ static bool fails_by_itself(const struct history *h, const struct timing *t, siz
 			return false;
 		if (request__series(&o) != k || request__is_served(&o))
 			continue;
+		if (is_in_flight_at_start(t, &o) && !(causes >> o.cause & 1))
+			return false;
 		in_flight += is_in_flight_at_start(t, &o);
 		if (o.return_ns < t->first_fault_ns && ns > IN_FLIGHT_MARGIN_NS &&
 		    ns < 0.8 * baseline_ns) {
 			const double weight = n_faults * ns / (baseline_ns - ns);
 
 			before++;
+			causes |= 1U << o.cause;
 			expected += weight;
 			variance += weight + weight * weight;
 		}
 	}
-	return expected >= 1 && fabs(in_flight - expected) <= 3 * sqrt(variance);
+	return expected >= 1 && fabs(in_flight - expected) <= 2 * sqrt(variance);
 }
 
 /* If a fault affects the requests in flight as it does the later ones, a choice by outcome would bias both phases. */
@@ -944,6 +948,7 @@ int64_t outcomes__time(const struct outcomes *x, const struct timing *t, const s
 	const int64_t start = i < t->faults.n ? t->faults.v[i].start_ns : INT64_MAX;
 
 	if (!x->series[request__series(o)].hit_in_flight &&
+	    (request__is_served(o) || o->scheduled_ns < start - IN_FLIGHT_MARGIN_NS) &&
 	    !is_affected(&x->series[request__series(o)], o))
 		return o->scheduled_ns;
 	if (o->scheduled_ns < start && start < o->return_ns &&
