@@ -444,6 +444,11 @@ def min_outage(t, ops, hang=False):
     return 10 * interval if 'pauses' in w or not hang else min(10 * interval, max(5, 2 * interval))
 
 
+def with_reads(t):
+    series = ([o for o in operations(t) if o[0].workload == w['name']] for w in t.workloads('kv'))
+    return [ops for ops in series if successes(t, ops) and any(o[0].op == 'read' for o in ops)]
+
+
 @fact
 def outage(t):
     m, found = 2 * margin(t), []
@@ -453,6 +458,9 @@ def outage(t):
             low = max((x - m for x, _, n in fault_free_gaps(t, ops, True) if x - m >= least or n >= 2), default=0)
             high = max((x + m for x, _, n in fault_free_gaps(t, ops) if x + m >= min_outage(t, ops, True) or n >= 2), default=0)
             found.append((low * counts_against_the_service(t), high))
+    # It may also be a time in which reads were sent, and nothing succeeded.
+    for ops in with_reads(t) if found else ():
+        found += [(0, x + m) for x, _, _ in fault_free_gaps(t, ops) if x + m >= 1]
     return tuple(map(max, zip(*found))) or UNKNOWN
 
 
@@ -461,7 +469,8 @@ def outage_metric(t):
     def is_cut(certain):
         m = 2 * margin(t) * (1 - 2 * certain) + 1e-6 * (1 - 2 * certain)
         return any(x + m >= 5 and (x + m >= min_outage(t, ops, not certain) or n >= 2)
-                   for ops in by_workload(t) if successes(t, ops) for x, _, n in fault_free_gaps(t, ops, certain, cut=True))
+                   for ops in by_workload(t) + with_reads(t) * (not certain) if successes(t, ops)
+                   for x, _, n in fault_free_gaps(t, ops, certain, cut=True))
 
     exact = within(outage(t))
     if not is_cut(False):

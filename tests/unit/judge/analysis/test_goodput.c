@@ -656,11 +656,12 @@ static void a_read_that_hangs_in_a_closed_loop_is_a_gap(void **state)
 			    .workloads = "{\"name\":\"set\",\"system\":\"redis\",\"check\":\"set\","
 					 "\"nodes\":[\"n2\"],\"clients\":1,\"mode\":\"closed\"}"});
 	ev__armed(&e, "cut", 3000);
-	ev__cleared(&e, "cut", 9000, 5);
+	ev__cleared(&e, "cut", 5000, 5);
 	ev__read(&e, "n2", 0, 3000, 9000, "ok", true);
 	acks(&e, "n2", acks(&e, "n2", 0, 0, 3000, 20), 9000, 12000, 20);
 	s = ev__complete(&e, 12000);
 	assert_number(s, "availability.gap_s", 6.05);
+	assert_number(s, "availability.outage_s", 4);
 }
 
 /* No write is sent for 6 s. All reads in that time fail, or only the first and the last. */
@@ -679,6 +680,32 @@ static void a_gap_among_reads_needs_all_of_them_to_fail(void **state)
 		s = ev__complete(&e, 22000);
 		assert_number(s, "availability.gap_s", all ? 6.05 : 0.85);
 	}
+}
+
+/* Some responses are an error after 2 s, unless the cut has come in between. */
+static void a_cut_explains_the_timeouts_of_slow_errors(void **state)
+{
+	_cleanup_json_ json_t *s = NULL;
+	struct ev_record e;
+
+	(void)state;
+	ev__run(&e, (struct ev_run){.resources = "",
+				    .expect = "\"requests.timed_out in baseline == 0\""});
+	ev__armed(&e, "cut", 6000);
+	ev__cleared(&e, "cut", 12000, 5);
+	acks(&e, "n1", 10000, 0, 6000, 50);
+	for (int ms = 100; ms < 6000; ms += 200)
+		ev__line(
+			&e,
+			"{\"t_ns\":%2$d" MS_JSON
+			",\"type\":\"op\",\"workload\":\"set\",\"client\":0,\"node\":\"n1\",\"op\":\"add\","
+			"\"value\":%1$d,\"intended_ns\":%1$d" MS_JSON ",\"invoke_ns\":%1$d" MS_JSON
+			",\"return_ns\":%2$d" MS_JSON
+			",\"outcome\":\"unknown\",\"cause\":\"%3$s\"}",
+			ms, ms + (ms < 4000 ? 2000 : 5000),
+			ms < 4000 ? "error_response" : "timeout");
+	s = ev__complete(&e, 13000);
+	assert_number(s, "expectations.0.value", 0);
 }
 
 int main(void)
@@ -713,6 +740,7 @@ int main(void)
 		cmocka_unit_test(slow_failures_stay_in_their_phase),
 		cmocka_unit_test(a_read_that_hangs_in_a_closed_loop_is_a_gap),
 		cmocka_unit_test(a_gap_among_reads_needs_all_of_them_to_fail),
+		cmocka_unit_test(a_cut_explains_the_timeouts_of_slow_errors),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -203,7 +203,7 @@ static int64_t fault_free_time(const struct windows *faults, struct window w)
 
 static void find_outages(const struct history *h, const struct timing *t,
 			 const struct outcomes *outcomes, const struct demands *demands,
-			 struct clients *s)
+			 bool with_reads, struct clients *s)
 {
 	const struct windows *faults = &t->faults;
 	_cleanup_free_ int64_t *last = xcalloc(h->n_workloads + 1, sizeof(*last));
@@ -212,9 +212,9 @@ static void find_outages(const struct history *h, const struct timing *t,
 	for (size_t i = 0; i < h->n_ops; i++) {
 		const struct history_op o = history__op(h, i);
 
-		state[o.workload].min_ns +=
-			o.kind != OP_READ && !is_fast_failure(h, t, &o, outcomes->result[i]);
-		if (o.kind == OP_READ || outcomes->result[i] != REQUEST_SUCCEEDED)
+		state[o.workload].min_ns += (with_reads || o.kind != OP_READ) &&
+					    !is_fast_failure(h, t, &o, outcomes->result[i]);
+		if ((!with_reads && o.kind == OP_READ) || outcomes->result[i] != REQUEST_SUCCEEDED)
 			continue;
 		state[o.workload].served++;
 		state[o.workload].served_ns += (double)(o.return_ns - o.invoke_ns);
@@ -235,7 +235,7 @@ static void find_outages(const struct history *h, const struct timing *t,
 
 		if (o->return_ns > timing__record_end(t, (size_t)o->workload))
 			continue;
-		if (o->kind == OP_READ || result != REQUEST_SUCCEEDED ||
+		if ((!with_reads && o->kind == OP_READ) || result != REQUEST_SUCCEEDED ||
 		    o->return_ns > timing__reported_end(h, t, (size_t)o->workload)) {
 			state[o->workload].late += result > REQUEST_FAILED;
 			state[o->workload].tried += result == REQUEST_FAILED;
@@ -275,6 +275,24 @@ static void find_outages(const struct history *h, const struct timing *t,
 		s->interrupted = (double)(x->sum_ns - x->longest_ns) / (double)fault_free_ns;
 		s->interrupted_workload = (int)w;
 	}
+}
+
+/* Writes may be rare, or wait behind reads that hang. So a second or more in which nothing at all succeeded counts too. */
+static void add_total_outage(const struct history *h, const struct timing *t,
+			     const struct outcomes *outcomes, const struct demands *demands,
+			     struct clients *s)
+{
+	struct clients total = {.outage_ns = HISTORY_NONE};
+
+	if (!demands->with_reads || s->outage_ns == HISTORY_NONE)
+		return;
+	find_outages(h, t, outcomes, demands->with_reads, true, &total);
+	s->outage_cut_ns = s->outage_cut_ns ?: total.outage_cut_ns;
+	if (total.outage_ns <= MAX(s->outage_ns, NS_PER_S))
+		return;
+	s->outage_ns = total.outage_ns;
+	s->outage_from_ns = total.outage_from_ns;
+	s->outage_workload = total.outage_workload;
 }
 
 /*
@@ -789,7 +807,8 @@ void clients__compute(const struct history *h, const struct timing *t,
 	ret->outage_ns = ret->slow_ns = HISTORY_NONE;
 	ret->missing = ret->interrupted = -1;
 	ret->stalled = have_stalled(h, outcomes);
-	find_outages(h, t, outcomes, demands, ret);
+	find_outages(h, t, outcomes, demands, false, ret);
+	add_total_outage(h, t, outcomes, demands, ret);
 	measure_end(h, t, outcomes, recovery, ret);
 	find_slowdowns(h, t, outcomes, ret);
 }

@@ -135,8 +135,9 @@ static void compute(const struct history *h, const struct timing *t, const struc
 		struct demand *v[3];
 		size_t k = 0;
 
-		if (!with_reads && x->result[i] != REQUEST_REPLICA_REFUSED)
-			v[k++] = demands__of_series(ret, request__series(&o));
+		if (x->result[i] != REQUEST_REPLICA_REFUSED)
+			v[k++] = demands__of_series(ret, with_reads ? 2 * (size_t)o.workload
+								    : request__series(&o));
 		if (demands__side_has(ret, &o)) {
 			v[k++] = demands__of_side(ret, side, o.workload);
 			if (!with_reads)

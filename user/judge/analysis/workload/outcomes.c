@@ -639,15 +639,15 @@ static int64_t slowest_without_fault(const struct request_series *s, const struc
 static bool is_affected(const struct request_series *s, const struct history_op *o)
 {
 	return request__is_served(o) ? o->return_ns - o->scheduled_ns >= s->affected_ns
-				     : !s->fails_by_itself;
+				     : !request__has_own_cause(s, o);
 }
 
 /*
- * Returns whether the slow failures of the baseline of series @k explain those in flight at the starts
- * of the faults. By Little's law, a failure that takes d adds d / T to the number in flight, where T is
+ * Returns the causes of the slow failures in the baseline of series @k, if those explain the like ones in
+ * flight at the faults. By Little's law, a failure that takes d adds d / T to that number, where T is
  * the time in which it could have been due, and still have ended in the baseline.
  */
-static bool fails_by_itself(const struct history *h, const struct timing *t, size_t k)
+static uint32_t find_own_causes(const struct history *h, const struct timing *t, size_t k)
 {
 	const double n_faults = (double)t->faults.n;
 	double expected = 0, variance = 0, before = 0, in_flight = 0;
@@ -660,12 +660,10 @@ static bool fails_by_itself(const struct history *h, const struct timing *t, siz
 			(double)(t->first_fault_ns - h->workloads[k / 2].active.start_ns);
 
 		if (o.return_ns >= t->first_fault_ns && before < OWN_FAILURES_MIN)
-			return false;
+			return 0;
 		if (request__series(&o) != k || request__is_served(&o))
 			continue;
-		if (is_in_flight_at_start(t, &o) && !(causes >> o.cause & 1))
-			return false;
-		in_flight += is_in_flight_at_start(t, &o);
+		in_flight += is_in_flight_at_start(t, &o) && (causes >> o.cause & 1);
 		if (o.return_ns < t->first_fault_ns && ns > IN_FLIGHT_MARGIN_NS &&
 		    ns < 0.8 * baseline_ns) {
 			const double weight = n_faults * ns / (baseline_ns - ns);
@@ -676,7 +674,7 @@ static bool fails_by_itself(const struct history *h, const struct timing *t, siz
 			variance += weight + weight * weight;
 		}
 	}
-	return expected >= 1 && fabs(in_flight - expected) <= 2 * sqrt(variance);
+	return expected >= 1 && fabs(in_flight - expected) <= 2 * sqrt(variance) ? causes : 0;
 }
 
 /* If a fault affects the requests in flight as it does the later ones, a choice by outcome would bias both phases. */
@@ -692,7 +690,7 @@ static void find_hits_in_flight(const struct history *h, const struct timing *t,
 
 		s->affected_ns =
 			(int64_t)((1 + STEADY) * (double)slowest_without_fault(s, &sums[k]));
-		s->fails_by_itself = fails_by_itself(h, t, k);
+		s->own_causes = find_own_causes(h, t, k);
 	}
 	for (size_t i = 0; i < h->n_ops; i++) {
 		const struct history_op o = history__op(h, i);
@@ -710,7 +708,7 @@ static void find_hits_in_flight(const struct history *h, const struct timing *t,
 		const double later = v[k].affected[0] / fmax(1, v[k].n[0]);
 		const double in_flight = v[k].affected[1] / fmax(1, v[k].n[1]);
 
-		x->series[k].hit_in_flight = !x->series[k].fails_by_itself &&
+		x->series[k].hit_in_flight = !x->series[k].own_causes &&
 					     fmax(later, in_flight) < 2 * fmin(later, in_flight);
 	}
 }
@@ -777,6 +775,9 @@ static void measure_series(const struct history *h, const struct timing *t, stru
 			s->last_ns = o.return_ns;
 			s->response_ns += (double)ns;
 		}
+		if (!later && o.cause == CAUSE_ERROR_RESPONSE &&
+		    ns > x->series[request__series(&o)].slowest_error_ns)
+			x->series[request__series(&o)].slowest_error_ns = ns;
 		if (x->result[i] != REQUEST_SUCCEEDED || overlaps_fault(t, &o))
 			continue;
 		if (ns > s->slowest_ns[later])
@@ -927,10 +928,12 @@ int64_t outcomes__max_in_flight(const struct outcomes *x, const struct history_o
 int64_t outcomes__max_in_flight_at(const struct outcomes *x, const struct history_op *o, size_t k)
 {
 	const struct request_series *s = &x->series[request__series(o)];
+	int64_t ns = MAX(s->slowest_ns, k ? s->slowest_later_ns : 0);
 
-	if (k && s->slowest_later_ns > s->slowest_ns)
-		return s->slowest_later_ns + IN_FLIGHT_MARGIN_NS;
-	return outcomes__max_in_flight(x, o);
+	/* The fault may have kept a slow error response from arriving. */
+	if (cause__is_no_response(o->cause))
+		ns = MAX(ns, s->slowest_error_ns);
+	return ns + IN_FLIGHT_MARGIN_NS;
 }
 
 bool outcomes__may_be_hit(const struct outcomes *x, const struct history_op *o, int64_t start_ns)

@@ -76,7 +76,9 @@ struct request_series {
 	/* Requests in flight at the start of a fault failed or were delayed about as often as later ones. */
 	bool hit_in_flight;
 	bool failed_in_flight; /* one of them has failed */
-	bool fails_by_itself;  /* as many of them have failed as would have without a fault */
+	uint32_t
+		own_causes; /* a bit for each cause of which as many would have failed without a fault */
+	int64_t slowest_error_ns; /* of the error responses before the first fault */
 	/*
 	 * The slow responses take much of the length of the baseline, so they are underrepresented among
 	 * those that arrived in it (right censoring), and it shows only the start-up of the load.
@@ -92,6 +94,12 @@ struct request_series {
 	int64_t baseline_start_ns; /* usually the start of the workload */
 	int64_t baseline_end_ns;   /* usually the start of the first fault */
 };
+
+static inline bool request__has_own_cause(const struct request_series *s,
+					  const struct history_op *o)
+{
+	return s->own_causes >> o->cause & 1;
+}
 
 struct outcomes {
 	uint8_t *result;  /* enum request_result, by operation */

@@ -364,7 +364,8 @@ static bool is_explained(const struct timing *t, const struct outcomes *x,
 
 	/* Without the slow successes, the fast errors of the same time would weigh too much. */
 	if (k < t->faults.n &&
-	    (s->fails_by_itself || (!s->failed_in_flight && o->outcome == OP_OK)) &&
+	    (o->outcome == OP_OK ? s->own_causes || !s->failed_in_flight
+				 : request__has_own_cause(s, o)) &&
 	    o->scheduled_ns < t->faults.v[k].start_ns - IN_FLIGHT_MARGIN_NS)
 		return false;
 	return k < t->faults.n && is_hit(t, x, o, k);
