@@ -205,13 +205,15 @@ static void slice_ops(const struct analysis *a, const struct windows *s, bool by
 	p->h.n_ops = n;
 }
 
-static void add_censored(const struct history *whole, const struct history_slice *p,
+static void add_censored(const struct analysis *whole, const struct history_slice *p,
 			 struct requests *r)
 {
 	for (size_t i = 0; i < p->n_censored; i++) {
-		const struct history_op o = history__op(whole, p->censored[i]);
+		const struct history_op o = history__op(whole->h, p->censored[i]);
 
-		requests__add_censored(whole, &o, r);
+		requests__add_censored(
+			whole->h, &o, outcomes__awaited_error(&whole->outcomes, &whole->timing, &o),
+			r);
 	}
 }
 
@@ -356,7 +358,7 @@ static void analyze(const struct analysis *whole, const struct windows *s, struc
 	/* Whether a server was a replica shows only in the whole run. */
 	outcomes__slice(&whole->outcomes, &p->h, &a->outcomes);
 	analysis__finish(a);
-	add_censored(whole->h, p, &a->requests);
+	add_censored(whole, p, &a->requests);
 	replication__compute(whole->h, &whole->timing, &whole->writes, s, &a->replication);
 	consumers__free(a->consumers, p->h.n_consumers);
 	a->consumers = consumers__compute(whole->h, &whole->timing, &whole->writes, s);
@@ -453,7 +455,7 @@ void windowed__requests(const struct analysis *a, const struct request_filter *f
 	slice_ops(a, f->times, true, &p);
 	outcomes__slice(&a->outcomes, &p.h, &part.outcomes);
 	requests__count(&p.h, &a->timing, &part.outcomes, &part.requests);
-	add_censored(a->h, &p, &part.requests);
+	add_censored(a, &p, &part.requests);
 	latency__compute(&p.h, &part.outcomes, &part.latency);
 	fn(&part, arg);
 	latency__free(&part.latency);

@@ -706,6 +706,7 @@ static void a_cut_explains_the_timeouts_of_slow_errors(void **state)
 			ms < 4000 ? "error_response" : "timeout");
 	s = ev__complete(&e, 13000);
 	assert_number(s, "expectations.0.value", 0);
+	assert_number(s, "requests.baseline_error_rate", 29.0 / 329);
 }
 
 int main(void)

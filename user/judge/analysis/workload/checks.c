@@ -414,12 +414,11 @@ static const struct history_final *last_writer(const struct checks *c)
 static void add_final_queue(struct checks *c)
 {
 	const struct finals *f = c->finals;
-	const struct history_final *primary = f->leader
-						      ?: f->differ && !f->overlapped
-							 ? last_writer(c)
-							 : NULL;
+	const struct history_final *primary = f->leader;
 	struct check_op empty;
 
+	if (!primary && f->differ && !f->overlapped)
+		primary = last_writer(c);
 	c->after_ns++;
 	pop_all(c, primary ? primary->ranges : f->all.v, primary ? primary->n_ranges : f->all.n);
 	pop_all(c, f->duplicates.v, f->duplicates.n);

@@ -928,12 +928,8 @@ int64_t outcomes__max_in_flight(const struct outcomes *x, const struct history_o
 int64_t outcomes__max_in_flight_at(const struct outcomes *x, const struct history_op *o, size_t k)
 {
 	const struct request_series *s = &x->series[request__series(o)];
-	int64_t ns = MAX(s->slowest_ns, k ? s->slowest_later_ns : 0);
 
-	/* The fault may have kept a slow error response from arriving. */
-	if (cause__is_no_response(o->cause))
-		ns = MAX(ns, s->slowest_error_ns);
-	return ns + IN_FLIGHT_MARGIN_NS;
+	return MAX(s->slowest_ns, k ? s->slowest_later_ns : 0) + IN_FLIGHT_MARGIN_NS;
 }
 
 bool outcomes__may_be_hit(const struct outcomes *x, const struct history_op *o, int64_t start_ns)
@@ -943,6 +939,20 @@ bool outcomes__may_be_hit(const struct outcomes *x, const struct history_op *o, 
 
 	return s->response_ns && o->return_ns > start_ns &&
 	       (waited_ns / 2 <= s->slowest_ns || waited_ns / 2 <= s->slowest_later_ns);
+}
+
+bool outcomes__awaited_error(const struct outcomes *x, const struct timing *t,
+			     const struct history_op *o)
+{
+	size_t k;
+	int64_t age_ns;
+
+	if (!cause__is_no_response(o->cause) || !is_in_flight_at_start(t, o))
+		return false;
+	k = windows__after(&t->faults, o->scheduled_ns);
+	age_ns = t->faults.v[k].start_ns - o->scheduled_ns;
+	return age_ns > outcomes__max_in_flight_at(x, o, k) &&
+	       age_ns <= x->series[request__series(o)].slowest_error_ns + IN_FLIGHT_MARGIN_NS;
 }
 
 int64_t outcomes__time(const struct outcomes *x, const struct timing *t, const struct history_op *o)
@@ -957,7 +967,7 @@ int64_t outcomes__time(const struct outcomes *x, const struct timing *t, const s
 	if (o->scheduled_ns < start && start < o->return_ns &&
 	    start - o->scheduled_ns <= outcomes__max_in_flight_at(x, o, i))
 		return start;
-	return o->scheduled_ns;
+	return outcomes__awaited_error(x, t, o) ? start : o->scheduled_ns;
 }
 
 double outcomes__weight(const struct outcomes *x, const struct history_op *o)

@@ -76,8 +76,8 @@ struct request_series {
 	/* Requests in flight at the start of a fault failed or were delayed about as often as later ones. */
 	bool hit_in_flight;
 	bool failed_in_flight; /* one of them has failed */
-	uint32_t
-		own_causes; /* a bit for each cause of which as many would have failed without a fault */
+	/* A bit for each cause by which as many of them would have failed without a fault. */
+	uint32_t own_causes;
 	int64_t slowest_error_ns; /* of the error responses before the first fault */
 	/*
 	 * The slow responses take much of the length of the baseline, so they are underrepresented among
@@ -141,6 +141,12 @@ int64_t outcomes__max_in_flight_at(const struct outcomes *x, const struct histor
  * short baseline may have none as slow.
  */
 bool outcomes__may_be_hit(const struct outcomes *x, const struct history_op *o, int64_t start_ns);
+/*
+ * Returns whether @o got no response, and was too old for a success when a fault began, but not for an
+ * error response. The fault explains its timeout, but it would have failed anyway.
+ */
+bool outcomes__awaited_error(const struct outcomes *x, const struct timing *t,
+			     const struct history_op *o);
 /*
  * Returns the time that decides in which window @o is: when it was due or, if it was in flight at
  * the start of a fault and was affected or its series has hit_in_flight, that start.

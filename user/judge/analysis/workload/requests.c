@@ -58,6 +58,8 @@
  */
 static double uncensored_rate(double failed, double n, const struct censoring *c)
 {
+	failed += c->doomed;
+	n += c->doomed;
 	if (c->n < CENSORED_MIN * n || c->response_ns <= 0)
 		return failed / fmax(1, n);
 	return (failed + c->n * fmin(failed / n, c->failed_ns / c->response_ns)) / (n + c->n);
@@ -68,12 +70,19 @@ double requests__error_rate(const struct request_counts *c)
 	return uncensored_rate((double)(c->failed + c->would_fail), (double)c->due, &c->censored);
 }
 
-void requests__add_censored(const struct history *h, const struct history_op *o, struct requests *r)
+static void censoring__add(struct censoring *c, bool doomed)
+{
+	c->n += !doomed;
+	c->doomed += doomed;
+}
+
+void requests__add_censored(const struct history *h, const struct history_op *o, bool doomed,
+			    struct requests *r)
 {
 	const int target = h->workloads[o->workload].target;
 
-	r->all.censored.n++;
-	r->by_endpoint[target < 0 ? o->node : target].censored.n++;
+	censoring__add(&r->all.censored, doomed);
+	censoring__add(&r->by_endpoint[target < 0 ? o->node : target].censored, doomed);
 }
 
 static void add_response_time(struct censoring *c, const struct history_op *o, bool failed)
@@ -131,8 +140,9 @@ static void count_all(const struct history *h, const struct timing *t, const str
 		if (is_in_baseline(h, t, x, i)) {
 			count(&r->baseline, &o, x->result[i]);
 			r->baseline.would_fail += would_fail && is_in_baseline(h, t, x, k);
-		} else if (!h->workloads[o.workload].command.junit) {
-			r->baseline.censored.n += o.scheduled_ns < t->first_fault_ns;
+		} else if (!h->workloads[o.workload].command.junit &&
+			   o.scheduled_ns < t->first_fault_ns) {
+			censoring__add(&r->baseline.censored, outcomes__awaited_error(x, t, &o));
 		}
 		r->all.has_unknown_causes |=
 			request__has_failed(x->result[i]) && h->workloads[o.workload].command.junit;
