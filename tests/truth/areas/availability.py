@@ -269,7 +269,7 @@ def redirected(t):
 
 
 def gaps_with_reads(t, side, most):
-    """Returns for each workload on a side the longest time in which not even a read succeeded, if any read has had trouble."""
+    """Returns for each workload on a side the longest time in which not even a read succeeded, if any read failed or was slow."""
     if all(served(o) and o[-1].ended - o[0].due <= IDLE for o in operations(t) if o[0].op == 'read'):
         return []
     if not most and (refusals(t)[1] or has_stalled(t) or any(a.sent is None for a in t.attempts)):

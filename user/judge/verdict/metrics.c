@@ -1286,6 +1286,7 @@ const struct metric metric_table[] = {
 	 .unit = UNIT_SECONDS,
 	 .get = longest_outage,
 	 .help = "Longest time without a successful write or request while no fault was active; requests.failed_excess also covers reads. "
+ "A time of over 1 s in which only reads were sent, and none succeeded, counts too. "
 		 "Idle time, in which no request is due or in flight for over 250 ms, counts only between two failures. "
 		 "An outage counts if it is as long as ten requests take to be due, or two failed in it. "
  "Two requests also suffice if it lasts 5 s, and ten times the lower quartile of the service time. "

@@ -27,7 +27,7 @@ struct demands {
 	struct demand *v;
 	size_t n, n_workloads;
 	bool *writes; /* by workload: it has other operations than reads */
-	/* The same with reads counted as writes, and without ALL_WORKLOADS; NULL if no read had trouble. */
+	/* The same with reads counted as writes, and without ALL_WORKLOADS; NULL if no read failed or was slow. */
 	struct demands *with_reads;
 };
 

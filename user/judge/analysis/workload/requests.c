@@ -58,8 +58,8 @@
  */
 static double uncensored_rate(double failed, double n, const struct censoring *c)
 {
-	failed += c->doomed;
-	n += c->doomed;
+	failed += c->would_fail;
+	n += c->would_fail;
 	if (c->n < CENSORED_MIN * n || c->response_ns <= 0)
 		return failed / fmax(1, n);
 	return (failed + c->n * fmin(failed / n, c->failed_ns / c->response_ns)) / (n + c->n);
@@ -70,19 +70,19 @@ double requests__error_rate(const struct request_counts *c)
 	return uncensored_rate((double)(c->failed + c->would_fail), (double)c->due, &c->censored);
 }
 
-static void censoring__add(struct censoring *c, bool doomed)
+static void censoring__add(struct censoring *c, bool would_fail)
 {
-	c->n += !doomed;
-	c->doomed += doomed;
+	c->n += !would_fail;
+	c->would_fail += would_fail;
 }
 
-void requests__add_censored(const struct history *h, const struct history_op *o, bool doomed,
+void requests__add_censored(const struct history *h, const struct history_op *o, bool would_fail,
 			    struct requests *r)
 {
 	const int target = h->workloads[o->workload].target;
 
-	censoring__add(&r->all.censored, doomed);
-	censoring__add(&r->by_endpoint[target < 0 ? o->node : target].censored, doomed);
+	censoring__add(&r->all.censored, would_fail);
+	censoring__add(&r->by_endpoint[target < 0 ? o->node : target].censored, would_fail);
 }
 
 static void add_response_time(struct censoring *c, const struct history_op *o, bool failed)

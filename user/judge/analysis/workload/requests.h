@@ -14,8 +14,8 @@ enum { HTTP_STATUSES = 1000 };
 
 /* What is needed to estimate the outcomes of the requests that were in flight when a fault began. */
 struct censoring {
-	double n;      /* those that count for that fault instead */
-	double doomed; /* further ones, of outcomes__awaited_error() */
+	double n;	   /* those that count for that fault instead */
+	double would_fail; /* further ones, of outcomes__awaited_error() */
 	/* The sum of the response times of the others, and of their failures. */
 	double response_ns, failed_ns;
 };
@@ -60,7 +60,7 @@ void requests__compute(const struct history *h, const struct timing *t, const st
 void requests__count(const struct history *h, const struct timing *t, const struct outcomes *x,
 		     struct requests *ret);
 /* Notes that @o was due in the phase of @r, but counts for the fault that followed. */
-void requests__add_censored(const struct history *h, const struct history_op *o, bool doomed,
+void requests__add_censored(const struct history *h, const struct history_op *o, bool would_fail,
 			    struct requests *r);
 /* Returns the error rate of @c, from 0 to 1. */
 double requests__error_rate(const struct request_counts *c);
