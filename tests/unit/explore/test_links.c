@@ -46,7 +46,8 @@ struct scenario {
 	bool indirect; /* the fault is on a link behind db */
 	bool periodic; /* the control run has the further calls too */
 	bool cancels;  /* the further segments in the fault have a tenth of the size of a request */
-	bool control;  /* the fault has no effect */
+	bool cut_short; /* the heal spares the last requests three calls in all */
+	bool control;	/* the fault has no effect */
 };
 
 static void write_request(FILE *f, const struct scenario *x, int at_ms, int i)
@@ -134,9 +135,10 @@ static struct history *record(const struct scenario *x)
 		const bool in_fault = (!x->control || x->periodic) &&
 				      ms >= (x->spaced ? END_MS - 1000 : BEGIN_MS) && ms < END_MS;
 		const int usual = x->cached || x->route ? 2 : 10 - !ms;
+		const int spared = x->cut_short && ms == END_MS - 1000 ? 3 : 0;
 
 		fprintf(f, "%s%d", ms ? "," : "",
-			in_fault ? (x->route ? 2 : 10) * x->calls : usual);
+			in_fault ? (x->route ? 2 : 10) * x->calls - spared : usual);
 	}
 	if (x->cancels)
 		fprintf(f, "],\"bytes\":[900,1000,%1$d,%1$d,%1$d,1000,1000,1000,1000",
@@ -208,6 +210,8 @@ static void impact_is_classified(void **state)
 		 .route = true, .keepalive = true, .indirect = true, .retries_at_most = 4.9},
 		{"retries after a long backoff", 2100, "fail", 4, false, "errors", 2,
 		 .spaced = true, .retries_at_most = 4},
+		{"three attempts, until the heal", 300, "fail", 3, false, "errors", 2.9,
+		 .cut_short = true, .retries_at_most = 3.2},
 		{"a periodic job", 20, "ok", 5, false, "unaffected", 1, .periodic = true},
 		{"retries of slow requests", 1200, "fail", 6, false, "errors", 6, .work_ms = 1200},
 		{"no timeout beside a slow route", 0, "ok", 1, false, "unknown", 1, .route = true,

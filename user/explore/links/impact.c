@@ -5,12 +5,14 @@
 #include "judge/analysis/format.h"
 #include "judge/analysis/intervals.h"
 #include "judge/analysis/workload/outcomes.h"
+#include "judge/verdict/defaults.h"
 #include "judge/verdict/verdict.h"
 #include "record/reader/history.h"
 #include "lib/array.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 #include "lib/algo/binary_search.h"
+#include "lib/algo/fisher.h"
 #include "lib/algo/hist.h"
 #include "lib/json.h"
 #include "lib/text.h"
@@ -35,6 +37,8 @@
 #define SEGMENTS_PER_CONNECTION 4
 /* Fewer calls than this are not a retry storm. */
 #define CALLS_MIN 10
+/* Amplification is known to within this factor, because the heal cuts the last retries short. */
+#define RETRIES_ERROR 1.1
 
 const char *const link_impact_names[IMPACT_UNKNOWN + 1] = {
 	"unaffected", "slower", "errors", "hangs", "never came back", "unknown"};
@@ -352,10 +356,6 @@ static bool hangs(const struct link_episode *x)
 	       is_beyond_chance(x, x->pending, count_until_last_pending(x));
 }
 
-struct error_count {
-	double n, failed;
-};
-
 /* Counts the requests of @run that were sent from @from_ns on. */
 static struct error_count count_errors(const struct link_episode *x, const struct link_run *run,
 				       int64_t from_ns)
@@ -371,23 +371,6 @@ static struct error_count count_errors(const struct link_episode *x, const struc
 		c.failed += !request__is_served(&o);
 	}
 	return c;
-}
-
-static double log_binomial(double n, double k)
-{
-	return lgamma(n + 1) - lgamma(k + 1) - lgamma(n - k + 1);
-}
-
-/* Returns the one-sided p-value of Fisher's exact test that @a has a higher error rate than @b. */
-static double fisher_test(struct error_count a, struct error_count b)
-{
-	const double failed = a.failed + b.failed;
-	double p = 0;
-
-	for (int64_t k = (int64_t)a.failed; k <= (int64_t)fmin(a.n, failed); k++)
-		p += exp(log_binomial(a.n, (double)k) + log_binomial(b.n, failed - (double)k) -
-			 log_binomial(a.n + b.n, failed));
-	return p;
 }
 
 static struct error_count usual_errors(const struct link_episode *x)
@@ -407,7 +390,7 @@ static struct error_count errors_in_fault(const struct link_episode *x)
 /* Returns whether the errors are too many to call the users unaffected, even if they prove nothing. */
 static bool may_have_errors(const struct link_episode *x)
 {
-	return x->failed.n > 1 && fisher_test(errors_in_fault(x), usual_errors(x)) < 0.05;
+	return x->failed.n > 1 && fisher__test(errors_in_fault(x), usual_errors(x)) < 0.05;
 }
 
 /*
@@ -419,8 +402,8 @@ static bool exceeds_usual_errors(const struct link_episode *x, struct error_coun
 	const struct error_count usual = usual_errors(x);
 
 	if (usual.failed)
-		return fisher_test(c, usual) < 0.001;
-	return (c.failed > 1 && c.failed > 0.02 * c.n) || fisher_test(c, usual) < 0.01;
+		return fisher__test(c, usual) < 0.001;
+	return (c.failed > 1 && c.failed > 0.02 * c.n) || fisher__test(c, usual) < 0.01;
 }
 
 /* A fault can take effect late, as when a lease expires that could not be renewed. */
@@ -805,11 +788,29 @@ static bool has_hit(const struct history *h, size_t fault)
 	return false;
 }
 
+static bool is_retry_storm(double factor)
+{
+	json_auto_t *value = json_real(round(factor * 10) / 10);
+
+	return defaults__missed("links.retries", value);
+}
+
+/* Returns the upper bound of @a, or 0 if its lower bound can stand for it. */
+static double retries_at_most(struct amplification a)
+{
+	const double tolerated = RETRIES_ERROR * a.least;
+
+	if (a.most > tolerated)
+		return a.most;
+	return is_retry_storm(tolerated) && !is_retry_storm(a.least) ? tolerated : 0;
+}
+
 static json_t *describe(struct link_episode *x, size_t fault)
 {
 	const bool hit = has_hit(x->h, fault);
 	const struct history_bins *retried = NULL;
 	const struct amplification retries = most_retried(x, &retried);
+	const double at_most = retries_at_most(retries);
 	struct text phrase = {0};
 	_cleanup_free_ char *description = NULL;
 	enum link_impact impact;
@@ -831,8 +832,8 @@ static json_t *describe(struct link_episode *x, size_t fault)
 		      link_impact_names[impact], "says", description, "asked",
 		      (json_int_t)x->requests, "failed", (json_int_t)x->failed.n, "waited",
 		      (json_int_t)x->pending, "retries", round(retries.least * 10) / 10);
-	if (retries.most > 1.1 * retries.least)
-		json_object_set_new(o, "retries_at_most", json_real(round(retries.most * 10) / 10));
+	if (at_most)
+		json_object_set_new(o, "retries_at_most", json_real(round(at_most * 10) / 10));
 	if (x->baseline.n)
 		json_object_set_new(o, "usual_ms", json_real((double)usual_time(x) / NS_PER_MS));
 	if (x->ok.n)
