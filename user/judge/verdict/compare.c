@@ -954,6 +954,22 @@ static size_t failures_needed(const struct compare_side *s, const char *expr)
 	return e->metric->performance && !isinf(e->number) ? s->n / 2 + 1 : 1;
 }
 
+/* Some defaults are listed only if they are not met, so the value decides where @expr is missing. */
+static bool passes_in_all(const struct compare_side *s, const char *expr)
+{
+	_cleanup_(cleanup_expect) struct expect *e = NULL;
+	size_t n = count_result(s, expr, VERDICT_PASS);
+	struct error ignored = {0};
+
+	if (expect__parse(expr, &e, &ignored) || e->phase != IN_WHOLE_RUN)
+		return n == s->n;
+	for (size_t i = 0; i < s->n; i++)
+		n += e->metric->by_default && !compare__expectation(s->summary[i], expr) &&
+		     summary__verdict(s->summary[i]) != VERDICT_UNKNOWN &&
+		     expect__test(e, expect__value(e, s->summary[i], NULL, &ignored)) > 0;
+	return n == s->n;
+}
+
 /* Adds the expectations that pass in all runs of @good, and fail in all of @bad or, with @any, in enough. */
 static void add_expectations(json_t *areas, const struct compare_side *good,
 			     const struct compare_side *bad, bool any)
@@ -961,15 +977,17 @@ static void add_expectations(json_t *areas, const struct compare_side *good,
 	const json_t *x;
 	size_t i;
 
-	for (size_t k = 0; k < ARRAY_SIZE(judged_lists); k++)
-		json_array_foreach(json_object_get(good->summary[0], judged_lists[k]), i, x) {
-			const char *expr = json__text(x, "expr", "");
+	for (size_t run = 0; run < bad->n; run++)
+		for (size_t k = 0; k < ARRAY_SIZE(judged_lists); k++)
+			json_array_foreach(json_object_get(bad->summary[run], judged_lists[k]), i,
+					   x) {
+				const char *expr = json__text(x, "expr", "");
 
-			if (count_result(good, expr, VERDICT_PASS) == good->n &&
-			    count_result(bad, expr, VERDICT_FAIL) >=
-				    (any ? failures_needed(bad, expr) : bad->n))
-				add_area(areas, expr);
-		}
+				if (count_result(bad, expr, VERDICT_FAIL) >=
+					    (any ? failures_needed(bad, expr) : bad->n) &&
+				    passes_in_all(good, expr))
+					add_area(areas, expr);
+			}
 }
 
 /* ---- as JSON ---- */

@@ -581,6 +581,19 @@ static void a_loss_in_one_run_is_a_regression(void **state)
 	assert_string_at(c, "regressed.0", "writes");
 }
 
+static void a_default_that_was_not_listed_can_regress(void **state)
+{
+	_cleanup_(cleanup_runs) struct compared_runs a = {0}, b = {0};
+	_cleanup_json_ json_t *c = NULL;
+
+	(void)state;
+	add(&a, 10, 0);
+	add(&b, 10, 5);
+	json_array_clear(json_object_get(a.s[0], "defaults"));
+	c = compare(&a, &b);
+	assert_string_at(c, "regressed.0", "writes");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -600,6 +613,7 @@ int main(void)
 		cmocka_unit_test(a_wide_spread_hides_no_loss),
 		cmocka_unit_test(a_fallback_is_no_regression),
 		cmocka_unit_test(a_loss_in_one_run_is_a_regression),
+		cmocka_unit_test(a_default_that_was_not_listed_can_regress),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
