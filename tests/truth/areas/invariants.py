@@ -162,6 +162,21 @@ def load_may_make_a_rule_false_for_a_while(t, run):
 
 
 @prop
+def a_right_server_does_not_hide_a_wrong_one(t, run):
+    """Every other result is false after the heal at 4 s: until a server has recovered, or as long as there is load."""
+    if t.s['family'] != 'rules' or t.s['seed'] % 2 or not t.s['faults'] or not t.s['workloads'] or not t.s['invariants']:
+        return
+    s = copy.deepcopy(t.s)
+    s.update(duration=20, expect=[], allow=[], impairments=[], busy_host=None)
+    s['workloads'][0]['more'] = {'for': 16}
+    for until, right in (6, 'pass'), (10, UNKNOWN), (16, 'pass'):
+        s['invariants'] = [{'name': 'within', 'within': 2, 'state': 'false', 'from': 2, 'to': 4,
+                            'again': [(i / 2, i / 2 + EVERY) for i in range(8, 2 * until)]}]
+        if (found := chaos.run_virtual(s)[1].summary['invariants'][0])['verdict'] != right:
+            yield f'alternating until {until} s: {found}'
+
+
+@prop
 def a_background_fault_does_not_extend_within(t, run):
     """A delay begins before the partition, and ends long after its heal at 4 s."""
     if t.s['family'] != 'rules' or t.s['seed'] % 2 or not t.s['faults'] or not t.s['invariants']:

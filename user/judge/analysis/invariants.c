@@ -26,6 +26,7 @@
  * While clients run, each request may make a rule such as "the outbox is empty" false for a moment.
  * So if it turns false under load, `within` and its time restart at that point, as they do at a
  * heal. The final evaluation has no such grace, and the rule of `end` about the last 3 s applies.
+ * Nor has a rule that stops alternating while the load goes on.
  */
 #include "judge/analysis/invariants.h"
 #include "judge/analysis/format.h"
@@ -33,6 +34,7 @@
 #include "judge/analysis/intervals.h"
 #include "lib/array.h"
 #include "lib/algo/binary_search.h"
+#include "lib/algo/fisher.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 #include "lib/memory.h"
@@ -175,12 +177,45 @@ static bool is_under_load(const struct history *h, const struct timing *t, int64
 	return false;
 }
 
+/*
+ * @e has the results that follow the heal at @heal_ns. If they stop alternating although the load goes
+ * on, the load does not explain them. A load balancer may have chosen between right and wrong servers.
+ */
+static void check_relapses(const struct history *h, const struct timing *t, struct invariant *inv,
+			   struct evaluations e, int64_t heal_ns)
+{
+	struct error_count until = {0}, after = {0}; /* the last wrong result */
+	int64_t last_ns = heal_ns, relapses = 0;
+
+	for (const struct history_probe_result *x = e.v; x < e.v + e.n; x++) {
+		if (x->send_ns < heal_ns || !is_under_load(h, t, x->send_ns))
+			continue;
+		after.n += !x->error;
+		if (!is_wrong(x) || (!until.n && !after.n))
+			continue;
+		until = (struct error_count){until.n + after.n + 1, until.failed + 1};
+		relapses += after.n > 0;
+		after.n = 0;
+		last_ns = x->send_ns;
+	}
+	if (last_ns - heal_ns <= inv->probe->within_ns || relapses < 3 ||
+	    fisher__test(until, after) >= 0.01 / (double)t->faults.n)
+		return;
+	inv->time_at_least = true;
+	set_unknown(
+		inv,
+		xasprintf(
+			"invariant `%s` alternated between true and false for %s after the heal at %s, but not later under the same load; if a load balancer chooses the server, query each one",
+			inv->probe->name, as_seconds(last_ns - heal_ns).v, as_time(heal_ns).v));
+}
+
 /* Judges the evaluations from index *@at on that fall into @w, which starts with a heal. */
 static void judge_heal(const struct history *h, const struct timing *t, struct invariant *inv,
 		       struct evaluations e, size_t *at, struct window w)
 {
 	const int64_t within_ns = inv->probe->within_ns;
 	const bool last = w.end_ns == INT64_MAX;
+	const size_t first = *at;
 	int64_t true_ns = HISTORY_NONE, since_ns = w.start_ns;
 	const struct history_probe_result *held = NULL; /* the latest result, if it was true */
 	int64_t false_ns = HISTORY_NONE;		/* for how long it was seen to be false */
@@ -214,6 +249,7 @@ static void judge_heal(const struct history *h, const struct timing *t, struct i
 		held = NULL;
 		false_ns = x->send_ns - since_ns;
 	}
+	check_relapses(h, t, inv, (struct evaluations){e.v + first, *at - first}, w.start_ns);
 	if (true_ns == HISTORY_NONE && false_ns != HISTORY_NONE) {
 		inv->time_at_least |= !last;
 		inv->time_ns = last			 ? HISTORY_NEVER

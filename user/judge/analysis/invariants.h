@@ -12,7 +12,7 @@ struct invariant {
 	char *why;
 	int64_t violations; /* HISTORY_NONE without a verdict */
 	int64_t time_ns; /* from a heal until it was true; may be HISTORY_NONE or HISTORY_NEVER */
-	bool time_at_least; /* it was still false when the next fault began */
+	bool time_at_least; /* it was false when the next fault began, or perhaps on some servers */
 	bool relapsed;	    /* after a heal it turned false under load, and then true again */
 	const struct history_probe_result *first_violation; /* or NULL */
 };

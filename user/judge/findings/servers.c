@@ -123,7 +123,7 @@ static void invariant_restored(struct finding *f)
 	if (f->a->invariants.v[f->index].relapsed)
 		finding__add(
 			f,
-			"Invariant %s turned false again under load after the heal, and needed up to %s to become true",
+			"Invariant %s turned false again under load after the heal, and the longest time until it was true was %s",
 			json__text(f->element, "name", ""), finding__seconds(f, ".time_s").v);
 	else
 		finding__add(
