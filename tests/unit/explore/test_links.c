@@ -46,6 +46,7 @@ struct scenario {
 	bool indirect; /* the fault is on a link behind db */
 	bool periodic; /* the control run has the further calls too */
 	bool cancels;  /* the further segments in the fault have a tenth of the size of a request */
+	bool stops;    /* web makes no call after the fault */
 	bool cut_short; /* the heal spares the last requests three calls in all */
 	bool control;	/* the fault has no effect */
 };
@@ -134,7 +135,9 @@ static struct history *record(const struct scenario *x)
 	for (int ms = 0; ms < DURATION_MS; ms += 1000) {
 		const bool in_fault = (!x->control || x->periodic) &&
 				      ms >= (x->spaced ? END_MS - 1000 : BEGIN_MS) && ms < END_MS;
-		const int usual = x->cached || x->route ? 2 : 10 - !ms;
+		const int usual = x->stops && !x->control && ms >= END_MS ? 0
+				  : x->cached || x->route		  ? 2
+									  : 10 - !ms;
 		const int spared = x->cut_short && ms == END_MS - 1000 ? 3 : 0;
 
 		fprintf(f, "%s%d", ms ? "," : "",
@@ -234,6 +237,21 @@ static void impact_is_classified(void **state)
 		    json__number(f, "retries_at_most", 0) != x->retries_at_most)
 			fail_msg("%s: %s, %g", x->name, json__text(f, "user", ""),
 				 json__number(f, "retries", 0));
+	}
+}
+
+static void a_silent_caller_does_not_pass(void **state)
+{
+	json_auto_t *passed = json_pack("{s:s}", "verdict", "pass");
+
+	(void)state;
+	for (int stops = 0; stops < 2; stops++) {
+		const struct scenario x = {"worker", 20, "ok", .stops = stops};
+		_cleanup_(cleanup_history) struct history *h = record(&x),
+							  *control = record_control(x);
+		json_auto_t *f = link__judge(h, passed, control, passed);
+
+		assert_string_equal(json__text(f, "verdict", ""), stops ? "unknown" : "pass");
 	}
 }
 
@@ -358,6 +376,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(impact_is_classified),
+		cmocka_unit_test(a_silent_caller_does_not_pass),
 		cmocka_unit_test(sweeps_use_the_verdicts_of_their_runs),
 		cmocka_unit_test(links_are_found),
 		cmocka_unit_test(a_range_of_retries_is_a_bound),

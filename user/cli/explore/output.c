@@ -435,9 +435,9 @@ static const char *table_cell(const json_t *link, const char *fault)
 
 	json_array_foreach(json_object_get(link, "faults"), i, f)
 		if (!strcmp(json__text(f, "fault", ""), fault))
-			return json_array_size(json_object_get(f, "killed"))
-				       ? "kills a server"
-				       : json__text(f, "user", "");
+			return json_array_size(json_object_get(f, "killed")) ? "kills a server"
+			       : json_object_get(f, "silent")		     ? "stops the calls"
+							      : json__text(f, "user", "");
 	return "-";
 }
 

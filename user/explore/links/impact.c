@@ -712,6 +712,37 @@ static struct amplification most_retried(const struct link_episode *x,
 	return highest;
 }
 
+static double calls_in(const struct link_episode *x, const struct history_bins *link,
+		       const struct history *h, struct window w)
+{
+	const struct link_calls c = count_calls(x, link, h, w);
+
+	return fmax(c.connections, c.segments);
+}
+
+/*
+ * Returns the caller on the link with the fault if it has fallen silent, or NULL. A worker's thread may
+ * die while its process lives, and no user notices. A caller that still uses or serves another link may
+ * have failed over, or have an open circuit breaker.
+ */
+static const char *silent_caller(const struct link_episode *x)
+{
+	const struct history *h = x->h, *control = x->control->h;
+	const int64_t ns = (control->duration_ns - x->w.end_ns) / 2;
+	const struct window usual = {control->duration_ns - ns, control->duration_ns};
+	const struct window last = {(x->w.end_ns + x->end_ns) / 2, x->end_ns};
+	int caller = -1;
+
+	for (size_t i = 0; i < h->n_bins && caller < 0; i++)
+		if (is_faulted(h, &h->bins[i]) && calls_in(x, &h->bins[i], control, usual) > 1)
+			caller = h->bins[i].client;
+	for (size_t i = 0; i < h->n_bins && caller >= 0; i++)
+		if ((h->bins[i].client == caller || h->bins[i].server == caller) &&
+		    calls_in(x, &h->bins[i], h, last) > 0)
+			return NULL;
+	return caller < 0 ? NULL : history__node(h, caller);
+}
+
 /* ---- description ---- */
 
 static void describe_impact(struct link_episode *x, enum link_impact impact, struct text *t)
@@ -960,6 +991,23 @@ static char *find_late_workload(const struct link_episode *x)
 	return NULL;
 }
 
+static void check_caller(const struct link_episode *x, json_t *o)
+{
+	const char *caller = summary__verdict(o) == VERDICT_PASS ? silent_caller(x) : NULL;
+	_cleanup_free_ char *reason = NULL;
+
+	if (!caller)
+		return;
+	reason = xasprintf(
+		"%s had not resumed its calls %s after the fault, although it still ran; see its log",
+		caller, as_seconds(x->end_ns - x->w.end_ns).v);
+	set_verdict(o, VERDICT_UNKNOWN, reason);
+	json_object_set_new(o, "silent", json_true());
+	json_object_set_new(
+		o, "says",
+		json_sprintf("%s fell silent; users: %s", caller, json__text(o, "says", "")));
+}
+
 json_t *link__judge(const struct history *h, const json_t *summary,
 		    const struct history *control_history, const json_t *control)
 {
@@ -1007,5 +1055,7 @@ json_t *link__judge(const struct history *h, const json_t *summary,
 				    json_sprintf("%s exited; users: %s",
 						 json__text(json_array_get(killed, 0), "node", ""),
 						 json__text(o, "says", "")));
+	else
+		check_caller(&x, o);
 	return o;
 }

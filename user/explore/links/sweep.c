@@ -342,10 +342,10 @@ static bool process_trial(struct sweep *s, const struct pool_result *res)
 		json_object_set(s->killed, json__text(x, "node", ""), json_true());
 	t->done = json_array_size(killed) || !may_be_overload(res) || t->attempts >= REPEATS ||
 		  (t->extended && (!t->users_served || result.verdict == RESULT_UNKNOWN));
-	/* Only a longer run can show that users never come back. */
+	/* Only a longer run can show that users or a caller never come back. */
 	if (!t->extended && !json_array_size(killed) &&
 	    (result.verdict != RESULT_FAIL || result.availability_only) &&
-	    ((json_object_get(o, "asked") && !t->users_served) ||
+	    ((json_object_get(o, "asked") && !t->users_served) || json_object_get(o, "silent") ||
 	     result.verdict == RESULT_UNKNOWN)) {
 		t->extended = true;
 		t->done = false;
