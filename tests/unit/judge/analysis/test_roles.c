@@ -299,6 +299,26 @@ static void a_refusal_does_not_carry_the_fault_into_the_baseline(void **state)
 	assert_number(s, "requests.baseline_error_rate", 0);
 }
 
+static void a_refusal_follows_the_outcome_at_a_slow_primary(void **state)
+{
+	(void)state;
+	for (int times_out = 0; times_out < 2; times_out++) {
+		_cleanup_json_ json_t *s = NULL;
+		struct ev_record e;
+
+		ev__run(&e, (struct ev_run){"", "", WORKLOAD_OF("redis")});
+		for (int k = 1; k < 300; k++) {
+			const bool waits = k >= 100 && k < 140;
+
+			ev__add(&e, "n1", k, 100 * k, waits ? 14000 : 100 * k + 1,
+				waits && times_out ? "unknown" : "ok");
+			refuse(&e, "add", 100 * k + 10, "read_only");
+		}
+		s = ev__complete(&e, 30000);
+		assert_number(s, "requests.failed", 80 * times_out);
+	}
+}
+
 /* n2 is the primary until it is cut off from n3. Without @places, that may be a network with n1 in it. */
 static double gap_of_former_primary(const char *places)
 {
@@ -829,6 +849,7 @@ int main(void)
 		cmocka_unit_test(one_of_several_writers_is_no_replica),
 		cmocka_unit_test(a_dead_node_is_not_where_requests_are_redirected),
 		cmocka_unit_test(a_primary_that_refuses_excuses_nobody),
+		cmocka_unit_test(a_refusal_follows_the_outcome_at_a_slow_primary),
 		cmocka_unit_test(a_replica_that_reaches_the_primary_has_no_gap),
 		cmocka_unit_test(an_election_counts_from_the_action_that_stopped_the_leader),
 		cmocka_unit_test(an_election_does_not_count_from_a_slow_disk_before_the_kill),

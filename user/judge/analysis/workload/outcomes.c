@@ -91,8 +91,9 @@ struct ack_gap {
 	struct window w;
 	int node;	 /* of the acknowledgement before it */
 	int failures;	 /* of the writes that were sent to that node in this time */
-	bool hung;	 /* one of them took longer than RECENT_NS */
-	int64_t sent_ns; /* of the first that failed or hung */
+	bool hung;	 /* one of them failed after more than RECENT_NS */
+	bool slow;	 /* one of them succeeded after more than half of that */
+	int64_t sent_ns; /* of the first that failed */
 };
 
 struct ack_gaps {
@@ -274,10 +275,13 @@ static void find_failing_primaries(struct classifier *c)
 		const struct history_op o = history__op(c->h, i);
 		struct ack_gap *g = ack_gap_at(&c->gaps[o.workload], o.invoke_ns);
 
-		if (!g || g->node != o.node || o.kind != OP_ADD || o.cause == CAUSE_STALLED ||
-		    (request__is_served(&o) && o.return_ns - o.invoke_ns <= RECENT_NS))
+		if (!g || g->node != o.node || o.kind != OP_ADD || o.cause == CAUSE_STALLED)
 			continue;
-		g->failures += !request__is_served(&o);
+		if (request__is_served(&o)) {
+			g->slow |= o.return_ns - o.invoke_ns > RECENT_NS / 2;
+			continue;
+		}
+		g->failures++;
 		g->hung |= o.return_ns - o.invoke_ns > RECENT_NS;
 		if (o.invoke_ns < g->sent_ns)
 			g->sent_ns = o.invoke_ns;
@@ -372,9 +376,12 @@ static bool has_primary(const struct classifier *c, const struct history_op *o)
 	/* The writes of the primary may be in the missing record. */
 	if (o->return_ns > timing__all_recorded(c->h, c->t))
 		return true;
-	/* One error is no outage, but a primary that is dead or hangs excuses nothing. */
+	/* One error is no outage, but a primary that is dead or times out excuses nothing. */
 	if (gap && gap->sent_ns <= o->return_ns && (gap->failures > 1 || gap->hung))
 		return false;
+	/* The request would have waited for the primary, and then succeeded like the others. */
+	if (gap && gap->slow)
+		return true;
 	return o->return_ns - last <= RECENT_NS ||
 	       (o->return_ns - last) / RECENT_WRITES <= c->t->end_ns / w->acks;
 }
