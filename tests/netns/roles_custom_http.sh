@@ -12,13 +12,14 @@ tmp=$(mktemp -d "${TMPDIR:-/tmp}/statuses-XXXXXX") || exit 1
 trap 'rm -rf "$tmp"' EXIT
 trap 'exit 1' HUP INT TERM
 
-# The path /STATUS/BODY selects the response.
+# The path /STATUS/BODY selects the response, unless $RESPONSE does.
 cat >"$tmp/server.py" <<'PYTHON'
+import os
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
 class Handler(BaseHTTPRequestHandler):
     def do_GET(self):
-        _, status, body = self.path.split("/")
+        _, status, body = os.environ.get("RESPONSE", self.path).split("/")
         self.send_response(int(status))
         self.end_headers()
         self.wfile.write(body.encode())
@@ -54,5 +55,26 @@ for name in "${!expected[@]}"; do
 		"$(jq -r --arg resource "s$name" 'select(.type == "role" and .resource == $resource and .cause != "timeout") | .role' \
 			"$tmp/run/events.jsonl" | sort -u | xargs)"
 done
+
+# error_pages STATUS: whether the 503 of n2 is a sampling gap, if the follower n3 responds with STATUS.
+error_pages()
+{
+	local node="{run: 'python3 $tmp/server.py', ready: {tcp: 80, within: 60s}, env: {RESPONSE"
+
+	cat >"$tmp/pages.yaml" <<YAML
+apiVersion: netchaos.dev/v1alpha1
+kind: Experiment
+spec:
+  duration: 4s
+  lab: {nodes: {n1: $node: /200/leader}}, n2: $node: /503/busy}}, n3: $node: /$1/replica}}}}
+  systems: [{name: s, http: 'http://\${ip}/', leader: leader}]
+  observe: {roles: [{resource: r, system: s, endpoints: [n1, n2, n3], every: 200ms}]}
+YAML
+	"$CHAOS" run "$tmp/pages.yaml" --out "$tmp/pages$1" >"$tmp/out" 2>&1
+	jq 'any(.findings[]; test("n2.*HTTP status 503"))' "$tmp/pages$1/summary.json"
+}
+
+is "503 is an error page if followers respond with 200" true "$(error_pages 200)"
+is "and a follower's response otherwise" false "$(error_pages 503)"
 [ "$tap_bad" -eq 0 ] || diag "$(cat "$tmp/out")"
 finish

@@ -168,6 +168,9 @@ duration=15s options='target: a' store uneven set 'ln -f in out; sleep 1000' \
 # A write is visible while it is among the last five, and the first ten always are.
 duration=15s store recent set 'ln -f in out; sleep 1000' \
 	"${add/'grep -sx ${value} ${dir}/out'/'sleep 0.1; (head ${dir}/in; tail -5 ${dir}/in) | grep -m1 -x ${value}'}, $list"
+# The second write is lost, and those from the 11th on appear only with the 60th.
+duration=15s store masked set \
+	'while sleep 0.1; do head -$(($(wc -l < in) < 60 ? 10 : 999)) in | sed 2d > next; mv next out; done' "$add, $list"
 # The pause ends with the run, and the server drops two writes 1.5 s later.
 store rollback set 'ln -f in out; until [ $(wc -l < in) -gt 12 ]; do sleep 0.1; done; sleep 1.5; sed -i 1,2d out; sleep 1000' \
 	"$add, $list" 'faults: [{at: 1s, to: a, pause: true}]'
@@ -192,6 +195,8 @@ holds snapshot "so are those that a restart has dropped" '.reads.max_staleness_s
 holds balanced "the servers behind a target are compared" '.verdict != "pass" and .writes.lost == 0 and .writes.diverged != false'
 holds uneven "a server that few reads reach is stale too" '.reads.max_staleness_s > 5 and .bounds["reads.max_staleness_s"] == "at least"'
 holds recent "so is a write that was visible at first" '.reads.max_staleness_s > 3'
+holds masked "a lost write does not hide a later lag" '.writes.lost == 1 and (.reads.max_staleness_s | . > 4 and . < 13)'
+holds masked "the loss says until when it was awaited" 'any(.findings[]; test("still missing at .* `settle`"))'
 holds rollback "the system gets time to react to the last heal" '.verdict == "fail" and .writes.lost == 2'
 holds garbage "output that matches no pattern may be wrong" '.requests.wrong == 1 and .bounds["requests.wrong"] == "at most"'
 holds bank-same "the order of balances does not matter" '.writes.diverged == false'

@@ -120,6 +120,10 @@ static void record_sample(const struct probe *p, const struct sample *s)
 		fields__int(o, "replicas", s->replicas);
 		fields__int(o, "in_sync", s->in_sync);
 	}
+	if (s->status)
+		fields__int(o, "status", s->status);
+	if (s->unmatched)
+		fields__bool(o, "unmatched", true);
 	if (s->detail[0])
 		fields__redacted(o, "detail", s->detail);
 	set_error(o, s);

@@ -82,7 +82,8 @@ struct sample {
 	int64_t send_ns, recv_ns;
 	enum probe_role role;
 	enum cause cause; /* only for PROBE_ERROR */
-	int status;	  /* of the HTTP response to a health probe; 0 = none */
+	int status;	  /* of the HTTP response to a health probe or a custom one; 0 = none */
+	bool unmatched;	  /* no pattern of a custom system has matched the response */
 	int64_t age_ns;	  /* of the data in that response at @send_ns, if it is known; or 0 */
 	bool claim;
 	int64_t epoch; /* -1 = none */

@@ -4,6 +4,7 @@
 #include "judge/findings/finding.h"
 #include "lib/clock.h"
 #include "lib/json.h"
+#include "systems/system.h"
 
 #include <string.h>
 
@@ -55,6 +56,15 @@ static void by_sides(struct finding *f, int64_t lost)
 	}
 }
 
+/* A custom system may be a pipeline, in which a broker redelivers a message only after a long timeout. */
+static bool may_be_redelivered(const struct finding *f)
+{
+	for (size_t w = 0; w < f->h->n_workloads; w++)
+		if (f->a->writes.workloads[w].lost > 0 && !system__find(f->h->workloads[w].system))
+			return f->a->split.level < 3;
+	return false;
+}
+
 static void lost_writes(struct finding *f)
 {
 	int64_t lost = finding__count(f, "writes.lost");
@@ -73,6 +83,12 @@ static void lost_writes(struct finding *f)
 		finding__add(f, " and %s", as_time(finding__ns(f, "writes.lost_window_s[1]")).v);
 	if (finding__ns(f, "writes.lost_window_s[1]") > f->a->timing.end_ns - NS_PER_S)
 		finding__add(f, "; if the last ones may only be late, set a longer `settle`");
+	else if (may_be_redelivered(f))
+		finding__add(
+			f,
+			"; %s still missing at %s. If the system redelivers later than that, set a longer `settle`",
+			lost == 1 ? "it was" : "they were",
+			as_time(f->h->finals[f->h->n_finals - 1].t_ns).v);
 }
 
 static void missing_writes(struct finding *f)

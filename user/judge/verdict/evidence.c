@@ -855,6 +855,19 @@ const struct evidence need_candidates = {
 	.optional = true,
 };
 
+static void add_error_response(const struct history *h, size_t resource,
+			       const struct sampling_gap *gap, struct text *t)
+{
+	for (size_t i = 0; i < h->n_roles; i++) {
+		const struct history_role *s = &h->roles[i];
+
+		if (s->resource == (int)resource && s->node == gap->node &&
+		    s->cause == CAUSE_ERROR_RESPONSE && s->error && s->recv_ns >= gap->w.start_ns &&
+		    s->send_ns <= gap->w.end_ns)
+			return text__add(t, " (%.200s)", s->error);
+	}
+}
+
 void evidence__describe_gap(const struct analysis *a, struct text *t)
 {
 	const struct sampling_gap *longest = NULL;
@@ -868,11 +881,12 @@ void evidence__describe_gap(const struct analysis *a, struct text *t)
 		longest = u;
 		resource = r;
 	}
-	if (longest)
-		text__add(t, "%s on %s was not sampled for %.1f s from %s",
-			  a->h->resources[resource].name, history__node(a->h, longest->node),
-			  (double)window__length(longest->w) / NS_PER_S,
-			  as_time(longest->w.start_ns).v);
+	if (!longest)
+		return;
+	text__add(t, "%s on %s was not sampled for %.1f s from %s", a->h->resources[resource].name,
+		  history__node(a->h, longest->node), (double)window__length(longest->w) / NS_PER_S,
+		  as_time(longest->w.start_ns).v);
+	add_error_response(a->h, resource, longest, t);
 }
 
 static bool has_no_gaps(const struct metric_at *at)

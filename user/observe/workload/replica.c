@@ -20,6 +20,9 @@
  * Behind a load balancer, few reads may reach the server that lags. So a write that has arrived late
  * is read again in the next samples.
  *
+ * The oldest missing write may be lost, and would then hide every later lag. So while one has been
+ * missing for a second, each sample also reads a random later one.
+ *
  * A sample also looks for a value whose write got no response. Once read, it must not disappear.
  */
 #include "lib/algo/binary_search.h"
@@ -59,6 +62,7 @@
 #define RECHECKS 48
 /* A shorter lag of one of several servers is within the resolution of the samples. */
 #define UNEVEN_NS (500 * NS_PER_MS)
+#define MAY_BE_LOST_NS NS_PER_S
 
 /* What the replica is known to have of the writes of one instance. */
 struct position {
@@ -488,6 +492,31 @@ static void recheck(struct replica_reader *r, int64_t deadline_ns)
 	}
 }
 
+/* Return a write after the oldest missing one that is missing too, or one with NO_VALUE. */
+static struct acked_write find_later_missing(struct replica_reader *r)
+{
+	const struct ledger *g = r->load->ledger;
+	const struct position *behind = furthest_behind(r);
+	const int64_t oldest_ns = MIN(behind ? behind->missing.last_ns : INT64_MAX,
+				      r->audit.missing_ns ? r->audit.missing.acked_ns : INT64_MAX);
+	const int64_t until_ns = clock__now() - MAY_BE_LOST_NS;
+
+	for (size_t k = 0; k < r->load->n_instances && oldest_ns < until_ns; k++) {
+		const size_t instance = (r->samples + k) % r->load->n_instances;
+		const uint64_t first = ledger__writes_before(g, instance, oldest_ns + 1);
+		const uint64_t end = ledger__writes_before(g, instance, until_ns);
+		struct acked_write w;
+
+		if (first >= end)
+			continue;
+		w = ledger__write(g, instance, first + rng__below(&r->audit.rng, end - first));
+		if (!has(r, w.value) && !r->failed)
+			return w;
+		break;
+	}
+	return (struct acked_write){NO_VALUE};
+}
+
 static void add_missing(json_t *o, struct acked_write w, int64_t missing_ns, int64_t t0)
 {
 	fields__int(o, "lacks_from_ns", w.acked_ns - t0);
@@ -495,7 +524,8 @@ static void add_missing(json_t *o, struct acked_write w, int64_t missing_ns, int
 	fields__int(o, "lacked_ns", missing_ns - t0);
 }
 
-static void record(const struct replica_reader *r, int64_t start_ns, int64_t found)
+static void record(const struct replica_reader *r, int64_t start_ns, int64_t found,
+		   struct acked_write later)
 {
 	const struct load *l = r->load;
 	const struct position *behind = furthest_behind(r);
@@ -521,6 +551,10 @@ static void record(const struct replica_reader *r, int64_t start_ns, int64_t fou
 	else if (lags)
 		add_missing(o, (struct acked_write){behind->missing.value, behind->missing.last_ns},
 			    behind->missing_ns, t0);
+	if (later.value != NO_VALUE) {
+		fields__int(o, "also_lacks_from_ns", later.acked_ns - t0);
+		fields__int(o, "also_lacks", later.value);
+	}
 	if (found != NO_VALUE)
 		fields__int(o, "found", found);
 	if (r->uneven)
@@ -562,7 +596,7 @@ static bool sample(struct replica_reader *r, bool all)
 		ledger__expect(r->load->ledger, value);
 	else
 		value = NO_VALUE;
-	record(r, start, value);
+	record(r, start, value, find_later_missing(r));
 	r->reads = 0;
 	r->uneven = false;
 	return true;

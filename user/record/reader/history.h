@@ -242,6 +242,8 @@ struct history_role {
 	enum role role;
 	enum cause cause;   /* of ROLE_ERROR, else CAUSE_NONE */
 	bool claim;	    /* never with ROLE_ERROR */
+	bool unmatched;	    /* no pattern of a custom system has matched the response */
+	uint16_t status;    /* of that response, if it is HTTP; or 0 */
 	int in_sync;	    /* replicas, including the leader; 0: none, or not known */
 	const char *leader; /* the leader that this node reports, or NULL */
 	const char *error;  /* or NULL */
@@ -405,7 +407,8 @@ struct history_replica_sample {
 	int64_t known_until_ns;
 	/* at lacked_ns it lacked one that was acknowledged at lacks_from_ns; or HISTORY_NONE */
 	int64_t lacks_from_ns, lacked_ns;
-	int64_t lacks; /* the value of that write, or HISTORY_NONE */
+	int64_t lacks;				/* the value of that write, or HISTORY_NONE */
+	int64_t also_lacks, also_lacks_from_ns; /* likewise for a later write */
 	int64_t found; /* a value that it had, whose write got no response; or HISTORY_NONE */
 	int64_t reads; /* since the previous sample, or HISTORY_NONE */
 };

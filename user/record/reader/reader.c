@@ -735,12 +735,39 @@ static void parse_role(struct event_parser *ep, struct history *h, const json_t 
 	x->recv_ns = event__int(ep, o, "recv_ns");
 	x->claim = event__bool(ep, o, "claim") && x->role != ROLE_ERROR;
 	x->epoch = event__int(ep, o, "epoch");
+	x->unmatched = event__bool(ep, o, "unmatched");
+	x->status = (uint16_t)event__int_or_zero(ep, o, "status");
 	x->in_sync = event__int_or_zero(ep, o, "in_sync");
 	x->leader = event__string(ep, o, "leader");
 	x->error = event__string(ep, o, "error");
 	x->cause = x->role == ROLE_ERROR ? parse_cause(ep, o, x->error) : CAUSE_NONE;
 	if (x->recv_ns < x->send_ns)
 		event__error(ep, "`recv_ns` is before `send_ns`");
+}
+
+/*
+ * Many followers respond with the status 503. But where they respond with a success, a 503 that has no
+ * role and no epoch is an error page, behind which the node may still lead.
+ */
+static void mark_error_pages(struct history *h)
+{
+	_cleanup_free_ bool *followers_succeed =
+		xcalloc(h->n_resources + 1, sizeof(*followers_succeed));
+
+	for (size_t i = 0; i < h->n_roles; i++)
+		followers_succeed[h->roles[i].resource] |=
+			h->roles[i].role == ROLE_FOLLOWER && h->roles[i].status / 100 == 2;
+	for (size_t i = 0; i < h->n_roles; i++) {
+		struct history_role *x = &h->roles[i];
+
+		if (!followers_succeed[x->resource] || !x->unmatched || x->claim ||
+		    x->status != 503 || x->epoch != HISTORY_NONE)
+			continue;
+		x->role = ROLE_ERROR;
+		x->cause = CAUSE_ERROR_RESPONSE;
+		x->error =
+			"HTTP status 503; if that means that the node does not lead, match it with `follower`";
+	}
 }
 
 /* Operations that always have a value, whatever their outcome. */
@@ -1008,6 +1035,8 @@ static void parse_replica(struct event_parser *ep, struct history *h, const json
 	s->lacked_ns = event__int(ep, o, "lacked_ns");
 	s->uneven = event__bool(ep, o, "uneven");
 	s->lacks = event__int(ep, o, "lacks");
+	s->also_lacks = event__int(ep, o, "also_lacks");
+	s->also_lacks_from_ns = event__int(ep, o, "also_lacks_from_ns");
 	s->found = event__int(ep, o, "found");
 	s->reads = event__int(ep, o, "reads");
 }
@@ -1403,6 +1432,7 @@ int history_reader__finish(struct history_reader *x, struct history **ret, struc
 	attribute_exits(h);
 	sort_all(h);
 	derive_fault_windows(h);
+	mark_error_pages(h);
 	proxies__find(h);
 	h->ops.dir = NULL; /* the reader frees this string, and no more operations are added */
 	*ret = TAKE_PTR(x->h);

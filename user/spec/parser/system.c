@@ -608,7 +608,7 @@ static const struct option_def system_options[] = {
 	      .help = "Regular expression that matches the response of a candidate."),
 	FIELD("follower", CUSTOM, custom_system, follower_re, .parse = read_role,
 	      .value_type = OPTION_STRING,
-	      .help = "Regular expression that matches the response of a follower. By default, any that is not of a leader or a candidate."),
+	      .help = "Regular expression that matches the response of a follower. By default, any that is not of a leader or a candidate, except an HTTP error. The status 503 is such an error only if it comes without an epoch, and other followers respond with 2xx."),
 	FIELD("epoch", CUSTOM, custom_system, epoch_re, .parse = read_epoch,
 	      .value_type = OPTION_STRING, .example = "\"term: ([0-9]+)\"",
 	      .help = "Regular expression whose first group captures the epoch or term in the response."),

@@ -369,6 +369,9 @@ static void custom_query(void *state, int64_t deadline_ns, struct sample *s)
 	if (s->role == PROBE_NONE && p->system->kind == EXCHANGE_HTTP &&
 	    hides_role(p->http.status, p->response))
 		return sample__error(s, "HTTP status %ld", p->http.status);
+	if (p->system->kind == EXCHANGE_HTTP)
+		s->status = (int)p->http.status;
+	s->unmatched = s->role == PROBE_NONE;
 	if (s->role == PROBE_NONE && !p->follower)
 		s->role = PROBE_FOLLOWER;
 	s->claim = s->role == PROBE_LEADER;

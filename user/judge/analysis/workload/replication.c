@@ -13,7 +13,7 @@
  * reads of the clients, and the final reads. It gives a lower and an upper bound. If they are within
  * RESOLUTION_NS, the value is exact; otherwise, as while a replica does not respond, it is a bound.
  * The samples of a cluster node cover only the writes of its own clients, so they give no upper
- * bound. Nor do those of a replica that lacks a lost write, since they show only the oldest.
+ * bound. Nor do those of a replica that lacks a lost write, since they show few of the later ones.
  * Nor do those of a target at which a client misses a write that they have found: it is several
  * servers, and they may reach only one.
  * By SSH, a sample learns of the writes of other machines with a delay, and cannot see a shorter lag.
@@ -172,6 +172,9 @@ static struct observation observe_sample(const struct history *h, const struct f
 	/* The times of relayed writes are those of another clock. */
 	const int64_t skew = relayed ? clock_skew(h) : 0;
 	const int64_t from_ns = lacks ? s->lacks_from_ns + skew : HISTORY_NEVER;
+	const bool lacks_later =
+		lacks && s->also_lacks_from_ns != HISTORY_NONE && !is_lost(x, s->also_lacks);
+	const int64_t later_ns = lacks_later ? s->also_lacks_from_ns + skew : HISTORY_NEVER;
 
 	return (struct observation){
 		.node = s->node,
@@ -181,7 +184,7 @@ static struct observation observe_sample(const struct history *h, const struct f
 		.has_until_ns = covers_all ? s->has_until_ns - skew : HISTORY_NONE,
 		.lacked_ns = lacks ? s->lacked_ns : s->t_ns,
 		.lacks_from_ns = from_ns,
-		.stale_from_ns = lacks && !is_lost(x, s->lacks) ? from_ns : HISTORY_NEVER,
+		.stale_from_ns = lacks && !is_lost(x, s->lacks) ? from_ns : later_ns,
 		.relay_ns = relayed ? s->t_ns - s->known_until_ns + skew : 0,
 	};
 }
