@@ -608,6 +608,20 @@ def lasting_harm_passes_under_no_schedule(t, _):
 
 
 @prop
+def shedding_more_than_before_is_no_recovery(t, _):
+    """The service sheds most requests, from the start as a rate limiter does, or only since the fault."""
+    if t.real or t.s['family'] != 'degraded' or t.s['seed'] % 2:
+        return
+    for since, right in (-1, 'pass'), (5, 'unknown'):
+        s = one_server(t, 14)
+        add_workload(s, 'http', ['c1'], 'n1', rate=30, clients=4, timeout=0.5, mode='open')['expect_status'] = 429
+        add_fault(s, 'delay', 4, 2, source='c1', target='n1', latency=0.01)
+        add_episode(s, 'errors', ['n1'], since, status=429, ratio=0.6)
+        if (verdict := chaos.run_virtual(s)[1].summary['verdict']) != right:
+            yield f'{verdict} if it sheds from {since} s on'
+
+
+@prop
 def the_shape_of_the_load_decides_no_verdict(t, _):
     """Whatever the clients, the response times and the faults, a healthy service does not fail, and a broken one does not pass."""
     if t.real or t.s['family'] != 'sparse':
@@ -794,12 +808,26 @@ def _(t):
     return exceeds(missing_at_end(t), 0.5) if min(exits) < t.end - t.slack else ANY
 
 
+@finding('server.exited_in_fault')
+def _(t):
+    def exits(slack):
+        return any(e.status == 0 and start - slack < e.t < end + slack for e in t.entries('exit') for start, end in fault_windows(t))
+    if not exits(t.slack + 0.01):
+        return False
+    has_error = exceeds(missing_at_end(t), 0.5)
+    return ANY if has_error is ANY or not exits(-t.slack - 0.01) else not has_error
+
+
 # Goodput
 
 def load(t, ops):
     """Returns when the workload of `ops` ran. A command runs from its first request to its last."""
     w = next(w for w in t.workloads() if w['name'] == ops[0][0].workload)
     return (waits(t, ops)[0][0], waits(t, ops)[-1][1]) if 'pauses' in w else active(t, w)
+
+
+def is_shed(o):
+    return served(o) and o[-1].status in (429, 503)
 
 
 def goodput(t, part, lag=0):
@@ -818,8 +846,8 @@ def goodput(t, part, lag=0):
             continue
         if end - start - lag <= 4 * m:
             return ANY
-        low = sum(start + m <= x < end - m for x in successes(t, [o for o in ops if durable or o[0].op == 'request']))
-        high = sum(served(o) and start - m <= o[-1].ended < end + m for o in ops)
+        low = sum(start + m <= x < end - m for x in successes(t, [o for o in ops if (durable or o[0].op == 'request') and not is_shed(o)]))
+        high = sum(served(o) and not is_shed(o) and start - m <= o[-1].ended < end + m for o in ops)
         rates.append((low / (end - start + 2 * m), high / (end - start - lag - 2 * m)))
     return between(*map(sum, zip(*rates))) if rates else UNKNOWN
 
@@ -867,7 +895,7 @@ def _(t):
         return False
     if downtime(t) is None:
         return ANY
-    return last_requests_succeed(t) and ANY if is_down_for_good(t) else '^Goodput (returned to|was at) its baseline'
+    return last_requests_succeed(t) and ANY if is_down_for_good(t) else '^Goodput (returned to|was at|was within 20 % of) its baseline'
 
 
 @metric('requests.baseline_error_rate')

@@ -454,8 +454,10 @@ static bool describe_tokens(const struct description *t)
 
 	if (t->n_witness != 2)
 		return false;
-	/* The lower token may have been invoked first. */
-	swapped = nth(t, 0)->value < nth(t, 1)->value;
+	/* The lower token may have been invoked first. Of equal ones, the later is wrong. */
+	swapped = nth(t, 0)->value == nth(t, 1)->value
+			  ? nth(t, 0)->complete_ns > nth(t, 1)->complete_ns
+			  : nth(t, 0)->value < nth(t, 1)->value;
 	a = nth(t, swapped);
 	b = nth(t, !swapped);
 	put(t,

@@ -167,6 +167,9 @@ static void recovered(struct finding *f)
 {
 	const struct recovery *r = &f->a->recovery;
 	const double baseline = finding__number(f, "recovery.goodput_baseline_per_s");
+	const double after = finding__has(f, "recovery.goodput_after_per_s")
+				     ? finding__number(f, "recovery.goodput_after_per_s")
+				     : baseline;
 	const int64_t ns = finding__ns(f, "recovery.time_s");
 
 	if (ns == HISTORY_NEVER || r->time.at_least || baseline <= 0)
@@ -193,6 +196,14 @@ static void recovered(struct finding *f)
 			"The workloads that were still running had their baseline goodput %s after the heal",
 			ns < IMMEDIATE_NS ? "immediately"
 					  : finding__seconds(f, "recovery.time_s").v);
+	if (all_are_closed(f->h) && after < 0.9 * baseline)
+		return finding__add(
+			f,
+			"Goodput was within 20 %% of its baseline of %s%s %s after the heal, but it was %s/s at the end",
+			as_rate(baseline).v, goodput_unit(f->h),
+			ns < IMMEDIATE_NS ? "immediately"
+					  : finding__seconds(f, "recovery.time_s").v,
+			as_rate(after).v);
 	if (ns < IMMEDIATE_NS)
 		finding__add(f, "Goodput was at its baseline of %s%s immediately after the heal",
 			     as_rate(baseline).v, goodput_unit(f->h));
@@ -200,10 +211,8 @@ static void recovered(struct finding *f)
 		finding__add(f, "Goodput returned to its baseline of %s%s %s after the heal",
 			     as_rate(baseline).v, goodput_unit(f->h),
 			     finding__seconds(f, "recovery.time_s").v);
-	if (finding__number(f, "recovery.goodput_after_per_s") < 0.6 * baseline &&
-	    (f->a->requests.excess.rate > 0 || all_are_closed(f->h)))
-		finding__add(f, ", but it was %s/s at the end",
-			     as_rate(finding__number(f, "recovery.goodput_after_per_s")).v);
+	if (after < 0.6 * baseline && f->a->requests.excess.rate > 0)
+		finding__add(f, ", but it was %s/s at the end", as_rate(after).v);
 }
 
 /* With several faults, names the one in which the workload had its last success, if there is one. */
@@ -253,7 +262,8 @@ static void never_recovered(struct finding *f)
 	if (tail_ns >= RECOVERY_NEVER_NS)
 		finding__add(f, " in the %s after the heal", as_seconds(tail_ns).v);
 	else
-		finding__add(f, " between the faults");
+		finding__add(f,
+			     " between the faults (if it only needs more time, end them earlier)");
 	describe_last_fault(f, f->a->recovery.workload);
 	if (f->h->n_workloads > 1 || !finding__has(f, "recovery.goodput_baseline_per_s") ||
 	    !finding__has(f, "recovery.goodput_after_per_s"))
@@ -423,7 +433,7 @@ static void shed(struct finding *f)
 	if (finding__count(f, "requests.shed"))
 		finding__add(
 			f,
-			"%s of %s got the status 429 or 5xx, and count as successes because `expect_status` lists it",
+			"%s of %s got the status 429 or 5xx, which is neither goodput nor, since `expect_status` lists it, an error",
 			as_count(finding__count(f, "requests.shed")).v,
 			as_plural(finding__count(f, "requests.due"), "request", "requests").v);
 }

@@ -2,6 +2,7 @@
 /* servers.c: the findings about the servers of the lab, probes, invariants and commands. */
 #include "judge/analysis/analysis.h"
 #include "judge/findings/finding.h"
+#include "judge/analysis/intervals.h"
 #include "judge/analysis/probes.h"
 #include "judge/analysis/servers.h"
 #include "lib/clock.h"
@@ -38,17 +39,39 @@ static void crashes(struct finding *f)
 			describe_exit(f, &f->h->node_events[i]);
 }
 
-/* A server that exits with status 0 is reported only if clients failed at the end of the run. */
+static bool is_clean_exit(const struct history_node_event *e)
+{
+	return !strcmp(e->event, "server_exit") && !e->fault && !e->status_unknown &&
+	       !servers__crashed(e);
+}
+
 static void clean_exits(struct finding *f)
 {
 	if (!finding__misses_default(f, "availability.missing_at_end"))
 		return;
+	for (size_t i = 0; i < f->h->n_node_events; i++)
+		if (is_clean_exit(&f->h->node_events[i]))
+			describe_exit(f, &f->h->node_events[i]);
+}
+
+/* It may have given up at the first error, or just have finished its job. */
+static void exits_in_faults(struct finding *f)
+{
+	if (finding__has(f, "availability.missing_at_end") &&
+	    finding__misses_default(f, "availability.missing_at_end"))
+		return;
 	for (size_t i = 0; i < f->h->n_node_events; i++) {
 		const struct history_node_event *e = &f->h->node_events[i];
 
-		if (!strcmp(e->event, "server_exit") && !e->fault && !e->status_unknown &&
-		    !servers__crashed(e))
-			describe_exit(f, e);
+		if (is_clean_exit(e) && windows__overlap(&f->a->timing.injected,
+							 (struct window){e->t_ns, e->t_ns + 1})) {
+			finding__add(
+				f,
+				"%.*s exited with status 0 on %s at %s, during a fault; that does not count as a crash",
+				COMMAND_MAX, e->command ?: "A server", history__node(f->h, e->node),
+				as_time(e->t_ns).v);
+			finding__end(f);
+		}
 	}
 }
 
@@ -241,6 +264,9 @@ const struct finding_type servers_findings[] = {
 	{"server.exited", SEVERITY_ERROR,
 	 "A server exited with status 0, and requests failed at the end of the run.", clean_exits,
 	 .metrics = {"availability.missing_at_end"}},
+	{"server.exited_in_fault", SEVERITY_WARNING,
+	 "A server exited with status 0 during a fault.", exits_in_faults,
+	 .metrics = {"servers.crashed"}},
 	{"probe.failed", SEVERITY_ERROR, "A probe failed.", probe_failed,
 	 .metrics = {".verdict", ".samples", ".failed", ".consecutive_failures"}, .each = "probes"},
 	{"probe.errors", SEVERITY_WARNING,

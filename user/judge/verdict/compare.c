@@ -217,7 +217,7 @@ static bool is_sample(const struct statistic *w, const struct history_op *o,
 		return history_op__service_time(o) != HISTORY_NONE;
 	case STAT_COUNT:
 		return o->outcome == w->outcome &&
-		       (w->per_s ? o->kind != OP_READ : o->kind == w->kind);
+		       (w->per_s ? o->kind != OP_READ && !request__is_shed(o) : o->kind == w->kind);
 	case STAT_FAILED:
 		return request__has_failed(result);
 	case STAT_TIMED_OUT:

@@ -1692,7 +1692,7 @@ const struct metric metric_table[] = {
 	 .help = "Longest time from a heal until a workload's goodput was back at 90 % of its baseline, or 80 % in a closed loop, and stayed there for 10 s. With a rate, that is the share of the requests that succeed, not counting those that replicas declined. "
 		 "Faults that overlap are healed together, unless one lies within another. "
 		 "It is a lower bound if the next fault began first, at least 1 s after the heal, and an upper bound if requests are too rare or the clients could not run. "
-		 "It is `never` if goodput was still lower at the end of the run, at least 5 s after the heal.",
+		 "It is `never` if goodput was still lower at the end of the run, after at least 5 s without a fault; intervals of 2 s or more between faults add up.",
 	 .needs = {&need_faults, &need_workloads},
 	 .if_absent = "no workload sent requests both before and after a heal",
 	 .optional = true,
@@ -1705,7 +1705,7 @@ const struct metric metric_table[] = {
 	 .unit = UNIT_PER_S,
 	 .field = OF(goodput.baseline_per_s),
 	 .why = OF(goodput.why_no_baseline),
-	 .help = "Successful writes and HTTP requests per second before the faults, without writes that were lost later. "
+	 .help = "Successful writes and HTTP requests per second before the faults, without writes that were lost later and requests that were shed. "
 		 "If a closed loop had a clearly different rate at first, only the second half of that time counts. "
 		 "The time until the first slow responses arrived is left out if it lowers the rate significantly.",
 	 .needs = {&need_workloads},

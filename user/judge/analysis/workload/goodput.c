@@ -2,8 +2,8 @@
 /*
  * goodput.c: computes goodput before and after the faults.
  *
- * Goodput counts successful requests, and acknowledged writes that were not lost later. Its
- * baseline is the mean before the first fault, from when a response can have arrived or a closed
+ * Goodput counts successful requests that were not shed, and acknowledged writes that were not lost
+ * later. Its baseline is the mean before the first fault, from when a response can have arrived or a closed
  * loop has become steady. Each workload counts for the time in which it ran, without the wait for
  * its last responses.
  */
@@ -28,7 +28,7 @@ static bool goodput_time(const struct time_source *m, size_t i, int64_t *ret)
 
 	*ret = o.return_ns;
 	return o.workload == m->workload && o.kind != OP_READ && o.outcome == OP_OK &&
-	       !m->writes->op_lost[i];
+	       !request__is_shed(&o) && !m->writes->op_lost[i];
 }
 
 /* Adds the rate in @w to @sum, which is negative until a rate is known. */

@@ -1446,20 +1446,30 @@ static void check_last_heal(const struct history *h, const struct timing *t, str
 			RECOVERY_OBSERVED);
 }
 
-static bool is_nearly_all_shed(struct goodput_sums before, struct goodput_sums after)
+/* Returns whether the share of @after that was served is at most @factor times that of @before. */
+static bool has_fallen_to(double factor, struct goodput_sums before, struct goodput_sums after)
 {
-	return after.served * before.due <= (1 - RECOVERED) * before.served * after.due;
+	return after.served * before.due <= factor * before.served * after.due;
+}
+
+/* @healed is the part of @after that no later fault can have affected. */
+static bool sheds_more(double factor, struct goodput_sums before, struct goodput_sums healed,
+		       struct goodput_sums after)
+{
+	return before.due && after.due && is_worse(before, after) &&
+	       has_fallen_to(factor, before, healed) && has_fallen_to(factor, before, after);
 }
 
 /*
- * An expected status such as 429 is no error, but a service that has responded with hardly anything
- * else since the faults has not shown a recovery.
+ * An expected status such as 429 is no error, but a service that sheds much more than before the faults
+ * has not shown a recovery. A rate limiter begins with a full token bucket, so its usual share is that
+ * from the first request that it has shed.
  */
 static void check_shedding(const struct history *h, const struct timing *t, size_t series,
 			   struct recovery *r)
 {
 	const struct window w = timing__last_healed(t, timing__load_end(h, t, series / 2));
-	struct goodput_sums before = {0}, after = {0}, healed = {0};
+	struct goodput_sums before = {0}, limited = {0}, after = {0}, healed = {0};
 
 	for (size_t i = 0; i < h->n_ops && window__length(w) > 0; i++) {
 		const struct history_op o = history__op(h, i);
@@ -1470,13 +1480,18 @@ static void check_shedding(const struct history *h, const struct timing *t, size
 			continue;
 		s->due++;
 		s->served += !request__is_shed(&o);
+		if (s == &before && before.served < before.due) {
+			limited.due++;
+			limited.served += !request__is_shed(&o);
+		}
 		if (o.return_ns < w.end_ns)
 			healed = after;
 	}
-	if (!before.due || !after.due || r->time.ns == HISTORY_NEVER || !is_worse(before, after) ||
-	    !is_nearly_all_shed(before, healed) || !is_nearly_all_shed(before, after))
+	if (r->time.ns == HISTORY_NEVER ||
+	    !(sheds_more(RATE_RECOVERED, limited.due ? limited : before, healed, after) ||
+	      sheds_more(1 - RECOVERED, before, healed, after)))
 		return;
-	r->turned_away = "the service still shed nearly all requests of a workload";
+	r->turned_away = "the service still shed many requests of a workload";
 	record_recovery(r, series, (struct recovery_time){0, true}, r->heal_ns, RECOVERY_OBSERVED);
 }
 
@@ -1511,8 +1526,7 @@ static void check_conflicts(const struct history *h, const struct timing *t, siz
 		s->served += o.outcome == OP_OK;
 	}
 	if (!before.due || !after.due || !is_worse(before, after) ||
-	    2 * after.served * before.due > before.served * after.due ||
-	    (is_lock && (w.end_ns - won_ns) / 2 < lease_ns))
+	    !has_fallen_to(0.5, before, after) || (is_lock && (w.end_ns - won_ns) / 2 < lease_ns))
 		return;
 	r->turned_away = "most writes of a workload still got a conflict";
 	record_recovery(r, series, (struct recovery_time){0, true}, r->heal_ns, RECOVERY_OBSERVED);
