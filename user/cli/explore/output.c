@@ -428,6 +428,17 @@ static void print_link(const json_t *link, const json_t *result, size_t number, 
 
 #define ROW "  %-30s %-16s %-16s %s"
 
+static const char *trial_cell(const json_t *trial)
+{
+	const char *impact = json__text(trial, "user", "");
+
+	if (json_array_size(json_object_get(trial, "killed")))
+		return "kills a server";
+	return json_object_get(trial, "abandoned") && !strcmp(impact, "unaffected")
+		       ? "stops the calls"
+		       : impact;
+}
+
 static const char *table_cell(const json_t *link, const char *fault)
 {
 	const json_t *f;
@@ -435,9 +446,7 @@ static const char *table_cell(const json_t *link, const char *fault)
 
 	json_array_foreach(json_object_get(link, "faults"), i, f)
 		if (!strcmp(json__text(f, "fault", ""), fault))
-			return json_array_size(json_object_get(f, "killed")) ? "kills a server"
-			       : json_object_get(f, "silent")		     ? "stops the calls"
-							      : json__text(f, "user", "");
+			return trial_cell(f);
 	return "-";
 }
 

@@ -103,6 +103,7 @@ struct link_episode {
 	struct hist baseline, ok, failed; /* latencies */
 	struct hist healed; /* those of the successes that were sent after the fault */
 	size_t requests, failed_before, pending, ok_at_end;
+	size_t shed, shed_before;     /* with an expected status, during the fault and before it */
 	size_t early;		      /* the requests that were sent soon enough to be pending */
 	size_t before, waited_before; /* those of the baseline that could wait long, and that did */
 	bool degraded_at_end; /* a request failed, or was slow, in the final interval or after it */
@@ -161,11 +162,13 @@ static void count_request(struct link_episode *x, const struct history_op *o)
 		hist__add(&x->baseline, latency);
 	if (o->invoke_ns >= x->w.end_ns && ok)
 		hist__add(&x->healed, latency);
+	x->shed_before += o->return_ns < x->fault_start_ns && request__is_shed(o);
 	x->failed_before += o->return_ns < x->fault_start_ns && !ok;
 	if (o->invoke_ns >= x->w.end_ns || o->return_ns < x->w.start_ns ||
 	    (ok && o->invoke_ns < x->w.start_ns && o->return_ns <= x->w.end_ns))
 		return;
 	x->requests++;
+	x->shed += request__is_shed(o);
 	x->early += early;
 	if (!is_delay(x->h->faults) && o->return_ns > x->w.end_ns &&
 	    x->w.end_ns - o->invoke_ns > proven_timeout(x) + SLOWER_NS)
@@ -720,27 +723,32 @@ static double calls_in(const struct link_episode *x, const struct history_bins *
 	return fmax(c.connections, c.segments);
 }
 
-/*
- * Returns the caller on the link with the fault if it has fallen silent, or NULL. A worker's thread may
- * die while its process lives, and no user notices. A caller that still uses or serves another link may
- * have failed over, or have an open circuit breaker.
- */
-static const char *silent_caller(const struct link_episode *x)
+/* The second half of the time after the heal is beyond TCP's backoff. */
+static bool has_late_calls(const struct link_episode *x, const struct history_bins *link)
 {
-	const struct history *h = x->h, *control = x->control->h;
-	const int64_t ns = (control->duration_ns - x->w.end_ns) / 2;
-	const struct window usual = {control->duration_ns - ns, control->duration_ns};
-	const struct window last = {(x->w.end_ns + x->end_ns) / 2, x->end_ns};
-	int caller = -1;
+	return calls_in(x, link, x->h, (struct window){(x->w.end_ns + x->end_ns) / 2, x->end_ns}) >
+	       0;
+}
 
-	for (size_t i = 0; i < h->n_bins && caller < 0; i++)
-		if (is_faulted(h, &h->bins[i]) && calls_in(x, &h->bins[i], control, usual) > 1)
-			caller = h->bins[i].client;
-	for (size_t i = 0; i < h->n_bins && caller >= 0; i++)
-		if ((h->bins[i].client == caller || h->bins[i].server == caller) &&
-		    calls_in(x, &h->bins[i], h, last) > 0)
-			return NULL;
-	return caller < 0 ? NULL : history__node(h, caller);
+/* Returns the link with the fault if it had no calls at the end, unlike in the control run; or NULL. */
+static const struct history_bins *abandoned_link(const struct link_episode *x)
+{
+	const struct history *control = x->control->h;
+	const struct window late = {(x->w.end_ns + control->duration_ns) / 2, control->duration_ns};
+
+	for (const struct history_bins *b = x->h->bins; b && b < x->h->bins + x->h->n_bins; b++)
+		if (is_faulted(x->h, b) && b->client >= 0 && !has_late_calls(x, b) &&
+		    calls_in(x, b, control, late) > 1)
+			return b;
+	return NULL;
+}
+
+static bool is_silent(const struct link_episode *x, int node)
+{
+	for (const struct history_bins *b = x->h->bins; b < x->h->bins + x->h->n_bins; b++)
+		if ((b->client == node || b->server == node) && has_late_calls(x, b))
+			return false;
+	return true;
 }
 
 /* ---- description ---- */
@@ -789,7 +797,7 @@ static void describe_impact(struct link_episode *x, enum link_impact impact, str
 		else if (x->outlasting_ns)
 			text__add(
 				t,
-				"too few calls to tell whether they would time out; raise `rate` or --fault-duration");
+				"some requests outlasted the fault, but may have a timeout or have waited for a worker; raise --fault-duration, or set a `rate` that gives more calls but no queue");
 		else
 			text__add(t, "no requests during the fault");
 		break;
@@ -858,6 +866,10 @@ static json_t *describe(struct link_episode *x, size_t fault)
 		describe_impact(x, impact, &phrase);
 	else
 		text__add(&phrase, "no calls during the fault");
+	if (x->baseline.n && x->shed &&
+	    is_more((double)x->shed, (double)x->requests, (double)x->shed_before,
+		    (double)x->baseline.n))
+		text__add(&phrase, ", but %zu of %zu were shed", x->shed, x->requests);
 	description = text__take(&phrase);
 	o = json_pack("{s:s,s:s,s:s,s:I,s:I,s:I,s:f}", "fault", x->h->faults[fault].name, "user",
 		      link_impact_names[impact], "says", description, "asked",
@@ -991,21 +1003,25 @@ static char *find_late_workload(const struct link_episode *x)
 	return NULL;
 }
 
+/*
+ * A worker's thread may die while its process lives, and no user notices. A caller that still uses or
+ * serves another link may instead have failed over, or have an open circuit breaker.
+ */
 static void check_caller(const struct link_episode *x, json_t *o)
 {
-	const char *caller = summary__verdict(o) == VERDICT_PASS ? silent_caller(x) : NULL;
+	const struct history_bins *link =
+		summary__verdict(o) == VERDICT_PASS ? abandoned_link(x) : NULL;
 	_cleanup_free_ char *reason = NULL;
 
-	if (!caller)
+	if (!link)
 		return;
-	reason = xasprintf(
-		"%s had not resumed its calls %s after the fault, although it still ran; see its log",
-		caller, as_seconds(x->end_ns - x->w.end_ns).v);
-	set_verdict(o, VERDICT_UNKNOWN, reason);
-	json_object_set_new(o, "silent", json_true());
-	json_object_set_new(
-		o, "says",
-		json_sprintf("%s fell silent; users: %s", caller, json__text(o, "says", "")));
+	reason =
+		xasprintf("%s had not resumed its calls %s after the fault",
+			  history__node(x->h, link->client), as_seconds(x->end_ns - x->w.end_ns).v);
+	json_object_set_new(o, "abandoned", json_true());
+	json_object_set_new(o, "says", json_sprintf("%s; %s", json__text(o, "says", ""), reason));
+	if (is_silent(x, link->client))
+		set_verdict(o, VERDICT_UNKNOWN, reason);
 }
 
 json_t *link__judge(const struct history *h, const json_t *summary,

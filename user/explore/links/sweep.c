@@ -345,7 +345,8 @@ static bool process_trial(struct sweep *s, const struct pool_result *res)
 	/* Only a longer run can show that users or a caller never come back. */
 	if (!t->extended && !json_array_size(killed) &&
 	    (result.verdict != RESULT_FAIL || result.availability_only) &&
-	    ((json_object_get(o, "asked") && !t->users_served) || json_object_get(o, "silent") ||
+	    ((json_object_get(o, "asked") && !t->users_served) ||
+	     (json_object_get(o, "abandoned") && summary__verdict(o) == VERDICT_UNKNOWN) ||
 	     result.verdict == RESULT_UNKNOWN)) {
 		t->extended = true;
 		t->done = false;
