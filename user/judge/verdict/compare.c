@@ -63,6 +63,7 @@ double compare__rank_test(const double *a, size_t n, const double *b, size_t m)
 
 #define RESAMPLES 400
 #define CONFIDENCE 0.99
+#define BLOCKS_MIN 5
 #define BLOCKS_MAX 100
 #define BLOCK_NS NS_PER_S
 #define Z_SCORE 2.576 /* of CONFIDENCE */
@@ -252,6 +253,14 @@ static bool is_in_phase(const struct history *h, const json_t *phase, int64_t t_
 	return named == active && named == json_array_size(faults);
 }
 
+static bool has_given_rate(const struct history *h)
+{
+	for (size_t i = 0; i < h->n_workloads; i++)
+		if (h->workloads[i].closed || h->workloads[i].command.exists)
+			return false;
+	return true;
+}
+
 /* Returns false if there are too few blocks or samples to resample. */
 static bool fill_blocks(const struct history *h, const struct statistic *w, struct blocks *b)
 {
@@ -263,7 +272,8 @@ static bool fill_blocks(const struct history *h, const struct statistic *w, stru
 	outcomes__compute(h, &t, &x);
 	divide_run(h, &t, &x, w, b);
 	timing__free(&t);
-	if (b->all < 5)
+	/* The baseline goodput at a given rate varies no more than a Poisson count, which needs no blocks. */
+	if (b->all < (w->only == 0 && has_given_rate(h) ? 1 : BLOCKS_MIN))
 		return false;
 	b->lo = BUCKETS - 1;
 	b->count = xcalloc(b->all, sizeof(*b->count));
@@ -368,7 +378,8 @@ static double noise_within(const struct history *a, const struct history *b, con
 		d[i] = fabs(d[i] - mean);
 	qsort(d, RESAMPLES, sizeof(*d), by_value);
 	/* A count is uncertain by one operation, which may fall on either side of a boundary. */
-	if (w.stat == STAT_COUNT && !has_random_arrivals(a))
+	if (w.stat == STAT_COUNT && !has_random_arrivals(a) && x.all >= BLOCKS_MIN &&
+	    y.all >= BLOCKS_MIN)
 		least = to_unit(&x, &w, 1);
 	/* A short phase has too few blocks to vary, but failures and random arrivals do vary. */
 	else if (!is_latency(&w))
@@ -727,10 +738,13 @@ static bool is_without_errors(const struct compare_row *row)
 
 /*
  * An error may come sooner than a response, so a service that fails more can look faster, and the
- * fixed one slower. The latency says nothing then.
+ * fixed one slower. The latency says nothing then. The same goes for requests that are shed.
  */
 static void check_latencies(const struct compare_rows *rows, struct comparison *c)
 {
+	const json_t *at = json_object_get(rows->index, "requests.shed");
+	const struct comparison shed = at ? c[json_integer_value(at)] : (struct comparison){0};
+	const bool sheds_more = shed.after > 2 * shed.before + 10;
 	const char *errors = "";
 
 	for (size_t i = 0; i < rows->n; i++)
@@ -744,6 +758,10 @@ static void check_latencies(const struct compare_rows *rows, struct comparison *
 		const struct metric *m = rows->v[i].metric;
 		const double change = c[i].after - c[i].before;
 
+		if (m->quantile && sheds_more && !strcmp(c[i].call, "improvement")) {
+			c[i].call = "unknown";
+			snprintf(c[i].reason, sizeof(c[i].reason), "more requests were shed");
+		}
 		if (!m->quantile || strcmp(c[i].call, direction(m, change)) != 0 ||
 		    strcmp(errors, direction(m, -change)) != 0 || is_without_errors(&rows->v[i]))
 			continue;
