@@ -622,6 +622,21 @@ def shedding_more_than_before_is_no_recovery(t, _):
 
 
 @prop
+def shedding_delays_the_recovery(t, _):
+    """The service sheds all requests until some seconds after the heal at 6 s, and perhaps a few just before the fault."""
+    if t.real or t.s['family'] != 'degraded' or t.s['seed'] % 2 == 0:
+        return
+    rng, s = random.Random(t.s['seed']), one_server(t, 16)
+    seconds = rng.uniform(2, 6)
+    add_workload(s, 'http', ['c1'], 'n1', rate=30, clients=4, timeout=0.5, mode='open', arrival='even')['expect_status'] = 429
+    add_fault(s, 'delay', 4, 2, source='c1', target='n1', latency=0.01)
+    add_episode(s, 'errors', ['n1'], rng.choice([3.8, 5]), 6 + seconds, status=429)
+    summary = chaos.run_virtual(s)[1].summary
+    if summary['verdict'] != 'pass' or abs(summary['recovery']['time_s'] - seconds) > 0.1:
+        yield f"{summary['verdict']} and {summary['recovery']} after {seconds} s of shedding"
+
+
+@prop
 def the_shape_of_the_load_decides_no_verdict(t, _):
     """Whatever the clients, the response times and the faults, a healthy service does not fail, and a broken one does not pass."""
     if t.real or t.s['family'] != 'sparse':

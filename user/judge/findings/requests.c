@@ -522,7 +522,10 @@ static void missing_at_end(struct finding *f)
 			     100 * missing);
 	else
 		finding__add(f, "The clients of %s got no %s", name, success_name(f->h, workload));
-	finding__add(f, " in the last 5 s of the run, although no fault of this run was active");
+	finding__add(f,
+		     " at the end of the run (%s to %s), although no fault of this run was active",
+		     as_time(f->a->clients.missing_in.start_ns).v,
+		     as_time(f->a->clients.missing_in.end_ns).v);
 }
 
 #define CAUSES_LISTED_MAX 4

@@ -1317,7 +1317,7 @@ const struct metric metric_table[] = {
 	 .unit = UNIT_RATIO,
 	 .max = 1,
 	 .field = OF(clients.missing),
-	 .help = "Relative drop of the fraction of a workload's requests that succeed, in the last 5 s of the run, compared with its baseline. "
+	 .help = "Relative drop of the fraction of a workload's requests that succeed, from 5 s to 1 s before the end of the run, compared with its baseline. The 5 to 10 s after a heal do not count. "
 		 "It needs ten requests in that time, or three if all of them failed.",
 	 .needs = {&need_workloads},
 	 .optional = true,
@@ -1689,7 +1689,7 @@ const struct metric metric_table[] = {
 	 .at_most = OF(recovery.time.at_most),
 	 .is_finite = has_recovered,
 	 .so_far = unrecovered_for,
-	 .help = "Longest time from a heal until a workload's goodput was back at 90 % of its baseline, or 80 % in a closed loop, and stayed there for 10 s. With a rate, that is the share of the requests that succeed, not counting those that replicas declined. "
+	 .help = "Longest time from a heal until a workload's goodput was back at 90 % of its baseline, or 80 % in a closed loop, and stayed there for 10 s. With a rate, that is the share of the requests that succeed, not counting those that replicas declined. Significantly more shed requests than usual count too, and so do conflicts that cost a quarter of the transfers or half of other writes; if they last, it is a lower bound. "
 		 "Faults that overlap are healed together, unless one lies within another. "
 		 "It is a lower bound if the next fault began first, at least 1 s after the heal, and an upper bound if requests are too rare or the clients could not run. "
 		 "It is `never` if goodput was still lower at the end of the run, after at least 5 s without a fault; intervals of 2 s or more between faults add up.",

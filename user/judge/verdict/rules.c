@@ -70,7 +70,7 @@ static const struct {
 	/* test: a_server_that_keeps_crashing */
 	{.rule = "While no fault is active, a workload spends at most 10 % of the time in repeated outages."},
 	/* test: an_outage_until_the_end */
-	{.rule = "In the last 5 s, every workload reaches at least half of its baseline success rate, unless a fault was active."},
+	{.rule = "From 5 s to 1 s before the end, every workload reaches at least half of its baseline success rate. Faults and the 5 to 10 s after them do not count."},
 	/* test: nobody_leads_without_a_fault */
 	{.rule = "While no fault is active, a resource that had a leader is not without one for more than 10 s."},
 	/* test: responses_that_become_slow */
@@ -101,7 +101,7 @@ static const struct {
 	/* test: staleness_needs_writes_during_a_fault */
 	{.rule = "An expectation is on staleness or convergence, but no write was sent during such a fault on packets."},
 	/* test: rows_that_stay_locked */
-	{.rule = "After the last heal, conflicts left at most half the baseline's share of successful writes, or nobody got a lock for two leases."},
+	{.rule = "After the last heal, clearly more requests than in the baseline were still shed or got a conflict. A lock has two leases for that."},
 	/* test: an_election_that_the_end_cuts_short */
 	{.rule = "A failover was under way at the end of the run, and had not yet taken as long as an expectation allows."},
 	/* test: a_slow_closed_loop_recovers */

@@ -528,7 +528,8 @@ static void an_outage_until_the_end(void **state)
 	assert_default(s, "availability.missing_at_end <= 50%", "fail");
 	assert_string_at(s, "verdict", "fail");
 	assert_true(ev__has_finding(
-		s, "The clients of set got no successful response in the last 5 s of the run"));
+		s,
+		"The clients of set got no successful response at the end of the run (+25.0 s to +29.0 s)"));
 	assert_default(after, "availability.missing_at_end <= 50%", "pass");
 	/* the longest gap counts even if it is unrelated to the fault */
 	assert_number(later, "availability.gap_s", 6.1);
@@ -845,7 +846,8 @@ static void rows_that_stay_locked(void **state)
 	static const struct {
 		int one_in;
 		const char *verdict;
-	} cases[] = {{1, "pass"}, {4, "unknown"}, {1000, "fail"}};
+		int unlocked_ms; /* 0: never */
+	} cases[] = {{1, "pass"}, {4, "unknown"}, {1000, "fail"}, {4, "pass", 27000}};
 
 	(void)state;
 	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
@@ -867,11 +869,14 @@ static void rows_that_stay_locked(void **state)
 				"\"intended_ns\":%2$d" MS_JSON ",\"invoke_ns\":%2$d" MS_JSON
 				",\"return_ns\":%1$d" MS_JSON ",\"outcome\":%3$s}",
 				ms + 5, ms,
-				ms > 23000 && ms / 50 % cases[i].one_in
+				ms > 23000 && ms < (cases[i].unlocked_ms ?: 30000) &&
+						ms / 50 % cases[i].one_in
 					? "\"fail\",\"cause\":\"conflict\""
 					: "\"ok\"");
 		s = ev__complete(&e, 30000);
 		assert_default(s, "recovery.time != never", cases[i].verdict);
+		if (cases[i].unlocked_ms)
+			assert_number(s, "recovery.time_s", 3.96);
 	}
 }
 

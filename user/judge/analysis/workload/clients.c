@@ -376,6 +376,7 @@ static void measure_end(const struct history *h, const struct timing *t,
 		if (ratio <= s->missing)
 			continue;
 		s->missing = ratio;
+		s->missing_in = (struct window){from, end_ns - IN_FLIGHT_NS};
 		s->missing_workload = (int)w;
 	}
 	/* The result is unknown if any workload has failures but too few requests. */

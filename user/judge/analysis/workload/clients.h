@@ -21,7 +21,8 @@ struct clients {
 	int outage_workload;
 	double missing; /* fraction of the baseline's successes that is missing at the end */
 	int missing_workload;
-	double interrupted; /* fraction of the time without a fault */
+	struct window missing_in; /* when the requests were due that count for it */
+	double interrupted;	  /* fraction of the time without a fault */
 	int interrupted_workload;
 	int64_t slow_ns; /* longest slowdown while no fault was active */
 	int64_t slow_from_ns, slowest_ns, baseline_ns;

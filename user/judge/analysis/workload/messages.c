@@ -45,7 +45,7 @@ struct messages messages__count(const struct history *h, size_t workload, const 
 		x.why_unknown = finals__why_loss_unknown(f);
 	} else {
 		x.why_unknown =
-			"pops that got no response may have removed them; raise its `timeout`, or set `allow: [checks.lost]`";
+			"pops with an unknown outcome may have removed them; raise its `timeout`, match definite errors with `fail`, or set `allow: [checks.lost]`";
 		x.lost = x.undelivered > indeterminate ? x.undelivered - indeterminate : 0;
 	}
 	return x;

@@ -25,10 +25,14 @@
  * If an open loop stays slower than its baseline without a failure, the deficit also follows the
  * number of requests in flight. The trend of its response times decides then.
  *
+ * A request that is shed or gets a conflict is served, but is no goodput. The share of these is compared
+ * with that of the baseline separately, because it is far noisier than an error rate.
+ *
  * A workload that ends while its requests fail gives a lower bound too, unless another workload of
  * the same service shows the recovery afterwards. So does a command whose rate stays low.
  */
 #include "judge/analysis/workload/recovery.h"
+#include "lib/algo/fisher.h"
 #include "lib/algo/hist.h"
 #include "lib/array.h"
 #include "lib/cleanup.h"
@@ -86,7 +90,8 @@
 
 struct goodput_bin {
 	float due, served;
-	bool failed;   /* a request that was due was never served */
+	float rejected; /* of those served: shed, or in conflict */
+	bool failed;	/* a request that was due was never served */
 	bool doubtful; /* a write counts as served only because a later fault may have destroyed it */
 };
 
@@ -104,6 +109,9 @@ struct latency_tail {
 struct goodput_series {
 	const struct demand *demand;
 	bool reads;
+	enum op_verb rejected_verb; /* of a request that was rejected, if @has_rejections */
+	bool has_rejections;
+	int64_t lease_ns; /* the longest of a lock */
 	struct latency_tail tail;
 	struct goodput_bin *bins; /* NULL: it has no requests */
 	double due, served;	  /* before the first fault */
@@ -234,6 +242,18 @@ static bool is_late(struct latency_tail *tail, const struct outcomes *x, const s
 	return own_time(x, o) > limit_ns || !tail__admit(tail, own_time(x, o));
 }
 
+static void add_served(struct goodput_series *s, struct goodput_bin *bin,
+		       const struct history_op *o)
+{
+	bin->served++;
+	s->lease_ns = MAX(s->lease_ns, o->lease_ns);
+	if (o->outcome == OP_OK && !request__is_shed(o))
+		return;
+	bin->rejected++;
+	s->has_rejections = true;
+	s->rejected_verb = o->verb;
+}
+
 /*
  * A response in the usual time counts when its request was due, so that the requests in flight
  * cause no deficit. A later one counts when it arrives. A test case has no usual time.
@@ -264,7 +284,7 @@ static void add_request(struct goodput_bins *b, const struct timing *t, const st
 		bin_at(b, s, o->return_ns < last_ns ? o->return_ns : last_ns)->due +=
 			(float)(weight - 1);
 	if (served)
-		bin_at(b, s, late ? o->return_ns : o->scheduled_ns)->served++;
+		add_served(s, bin_at(b, s, late ? o->return_ns : o->scheduled_ns), o);
 	else
 		bin_at(b, s, o->scheduled_ns)->failed = true;
 }
@@ -1446,90 +1466,182 @@ static void check_last_heal(const struct history *h, const struct timing *t, str
 			RECOVERY_OBSERVED);
 }
 
-/* Returns whether the share of @after that was served is at most @factor times that of @before. */
-static bool has_fallen_to(double factor, struct goodput_sums before, struct goodput_sums after)
+/* ---- requests that are rejected without an error ---- */
+
+#define P_VALUE_REJECTIONS 1e-5 /* low, because the search for a change point makes many tests */
+
+/* In these sums, the responses are due, and those that are goodput are served. */
+static void add_accepted(struct goodput_sums *x, const struct goodput_bin *bin)
 {
-	return after.served * before.due <= factor * before.served * after.due;
+	x->due += bin->served;
+	x->served += bin->served - bin->rejected;
 }
 
-/* @healed is the part of @after that no later fault can have affected. */
-static bool sheds_more(double factor, struct goodput_sums before, struct goodput_sums healed,
-		       struct goodput_sums after)
+static struct goodput_sums sum_accepted(const struct goodput_bins *b,
+					const struct goodput_series *s, struct window w)
 {
-	return before.due && after.due && is_worse(before, after) &&
-	       has_fallen_to(factor, before, healed) && has_fallen_to(factor, before, after);
+	struct goodput_sums x = {0};
+
+	for (int64_t i = MAX(w.start_ns, 0) / b->width_ns; i < w.end_ns / b->width_ns; i++)
+		add_accepted(&x, &s->bins[i]);
+	return x;
+}
+
+static bool sheds(const struct goodput_series *s)
+{
+	return s->rejected_verb == VERB_REQUEST;
+}
+
+/* A rate limiter begins with a full token bucket, so it counts from its first rejection if that leaves enough. */
+static struct goodput_sums usually_accepted(const struct goodput_bins *b,
+					    const struct goodput_series *s, struct window baseline)
+{
+	const struct goodput_sums all = sum_accepted(b, s, baseline);
+	struct goodput_sums limited;
+
+	while (baseline.start_ns < baseline.end_ns &&
+	       !s->bins[baseline.start_ns / b->width_ns].rejected)
+		baseline.start_ns += b->width_ns;
+	limited = sum_accepted(b, s, baseline);
+	return sheds(s) && 4 * limited.due >= all.due ? limited : all;
 }
 
 /*
- * An expected status such as 429 is no error, but a service that sheds much more than before the faults
- * has not shown a recovery. A rate limiter begins with a full token bucket, so its usual share is that
- * from the first request that it has shed.
+ * Contention also changes with the response time and the number of clients, above all if they compete
+ * for one object. So it must take more of the goodput than shedding.
  */
-static void check_shedding(const struct history *h, const struct timing *t, size_t series,
-			   struct recovery *r)
+static bool is_below_usual(const struct goodput_series *s, struct goodput_sums usual,
+			   struct goodput_sums x)
 {
-	const struct window w = timing__last_healed(t, timing__load_end(h, t, series / 2));
-	struct goodput_sums before = {0}, limited = {0}, after = {0}, healed = {0};
+	const double factor = sheds(s)				  ? RECOVERED
+			      : s->rejected_verb == VERB_TRANSFER ? RATE_RECOVERED
+								  : 0.5;
 
-	for (size_t i = 0; i < h->n_ops && window__length(w) > 0; i++) {
-		const struct history_op o = history__op(h, i);
-		struct goodput_sums *s = o.invoke_ns >= w.start_ns ? &after : &before;
+	return x.served * usual.due < factor * usual.served * x.due;
+}
 
-		if (request__series(&o) != series || o.outcome != OP_OK ||
-		    (s == &before && o.return_ns >= timing__first_foreground(t)))
-			continue;
-		s->due++;
-		s->served += !request__is_shed(&o);
-		if (s == &before && before.served < before.due) {
-			limited.due++;
-			limited.served += !request__is_shed(&o);
+/* Returns the p-value of a higher share of rejections in @x than in @y. */
+static double p_value_of_rejections(struct goodput_sums x, struct goodput_sums y)
+{
+	return fisher__test((struct error_count){x.due, x.due - x.served},
+			    (struct error_count){y.due, y.due - y.served});
+}
+
+static bool accepts_fewer(const struct goodput_series *s, struct goodput_sums usual,
+			  struct goodput_sums x)
+{
+	return is_below_usual(s, usual, x) && p_value_of_rejections(x, usual) < P_VALUE_REJECTIONS;
+}
+
+/*
+ * Returns until when fewer requests than @usual were accepted from the start of @w. The change point is
+ * where the shortfall is the most standard errors. The search goes on from there (binary segmentation),
+ * because a recovery may be gradual.
+ */
+static int64_t rejections_end(const struct goodput_bins *b, const struct goodput_series *s,
+			      struct goodput_sums usual, struct window w)
+{
+	for (;;) {
+		struct goodput_sums sum = {0}, worst = {0};
+		int64_t change_ns = w.start_ns;
+		double highest = 0;
+
+		for (int64_t i = w.start_ns / b->width_ns; i < w.end_ns / b->width_ns; i++) {
+			double score;
+
+			add_accepted(&sum, &s->bins[i]);
+			if (i * b->width_ns - w.start_ns > FINAL_NS &&
+			    !is_below_usual(s, usual, sum))
+				break;
+			if (!s->bins[i].rejected)
+				continue;
+			score = (sum.due * usual.served / usual.due - sum.served) / sqrt(sum.due);
+			if (score <= highest)
+				continue;
+			highest = score;
+			worst = sum;
+			change_ns = (i + 1) * b->width_ns;
 		}
-		if (o.return_ns < w.end_ns)
-			healed = after;
+		if (!accepts_fewer(s, usual, worst))
+			return w.start_ns;
+		w.start_ns = change_ns;
 	}
-	if (r->time.ns == HISTORY_NEVER ||
-	    !(sheds_more(RATE_RECOVERED, limited.due ? limited : before, healed, after) ||
-	      sheds_more(1 - RECOVERED, before, healed, after)))
-		return;
-	r->turned_away = "the service still shed many requests of a workload";
-	record_recovery(r, series, (struct recovery_time){0, true}, r->heal_ns, RECOVERY_OBSERVED);
 }
 
-/*
- * Nor is a conflict an error, but rows or a lock may have stayed locked. A lock has long times without
- * a winner, so it must have had none since a heal that is more than two leases ago.
- */
-static void check_conflicts(const struct history *h, const struct timing *t, size_t series,
-			    struct recovery *r)
+/* The service may be right to reject them, as when a quota is used up, so this is not "never". */
+static void record_rejecting(struct recovery *r, const struct goodput_series *s, size_t series,
+			     int64_t heal_ns, int64_t ns)
 {
-	const struct window w = timing__last_healed(t, timing__load_end(h, t, series / 2));
-	const size_t n_healed = windows__after(&t->foreground, w.start_ns);
-	struct goodput_sums before = {0}, after = {0};
-	int64_t won_ns, lease_ns = 0;
-	bool is_lock = false;
+	r->turned_away = sheds(s) ? "the service still shed many requests of a workload"
+				  : "many writes of a workload still got a conflict";
+	record_recovery(r, series, (struct recovery_time){ns, true}, heal_ns, RECOVERY_OBSERVED);
+}
 
-	if (!window__exists(w) || !n_healed || r->time.ns == HISTORY_NEVER)
-		return;
-	won_ns = t->foreground.v[n_healed - 1].end_ns;
-	for (size_t i = 0; i < h->n_ops; i++) {
-		const struct history_op o = history__op(h, i);
-		struct goodput_sums *s = o.invoke_ns >= w.start_ns ? &after : &before;
+/* Servers let the lease of a client that a fault has cut off run for up to twice its time. */
+static bool may_await_lease(const struct goodput_series *s, struct window since_heal)
+{
+	return window__length(since_heal) / 2 < s->lease_ns;
+}
 
-		if (request__series(&o) != series || !request__is_served(&o))
-			continue;
-		is_lock |= o.verb == VERB_ACQUIRE;
-		lease_ns = MAX(lease_ns, o.lease_ns);
-		won_ns = MAX(won_ns, o.outcome == OP_OK ? o.return_ns : 0);
-		if (s == &before && o.return_ns >= timing__first_foreground(t))
-			continue;
-		s->due++;
-		s->served += o.outcome == OP_OK;
-	}
-	if (!before.due || !after.due || !is_worse(before, after) ||
-	    !has_fallen_to(0.5, before, after) || (is_lock && (w.end_ns - won_ns) / 2 < lease_ns))
+/* Returns whether the time @rest, which follows the rejections in @low, shows that they have ended. */
+static bool accepts_again(const struct goodput_bins *b, const struct goodput_series *s,
+			  struct window low, struct window rest)
+{
+	return window__length(rest) >= HEALTHY_NS &&
+	       p_value_of_rejections(sum_accepted(b, s, low), sum_accepted(b, s, rest)) <
+		       P_VALUE_RECOVERED;
+}
+
+static void check_rejections_after(const struct timing *t, const struct goodput_bins *b, size_t i,
+				   struct goodput_sums usual, size_t k, struct recovery *r)
+{
+	const struct goodput_series *s = &b->v[i];
+	const struct window w =
+		window__intersect(after_fault(t, k), (struct window){0, s->load_end_ns});
+	const struct window low = {w.start_ns, rejections_end(b, s, usual, w)};
+	const int64_t ns = window__length(low);
+
+	if (!ns)
 		return;
-	r->turned_away = "most writes of a workload still got a conflict";
-	record_recovery(r, series, (struct recovery_time){0, true}, r->heal_ns, RECOVERY_OBSERVED);
+	if (accepts_again(b, s, low, (struct window){low.end_ns, w.end_ns}))
+		record_recovery(r, i, until_next_demand(s->demand, w.start_ns, low.end_ns),
+				w.start_ns, RECOVERY_OBSERVED);
+	else if (k + 1 < t->faults.n)
+		record_recovery(r, i, (struct recovery_time){ns, .is_bound = true}, w.start_ns,
+				RECOVERY_NEXT_FAULT);
+	else if (may_await_lease(s, low))
+		record_recovery(r, i, (struct recovery_time){ns, .is_bound = true}, w.start_ns,
+				RECOVERY_OBSERVED);
+	else
+		record_rejecting(r, s, i, w.start_ns, ns);
+}
+
+/* An expected status such as 429 is no error, nor is a conflict. But far more of them are no recovery. */
+static void check_rejections(const struct timing *t, const struct goodput_bins *b, size_t i,
+			     struct recovery *r)
+{
+	const struct goodput_series *s = &b->v[i];
+	const int64_t end_ns = MIN(s->load_end_ns, t->end_ns);
+	const struct goodput_sums usual = usually_accepted(
+		b, s, (struct window){0, MIN(timing__first_foreground(t), end_ns)});
+	const struct window last = timing__last_healed(t, end_ns);
+	const size_t n_healed = windows__after(&t->foreground, last.start_ns);
+
+	if (!usual.due || r->time.ns == HISTORY_NEVER)
+		return;
+	for (size_t k = 0; k < t->faults.n; k++)
+		check_rejections_after(t, b, i, usual, k, r);
+	/* This finds a relapse, and what lasts under a background fault. */
+	if (!n_healed ||
+	    may_await_lease(s, (struct window){t->foreground.v[n_healed - 1].end_ns, last.end_ns}))
+		return;
+	if (accepts_fewer(s, usual, sum_accepted(b, s, last)) &&
+	    accepts_fewer(
+		    s, usual,
+		    sum_accepted(b, s,
+				 (struct window){MIN(last.start_ns, last.end_ns - 2 * s->lease_ns),
+						 end_ns})))
+		record_rejecting(r, s, i, r->heal_ns, 0);
 }
 
 void recovery__compute(const struct history *h, const struct timing *t, const struct writes *w,
@@ -1555,10 +1667,8 @@ void recovery__compute(const struct history *h, const struct timing *t, const st
 			check_early_stop(h, t, &b, i, ret);
 		if (b.v[i].bins && ret->unfinished < 0)
 			check_command_rate(h, t, &b, i, ret);
-		if (b.v[i].bins)
-			check_shedding(h, t, i, ret);
-		if (b.v[i].bins && !b.v[i].reads)
-			check_conflicts(h, t, i, ret);
+		if (b.v[i].has_rejections)
+			check_rejections(t, &b, i, ret);
 		if (b.v[i].down_ns > ret->down_ns)
 			ret->down_ns = b.v[i].down_ns;
 		if (b.v[i].down_ns >= TAIL_MIN_NS)
