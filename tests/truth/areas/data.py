@@ -435,8 +435,9 @@ def time_until_equal(t):
         return one_of(between(low - BOUND, high + BOUND), at_most(between(low - slack, t.finished)))
     # After the clients have stopped, only the final reads show it.
     step = POLLING if max(heals(t)) + high > t.s['duration'] - SAMPLING else SAMPLING
-    # They give only an upper bound.
-    late = at_most(between(low, t.finished)) if step == POLLING or t.slack > 0.05 else None
+    # They give only an upper bound, and so does a time that a later fault may have prolonged.
+    prolonged = any(a < b <= a + high + step for a in heals(t) for b in heals(t))
+    late = at_most(between(low, t.finished)) if step == POLLING or prolonged or t.slack > 0.05 else None
     exact = between(0 if low < step + t.real * 0.3 else low - slack, high + step + t.real * 0.2 + slack)
     return one_of(exact, late) if late else exact
 

@@ -33,6 +33,8 @@ def crash(rng, s):
     s['duration'] = 4 if s['real'] else rng.randint(4, 10)
     add_workload(s, 'http', ['c1'], 'n1', clients=2)
     add_episode(s, 'crash', [rng.choice(s['servers'])], uniform(rng, 1, 3), status=rng.choice([0, 1, 3]))
+    if not s['real'] and rng.random() < 0.6:
+        add_fault(s, 'delay', 0.5, 2.6, source='c1', target='n1', latency=0.01)
 
 
 @family(real=False, weight=0.3)

@@ -174,6 +174,10 @@ def expectations_follow_the_rules(t, run):
         if result['value'] == 'never' and result['verdict'] == 'unknown' and re.search(r'\.t_(elect|stepdown)', e.path) and \
                 t.end - max(a for f in t.faults.values() for a, _ in f.windows) < e.limit + t.slack < math.inf:
             continue
+        # A limit on the whole run needs a request in each fault.
+        if missed := re.match('no request was sent during fault `(.*?)`', result['reason'] or ''):
+            if not any(start + t.slack < o[0].due < end - t.slack for o in operations(t) for start, end in t.faults[missed[1]].windows):
+                continue
         if result['verdict'] not in e.verdicts(result, weak, uncertain, any(i['kind'] in ('nodes_disagreed', 'not_restarted') for i in t.s['impairments'])):
             yield f"`{e.text}` is {result['verdict']}: found {result['found']}, reason {result['reason']}"
         if result['verdict'] == 'unknown' and not result['reason']:
@@ -271,8 +275,8 @@ def unknown_values_have_a_reason(t, run):
 
 
 WINDOWED = 'user/judge/verdict/windowed.c'
-defect('windows: the time outside of a window is an outage in it', WINDOWED, 'set_outage(&whole->clients, s, &a->clients);',
-       'set_outage(&a->clients, &(struct windows){&(struct window){0, INT64_MAX}, 1}, &(struct clients){0});',
+defect('windows: the time outside of a window is a gap in it', WINDOWED, '&whole->demands, s,',
+       '&whole->demands, &(struct windows){&(struct window){0, whole->timing.end_ns}, 1},',
        family='repeated', caught_by='windows_have_their_own_requests_and_gaps')
 
 VERDICT = 'user/judge/verdict/verdict.c'
