@@ -69,6 +69,30 @@ static void only_a_replica_may_refuse(void **state)
 	}
 }
 
+/* The clients at the follower n2 never learn a value to compare with, so they send only reads. */
+static void a_follower_may_refuse_the_reads_of_a_cas(void **state)
+{
+	_cleanup_json_ json_t *s = NULL;
+	struct ev_record e;
+
+	(void)state;
+	ev__run(&e,
+		(struct ev_run){
+			"", ROLES,
+			"{\"name\":\"set\",\"system\":\"own\",\"check\":\"cas\",\"nodes\":[\"n1\",\"n2\"]}"});
+	ev__roles(&e, "n2", 0, 5000, 0, -1);
+	for (int k = 1; k <= 40; k++) {
+		ev__line(
+			&e,
+			"{\"t_ns\":%1$d01000000,\"type\":\"op\",\"workload\":\"set\",\"client\":0,\"node\":\"n1\",\"op\":\"write\",\"value\":%1$d,"
+			"\"intended_ns\":%1$d00000000,\"invoke_ns\":%1$d00000000,\"return_ns\":%1$d01000000,\"outcome\":\"ok\"}",
+			k);
+		refuse(&e, "read", 100 * k + 20, "error_response");
+	}
+	s = ev__complete(&e, 5000);
+	assert_number(s, "requests.declined", 40);
+}
+
 static void an_indeterminate_write_is_no_refusal(void **state)
 {
 	_cleanup_json_ json_t *s = NULL;
@@ -843,6 +867,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(only_a_replica_may_refuse),
+		cmocka_unit_test(a_follower_may_refuse_the_reads_of_a_cas),
 		cmocka_unit_test(a_follower_that_served_reads_may_not_refuse_them),
 		cmocka_unit_test(reads_under_a_lease_are_not_those_of_a_follower),
 		cmocka_unit_test(an_indeterminate_write_is_no_refusal),

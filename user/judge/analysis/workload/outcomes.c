@@ -288,6 +288,12 @@ static void find_failing_primaries(struct classifier *c)
 	}
 }
 
+/* A compare-and-set needs the current value, so a server that refuses reads gets no write to refuse. */
+static bool writes_only_after_reads(const struct history_workload *w)
+{
+	return !strcmp(w->check, "cas");
+}
+
 static void find_replicas(struct classifier *c)
 {
 	const size_t n_sites = c->h->n_workloads * c->h->nodes.n;
@@ -310,6 +316,11 @@ static void find_replicas(struct classifier *c)
 			else
 				s->replica_reads += s->reads_pending;
 			s->reads_pending = 0;
+		} else if (is_refused(c, &o, OP_READ) &&
+			   writes_only_after_reads(&c->h->workloads[o.workload])) {
+			s->has_refused = true;
+			s->refusing_ns =
+				s->refusing_ns == HISTORY_NONE ? o.return_ns : s->refusing_ns;
 		}
 		if (o.kind == OP_ADD && request__is_served(&o))
 			next_ack_gap(&c->gaps[o.workload], o.return_ns, o.node);
