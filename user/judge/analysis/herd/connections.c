@@ -146,10 +146,28 @@ static void connections__free(struct connections *c)
 	free(c->herd.v);
 }
 
+static bool is_pause(const struct history_fault *f)
+{
+	return f->types.n && !strcmp(f->types.v[0], "pause");
+}
+
+/* Returns the end of the pause during which @a was sent, or HISTORY_T_MAX. */
+static int64_t resumed_at(const struct history *h, const struct history_op *a)
+{
+	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++) {
+		const size_t k = windows__after(&f->actual, a->invoke_ns);
+
+		if (is_pause(f) && k < f->actual.n && f->actual.v[k].start_ns <= a->invoke_ns)
+			return f->actual.v[k].end_ns;
+	}
+	return HISTORY_T_MAX;
+}
+
 /*
  * Counts the first attempts of each workload that may have opened a connection. Only HTTP clients
  * record whether they did. A backlog may also open connections further upstream, and so may a
- * request that was held up, shortly before it succeeds.
+ * request that was held up, shortly before it succeeds. A paused server reads those that have timed out
+ * when it resumes.
  */
 static void count_first_attempts(const struct history *h, struct bin_counts *by_workload)
 {
@@ -166,6 +184,8 @@ static void count_first_attempts(const struct history *h, struct bin_counts *by_
 		if (bin_at(c, a.return_ns) < c->n && a.outcome == OP_OK &&
 		    a.return_ns - a.invoke_ns > 2 * c->width_ns)
 			c->v[bin_at(c, a.return_ns)]++;
+		if (a.cause == CAUSE_TIMEOUT && bin_at(c, resumed_at(h, &a)) < c->n)
+			c->v[bin_at(c, resumed_at(h, &a))]++;
 	}
 	/* After a heal, chaos reads many values to see whether a replica has caught up. */
 	for (size_t i = 0; i < h->n_replica_samples; i++) {
@@ -503,7 +523,7 @@ static bool is_paused(const struct history *h, const struct history_listen *l)
 	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++)
 		for (size_t i = 0; i < f->processes_of.n; i++)
 			if (h->endpoint_of[f->processes_of.v[i]] == h->endpoint_of[l->node] &&
-			    f->types.n && !strcmp(f->types.v[0], "pause") &&
+			    is_pause(f) &&
 			    windows__overlap(&f->actual,
 					     (struct window){l->t_ns - HERD_BIN_NS, l->t_ns}))
 				return true;
