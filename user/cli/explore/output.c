@@ -434,9 +434,11 @@ static const char *trial_cell(const json_t *trial)
 
 	if (json_array_size(json_object_get(trial, "killed")))
 		return "kills a server";
-	return json_object_get(trial, "abandoned") && !strcmp(impact, "unaffected")
-		       ? "stops the calls"
-		       : impact;
+	if (strcmp(impact, "unaffected") != 0)
+		return impact;
+	if (json_object_get(trial, "shed"))
+		return "shed";
+	return json_object_get(trial, "abandoned") ? "stops the calls" : impact;
 }
 
 static const char *table_cell(const json_t *link, const char *fault)

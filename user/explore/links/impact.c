@@ -827,6 +827,13 @@ static bool has_hit(const struct history *h, size_t fault)
 	return false;
 }
 
+static bool sheds_more(const struct link_episode *x)
+{
+	return x->baseline.n && x->shed &&
+	       is_more((double)x->shed, (double)x->requests, (double)x->shed_before,
+		       (double)x->baseline.n);
+}
+
 static bool is_retry_storm(double factor)
 {
 	json_auto_t *value = json_real(round(factor * 10) / 10);
@@ -866,15 +873,15 @@ static json_t *describe(struct link_episode *x, size_t fault)
 		describe_impact(x, impact, &phrase);
 	else
 		text__add(&phrase, "no calls during the fault");
-	if (x->baseline.n && x->shed &&
-	    is_more((double)x->shed, (double)x->requests, (double)x->shed_before,
-		    (double)x->baseline.n))
+	if (sheds_more(x))
 		text__add(&phrase, ", but %zu of %zu were shed", x->shed, x->requests);
 	description = text__take(&phrase);
 	o = json_pack("{s:s,s:s,s:s,s:I,s:I,s:I,s:f}", "fault", x->h->faults[fault].name, "user",
 		      link_impact_names[impact], "says", description, "asked",
 		      (json_int_t)x->requests, "failed", (json_int_t)x->failed.n, "waited",
 		      (json_int_t)x->pending, "retries", round(retries.least * 10) / 10);
+	if (sheds_more(x))
+		json_object_set_new(o, "shed", json_integer((json_int_t)x->shed));
 	if (at_most)
 		json_object_set_new(o, "retries_at_most", json_real(round(at_most * 10) / 10));
 	if (x->baseline.n)

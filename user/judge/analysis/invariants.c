@@ -205,7 +205,7 @@ static void check_relapses(const struct history *h, const struct timing *t, stru
 	set_unknown(
 		inv,
 		xasprintf(
-			"invariant `%s` alternated between true and false for %s after the heal at %s, but not later under the same load; if a load balancer chooses the server, query each one",
+			"invariant `%s` alternated between true and false for %s after the heal at %s, but not later, although clients still ran; if a load balancer chooses the server, query each one",
 			inv->probe->name, as_seconds(last_ns - heal_ns).v, as_time(heal_ns).v));
 }
 

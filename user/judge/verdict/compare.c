@@ -744,7 +744,8 @@ static void check_latencies(const struct compare_rows *rows, struct comparison *
 {
 	const json_t *at = json_object_get(rows->index, "requests.shed");
 	const struct comparison shed = at ? c[json_integer_value(at)] : (struct comparison){0};
-	const bool sheds_more = shed.after > 2 * shed.before + 10;
+	const bool shedding_differs =
+		fmax(shed.before, shed.after) > 2 * fmin(shed.before, shed.after) + 10;
 	const char *errors = "";
 
 	for (size_t i = 0; i < rows->n; i++)
@@ -758,9 +759,11 @@ static void check_latencies(const struct compare_rows *rows, struct comparison *
 		const struct metric *m = rows->v[i].metric;
 		const double change = c[i].after - c[i].before;
 
-		if (m->quantile && sheds_more && !strcmp(c[i].call, "improvement")) {
+		if (m->quantile && shedding_differs &&
+		    !strcmp(c[i].call, direction(m, shed.before - shed.after))) {
 			c[i].call = "unknown";
-			snprintf(c[i].reason, sizeof(c[i].reason), "more requests were shed");
+			snprintf(c[i].reason, sizeof(c[i].reason),
+				 "the faster side shed more requests");
 		}
 		if (!m->quantile || strcmp(c[i].call, direction(m, change)) != 0 ||
 		    strcmp(errors, direction(m, -change)) != 0 || is_without_errors(&rows->v[i]))

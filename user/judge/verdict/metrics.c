@@ -1088,6 +1088,7 @@ const struct metric metric_table[] = {
 	 .field = OF(split.level),
 	 .at_least = OF(split.level_at_least),
 	 .help = "Severity of the worst split brain, L0 to L5.",
+	 .if_at_least = "a check has failed, or writes during the overlap cannot be attributed to a leader or checked for a loss",
 	 .needs = {&need_roles, &need_role_samples},
 	 .sampled = true,
 	 .worse = WORSE_HIGHER,
@@ -1331,7 +1332,7 @@ const struct metric metric_table[] = {
 	 .at_least = OF(clients.slow_at_least),
 	 .if_at_least = "responses were still slow after the last heal; the run needs more time without a fault at its end",
 	 .help = "Longest slowdown: a time in which the median service time was ten times its baseline, and at least 100 ms above it. "
-		 "Faults and the 5 s after each are excluded. "
+		 "Faults, the 5 s after each, and shed requests are excluded. "
 		 "A median needs ten responses; three in a row are enough if they span 2 s and each is 1 s above the baseline.",
 	 .needs = {&need_workloads},
 	 .optional = true,

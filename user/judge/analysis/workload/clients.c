@@ -492,13 +492,15 @@ static void init_series(const struct history *h, const struct timing *t, struct 
 		const struct history_op o = history__op(h, i);
 		struct slow_series *x = &c[request__series(&o)];
 
+		if (request__is_shed(&o))
+			continue;
 		if (!n[x - c]++)
 			x->load_end_ns = timing__load_end(h, t, (size_t)o.workload);
-		x->n_before += o.outcome == OP_OK && o.return_ns < t->first_fault_ns;
-		if (o.outcome == OP_OK && o.return_ns <= x->load_end_ns &&
+		x->n_before += request__is_accepted(&o) && o.return_ns < t->first_fault_ns;
+		if (request__is_accepted(&o) && o.return_ns <= x->load_end_ns &&
 		    o.scheduled_ns > x->last_due_ns)
 			x->last_due_ns = o.scheduled_ns;
-		else if (o.outcome == OP_OK && o.scheduled_ns > x->last_due_ns)
+		else if (request__is_accepted(&o) && o.scheduled_ns > x->last_due_ns)
 			x->drain_ns = MIN(x->drain_ns ?: INT64_MAX, o.return_ns - o.scheduled_ns);
 	}
 	for (size_t w = 0; w < n_series; w++) {
@@ -604,7 +606,7 @@ static bool is_sample(const struct history *h, const struct timing *t, const str
 		      const struct history_op *o)
 {
 	c += request__series(o);
-	return o->outcome == OP_OK && o->return_ns >= 0 && o->return_ns <= t->end_ns &&
+	return request__is_accepted(o) && o->return_ns >= 0 && o->return_ns <= t->end_ns &&
 	       (o->return_ns <= c->load_end_ns || o->scheduled_ns >= c->last_due_ns) &&
 	       o->return_ns - c->drain_ns <= c->load_end_ns &&
 	       !h->workloads[o->workload].command.tests;
@@ -701,7 +703,7 @@ static int64_t median_in(const struct history *h, size_t series, struct window b
 
 		if (o.return_ns >= before.end_ns)
 			break;
-		if (request__series(&o) == series && o.outcome == OP_OK &&
+		if (request__series(&o) == series && request__is_accepted(&o) &&
 		    o.invoke_ns >= before.start_ns)
 			hist__add(times, history_op__service_time(&o));
 	}
@@ -756,7 +758,7 @@ static int64_t start_up_time(const struct history *h, const struct slow_series *
 	for (size_t i = 0; i < h->n_ops; i++) {
 		const struct history_op o = history__op(h, i);
 
-		if (request__series(&o) == series && o.outcome == OP_OK &&
+		if (request__series(&o) == series && request__is_accepted(&o) &&
 		    o.invoke_ns < c->start_ns + c->width_ns)
 			hist__add(times, history_op__service_time(&o));
 	}

@@ -27,8 +27,8 @@ static bool goodput_time(const struct time_source *m, size_t i, int64_t *ret)
 	const struct history_op o = history__op(m->h, i);
 
 	*ret = o.return_ns;
-	return o.workload == m->workload && o.kind != OP_READ && o.outcome == OP_OK &&
-	       !request__is_shed(&o) && !m->writes->op_lost[i];
+	return o.workload == m->workload && o.kind != OP_READ && request__is_accepted(&o) &&
+	       !m->writes->op_lost[i];
 }
 
 /* Adds the rate in @w to @sum, which is negative until a rate is known. */

@@ -44,6 +44,12 @@ static inline bool request__is_shed(const struct history_op *o)
 	       (o->status == 429 || o->status >= 500);
 }
 
+/* Returns whether the service has done the work that @o asked for. */
+static inline bool request__is_accepted(const struct history_op *o)
+{
+	return o->outcome == OP_OK && !request__is_shed(o);
+}
+
 static inline bool request__has_failed(enum request_result r)
 {
 	return r >= REQUEST_FAILED;

@@ -25,14 +25,14 @@
  * If an open loop stays slower than its baseline without a failure, the deficit also follows the
  * number of requests in flight. The trend of its response times decides then.
  *
- * A request that is shed or gets a conflict is served, but is no goodput. The share of these is compared
- * with that of the baseline separately, because it is far noisier than an error rate.
+ * A request that is shed or gets a conflict is served, but is no goodput. These are far noisier
+ * than errors, so rejections.c compares them with the baseline separately.
  *
  * A workload that ends while its requests fail gives a lower bound too, unless another workload of
  * the same service shows the recovery afterwards. So does a command whose rate stays low.
  */
 #include "judge/analysis/workload/recovery.h"
-#include "lib/algo/fisher.h"
+#include "judge/analysis/workload/rejections.h"
 #include "lib/algo/hist.h"
 #include "lib/array.h"
 #include "lib/cleanup.h"
@@ -45,9 +45,6 @@
 #include <string.h>
 #include <sys/param.h>
 
-#define RECOVERED 0.9
-/* The goodput of a closed loop varies with every change in response time. */
-#define RECOVERED_CLOSED 0.8
 /* An open loop behaves like a closed one if this fraction of its requests finds no idle client. */
 #define DROPPED_CLOSED 0.1
 #define FINAL_NS (10 * NS_PER_S)
@@ -90,8 +87,7 @@
 
 struct goodput_bin {
 	float due, served;
-	float rejected; /* of those served: shed, or in conflict */
-	bool failed;	/* a request that was due was never served */
+	bool failed;   /* a request that was due was never served */
 	bool doubtful; /* a write counts as served only because a later fault may have destroyed it */
 };
 
@@ -109,9 +105,7 @@ struct latency_tail {
 struct goodput_series {
 	const struct demand *demand;
 	bool reads;
-	enum op_verb rejected_verb; /* of a request that was rejected, if @has_rejections */
-	bool has_rejections;
-	int64_t lease_ns; /* the longest of a lock */
+	struct rejections rejections;
 	struct latency_tail tail;
 	struct goodput_bin *bins; /* NULL: it has no requests */
 	double due, served;	  /* before the first fault */
@@ -136,8 +130,10 @@ struct goodput_bins {
 
 static void cleanup_bins(struct goodput_bins *b)
 {
-	for (size_t i = 0; i < b->n; i++)
+	for (size_t i = 0; i < b->n; i++) {
 		free(b->v[i].bins);
+		rejections__free(&b->v[i].rejections);
+	}
 	free(b->v);
 }
 
@@ -242,18 +238,6 @@ static bool is_late(struct latency_tail *tail, const struct outcomes *x, const s
 	return own_time(x, o) > limit_ns || !tail__admit(tail, own_time(x, o));
 }
 
-static void add_served(struct goodput_series *s, struct goodput_bin *bin,
-		       const struct history_op *o)
-{
-	bin->served++;
-	s->lease_ns = MAX(s->lease_ns, o->lease_ns);
-	if (o->outcome == OP_OK && !request__is_shed(o))
-		return;
-	bin->rejected++;
-	s->has_rejections = true;
-	s->rejected_verb = o->verb;
-}
-
 /*
  * A response in the usual time counts when its request was due, so that the requests in flight
  * cause no deficit. A later one counts when it arrives. A test case has no usual time.
@@ -284,7 +268,7 @@ static void add_request(struct goodput_bins *b, const struct timing *t, const st
 		bin_at(b, s, o->return_ns < last_ns ? o->return_ns : last_ns)->due +=
 			(float)(weight - 1);
 	if (served)
-		add_served(s, bin_at(b, s, late ? o->return_ns : o->scheduled_ns), o);
+		bin_at(b, s, late ? o->return_ns : o->scheduled_ns)->served++;
 	else
 		bin_at(b, s, o->scheduled_ns)->failed = true;
 }
@@ -384,6 +368,9 @@ static void fill_bins(const struct history *h, const struct timing *t, const str
 			add_request(b, t, x, &o, x->result[i], lost[i],
 				    h->workloads[o.workload].command.tests,
 				    h->duration_ns > 0 ? h->duration_ns : t->end_ns);
+		if (request__is_rejected(&o) && !b->v[request__series(&o)].rejections.bins)
+			rejections__compute(h, t, x, &o, b->width_ns,
+					    &b->v[request__series(&o)].rejections);
 		if (w->op_lost[i] && !lost[i])
 			bin_at(b, &b->v[request__series(&o)], o.scheduled_ns)->doubtful = true;
 	}
@@ -502,6 +489,11 @@ static struct recovery_time time_until_up(const struct goodput_series *s, const 
 		return (struct recovery_time){ns - idle_ns, .is_bound = true};
 	return (struct recovery_time){ns, .at_most = demand__is_coarse(ns - idle_ns, ns),
 				      .idle_ns = idle_ns};
+}
+
+static struct recovery_time upper_bound(int64_t ns)
+{
+	return (struct recovery_time){ns, .at_most = true, .idle_ns = ns};
 }
 
 static int64_t shortest(struct recovery_time x)
@@ -819,7 +811,7 @@ static struct recovery_time review_trend(const struct history *h, const struct g
 	ns += window__length(w) / TREND_PARTS * (p - v);
 	if (ns > window__length(w) / 2 || (is_recovered(x) && x.ns <= ns))
 		return x;
-	return (struct recovery_time){ns, .at_most = true, .idle_ns = ns};
+	return upper_bound(ns);
 }
 
 /* ---- all series and heals ---- */
@@ -972,6 +964,21 @@ static bool lacks_baseline(const struct goodput_bins *b, size_t i, struct window
 	       !has_failures(b, i, seen);
 }
 
+/* A closed loop slows down if the service accepts the requests that it used to reject at once. */
+static struct recovery_time review_closed(const struct goodput_bins *b, size_t i,
+					  struct window seen, struct recovery_time x)
+{
+	struct window w = window__intersect(seen, (struct window){0, b->v[i].load_end_ns});
+
+	if (is_recovered(x))
+		w.end_ns = MIN(w.end_ns, w.start_ns + x.ns);
+	w.start_ns += window__length(w) / 2;
+	if (window__length(w) < DOWN_MIN_NS ||
+	    !rejections__have_become_goodput(&b->v[i].rejections, w) || has_failures(b, i, w))
+		return x;
+	return upper_bound(w.start_ns - seen.start_ns);
+}
+
 static void analyze_heal(const struct history *h, const struct timing *t,
 			 const struct goodput_bins *b, size_t k, struct recovery *r)
 {
@@ -999,6 +1006,7 @@ static void analyze_heal(const struct history *h, const struct timing *t,
 			x = review_sparse(h, t, b, i, seen, ends, x);
 		if (ends)
 			x = review_trend(h, b, i, seen, x);
+		x = review_closed(b, i, seen, x);
 		if (lacks_baseline(b, i, seen, x)) {
 			r->censored |= !is_recovered(x);
 			x.idle_ns = x.ns;
@@ -1080,10 +1088,8 @@ static void analyze_inner_heal(const struct history *h, const struct timing *t,
 		if (!is_recovered(x) || shortest(x) > window__length(before) / 2) {
 			x = recovery_under(h, t, b, i, before, w);
 			if (!heal->outage && is_recovered(x) && w.start_ns + x.ns < heal->clear_ns)
-				record_recovery(r, i,
-						(struct recovery_time){x.ns, .at_most = true,
-								       .idle_ns = x.ns},
-						w.start_ns, RECOVERY_OBSERVED);
+				record_recovery(r, i, upper_bound(x.ns), w.start_ns,
+						RECOVERY_OBSERVED);
 			continue;
 		}
 		x = recovery_under(h, t, b, i, before, w);
@@ -1468,180 +1474,70 @@ static void check_last_heal(const struct history *h, const struct timing *t, str
 
 /* ---- requests that are rejected without an error ---- */
 
-#define P_VALUE_REJECTIONS 1e-5 /* low, because the search for a change point makes many tests */
-
-/* In these sums, the responses are due, and those that are goodput are served. */
-static void add_accepted(struct goodput_sums *x, const struct goodput_bin *bin)
-{
-	x->due += bin->served;
-	x->served += bin->served - bin->rejected;
-}
-
-static struct goodput_sums sum_accepted(const struct goodput_bins *b,
-					const struct goodput_series *s, struct window w)
-{
-	struct goodput_sums x = {0};
-
-	for (int64_t i = MAX(w.start_ns, 0) / b->width_ns; i < w.end_ns / b->width_ns; i++)
-		add_accepted(&x, &s->bins[i]);
-	return x;
-}
-
-static bool sheds(const struct goodput_series *s)
-{
-	return s->rejected_verb == VERB_REQUEST;
-}
-
-/* A rate limiter begins with a full token bucket, so it counts from its first rejection if that leaves enough. */
-static struct goodput_sums usually_accepted(const struct goodput_bins *b,
-					    const struct goodput_series *s, struct window baseline)
-{
-	const struct goodput_sums all = sum_accepted(b, s, baseline);
-	struct goodput_sums limited;
-
-	while (baseline.start_ns < baseline.end_ns &&
-	       !s->bins[baseline.start_ns / b->width_ns].rejected)
-		baseline.start_ns += b->width_ns;
-	limited = sum_accepted(b, s, baseline);
-	return sheds(s) && 4 * limited.due >= all.due ? limited : all;
-}
-
-/*
- * Contention also changes with the response time and the number of clients, above all if they compete
- * for one object. So it must take more of the goodput than shedding.
- */
-static bool is_below_usual(const struct goodput_series *s, struct goodput_sums usual,
-			   struct goodput_sums x)
-{
-	const double factor = sheds(s)				  ? RECOVERED
-			      : s->rejected_verb == VERB_TRANSFER ? RATE_RECOVERED
-								  : 0.5;
-
-	return x.served * usual.due < factor * usual.served * x.due;
-}
-
-/* Returns the p-value of a higher share of rejections in @x than in @y. */
-static double p_value_of_rejections(struct goodput_sums x, struct goodput_sums y)
-{
-	return fisher__test((struct error_count){x.due, x.due - x.served},
-			    (struct error_count){y.due, y.due - y.served});
-}
-
-static bool accepts_fewer(const struct goodput_series *s, struct goodput_sums usual,
-			  struct goodput_sums x)
-{
-	return is_below_usual(s, usual, x) && p_value_of_rejections(x, usual) < P_VALUE_REJECTIONS;
-}
-
-/*
- * Returns until when fewer requests than @usual were accepted from the start of @w. The change point is
- * where the shortfall is the most standard errors. The search goes on from there (binary segmentation),
- * because a recovery may be gradual.
- */
-static int64_t rejections_end(const struct goodput_bins *b, const struct goodput_series *s,
-			      struct goodput_sums usual, struct window w)
-{
-	for (;;) {
-		struct goodput_sums sum = {0}, worst = {0};
-		int64_t change_ns = w.start_ns;
-		double highest = 0;
-
-		for (int64_t i = w.start_ns / b->width_ns; i < w.end_ns / b->width_ns; i++) {
-			double score;
-
-			add_accepted(&sum, &s->bins[i]);
-			if (i * b->width_ns - w.start_ns > FINAL_NS &&
-			    !is_below_usual(s, usual, sum))
-				break;
-			if (!s->bins[i].rejected)
-				continue;
-			score = (sum.due * usual.served / usual.due - sum.served) / sqrt(sum.due);
-			if (score <= highest)
-				continue;
-			highest = score;
-			worst = sum;
-			change_ns = (i + 1) * b->width_ns;
-		}
-		if (!accepts_fewer(s, usual, worst))
-			return w.start_ns;
-		w.start_ns = change_ns;
-	}
-}
-
 /* The service may be right to reject them, as when a quota is used up, so this is not "never". */
-static void record_rejecting(struct recovery *r, const struct goodput_series *s, size_t series,
+static void record_rejecting(struct recovery *r, const struct rejections *x, size_t series,
 			     int64_t heal_ns, int64_t ns)
 {
-	r->turned_away = sheds(s) ? "the service still shed many requests of a workload"
-				  : "many writes of a workload still got a conflict";
+	r->turned_away = x->shed ? "the service still shed many requests of a workload"
+				 : "many writes of a workload still got a conflict";
 	record_recovery(r, series, (struct recovery_time){ns, true}, heal_ns, RECOVERY_OBSERVED);
 }
 
 /* Servers let the lease of a client that a fault has cut off run for up to twice its time. */
-static bool may_await_lease(const struct goodput_series *s, struct window since_heal)
+static bool may_await_lease(const struct rejections *x, struct window since_heal)
 {
-	return window__length(since_heal) / 2 < s->lease_ns;
-}
-
-/* Returns whether the time @rest, which follows the rejections in @low, shows that they have ended. */
-static bool accepts_again(const struct goodput_bins *b, const struct goodput_series *s,
-			  struct window low, struct window rest)
-{
-	return window__length(rest) >= HEALTHY_NS &&
-	       p_value_of_rejections(sum_accepted(b, s, low), sum_accepted(b, s, rest)) <
-		       P_VALUE_RECOVERED;
+	return window__length(since_heal) / 2 < x->lease_ns;
 }
 
 static void check_rejections_after(const struct timing *t, const struct goodput_bins *b, size_t i,
-				   struct goodput_sums usual, size_t k, struct recovery *r)
+				   size_t k, struct recovery *r)
 {
 	const struct goodput_series *s = &b->v[i];
+	const struct rejections *x = &s->rejections;
 	const struct window w =
 		window__intersect(after_fault(t, k), (struct window){0, s->load_end_ns});
-	const struct window low = {w.start_ns, rejections_end(b, s, usual, w)};
-	const int64_t ns = window__length(low);
+	const struct window low = {w.start_ns, rejections__end(x, w, FINAL_NS)};
+	const int64_t ns = window__length(low), certain_ns = x->in_bursts ? 0 : ns;
 
 	if (!ns)
 		return;
-	if (accepts_again(b, s, low, (struct window){low.end_ns, w.end_ns}))
-		record_recovery(r, i, until_next_demand(s->demand, w.start_ns, low.end_ns),
+	if (rejections__have_ceased(x, low, w.end_ns))
+		record_recovery(r, i,
+				x->in_bursts ? upper_bound(ns)
+					     : until_next_demand(s->demand, w.start_ns, low.end_ns),
 				w.start_ns, RECOVERY_OBSERVED);
-	else if (k + 1 < t->faults.n)
-		record_recovery(r, i, (struct recovery_time){ns, .is_bound = true}, w.start_ns,
-				RECOVERY_NEXT_FAULT);
-	else if (may_await_lease(s, low))
-		record_recovery(r, i, (struct recovery_time){ns, .is_bound = true}, w.start_ns,
-				RECOVERY_OBSERVED);
+	else if (k + 1 < t->faults.n || may_await_lease(x, low))
+		record_recovery(r, i, (struct recovery_time){certain_ns, .is_bound = true},
+				w.start_ns,
+				k + 1 < t->faults.n ? RECOVERY_NEXT_FAULT : RECOVERY_OBSERVED);
 	else
-		record_rejecting(r, s, i, w.start_ns, ns);
+		record_rejecting(r, x, i, w.start_ns, certain_ns);
 }
 
 /* An expected status such as 429 is no error, nor is a conflict. But far more of them are no recovery. */
 static void check_rejections(const struct timing *t, const struct goodput_bins *b, size_t i,
 			     struct recovery *r)
 {
-	const struct goodput_series *s = &b->v[i];
-	const int64_t end_ns = MIN(s->load_end_ns, t->end_ns);
-	const struct goodput_sums usual = usually_accepted(
-		b, s, (struct window){0, MIN(timing__first_foreground(t), end_ns)});
+	const struct rejections *x = &b->v[i].rejections;
+	const int64_t end_ns = MIN(b->v[i].load_end_ns, t->end_ns);
 	const struct window last = timing__last_healed(t, end_ns);
 	const size_t n_healed = windows__after(&t->foreground, last.start_ns);
 
-	if (!usual.due || r->time.ns == HISTORY_NEVER)
+	if (r->time.ns == HISTORY_NEVER)
 		return;
 	for (size_t k = 0; k < t->faults.n; k++)
-		check_rejections_after(t, b, i, usual, k, r);
-	/* This finds a relapse, and what lasts under a background fault. */
+		check_rejections_after(t, b, i, k, r);
+	/* This finds a late relapse, and what lasts under a background fault. */
 	if (!n_healed ||
-	    may_await_lease(s, (struct window){t->foreground.v[n_healed - 1].end_ns, last.end_ns}))
+	    may_await_lease(x, (struct window){t->foreground.v[n_healed - 1].end_ns, last.end_ns}))
 		return;
-	if (accepts_fewer(s, usual, sum_accepted(b, s, last)) &&
-	    accepts_fewer(
-		    s, usual,
-		    sum_accepted(b, s,
-				 (struct window){MIN(last.start_ns, last.end_ns - 2 * s->lease_ns),
-						 end_ns})))
-		record_rejecting(r, s, i, r->heal_ns, 0);
+	if (rejections__are_unusual(x, last) &&
+	    !rejections__have_ceased(
+		    x, (struct window){last.start_ns, rejections__end(x, last, FINAL_NS)},
+		    last.end_ns) &&
+	    rejections__are_unusual(
+		    x, (struct window){MIN(last.start_ns, last.end_ns - 2 * x->lease_ns), end_ns}))
+		record_rejecting(r, x, i, r->heal_ns, 0);
 }
 
 void recovery__compute(const struct history *h, const struct timing *t, const struct writes *w,
@@ -1667,7 +1563,7 @@ void recovery__compute(const struct history *h, const struct timing *t, const st
 			check_early_stop(h, t, &b, i, ret);
 		if (b.v[i].bins && ret->unfinished < 0)
 			check_command_rate(h, t, &b, i, ret);
-		if (b.v[i].has_rejections)
+		if (b.v[i].rejections.bins)
 			check_rejections(t, &b, i, ret);
 		if (b.v[i].down_ns > ret->down_ns)
 			ret->down_ns = b.v[i].down_ns;

@@ -10,6 +10,11 @@
 #include "record/reader/history.h"
 #include "lib/clock.h"
 
+/* A service has recovered at this fraction of its baseline goodput. */
+#define RECOVERED 0.9
+/* The goodput of a closed loop varies with every change in response time. */
+#define RECOVERED_CLOSED 0.8
+
 /* A service has not come back if it is still down this long after the heal, when the run ends. */
 #define RECOVERY_NEVER_NS (5 * NS_PER_S)
 

@@ -1,0 +1,109 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/* The recovery of a service that sheds requests with an expected status. The fault is from 10 to 12 s. */
+#include "events.h"
+
+#include "lib/algo/rng.h"
+#include "lib/json.h"
+
+#include <math.h>
+
+struct service {
+	const char *name;
+	const char *
+		seconds; /* for each second, the tenths of the requests that are shed; `x` is all */
+	const char *verdict;
+	double recovery_s;
+	const char *bound; /* NULL: the time is not compared */
+	int every_ms;  /* 0: a closed loop, in which the work takes 200 ms and a rejection 5 ms */
+	uint64_t seed; /* 0: the rejections are evenly spaced */
+};
+
+#define WEB_WITH(more)                                                                                   \
+	"{\"name\":\"web\",\"system\":\"http\",\"check\":\"none\",\"nodes\":[\"n1\"],\"clients\":1" more \
+	"}"
+
+static json_t *judge(const struct service *x)
+{
+	struct rng rng = rng__fork(x->seed, 0);
+	struct ev_record e;
+
+	ev__run(&e, (struct ev_run){.resources = "",
+				    .workloads = x->every_ms ? WEB_WITH("")
+							     : WEB_WITH(",\"mode\":\"closed\"")});
+	ev__armed(&e, "cut", 10000);
+	ev__cleared(&e, "cut", 12000, 5);
+	for (int ms = 1, i = 0, took; ms < 30000; ms += x->every_ms ?: took, i++) {
+		const int tenths = x->seconds[ms / 1000] == 'x' ? 10 : x->seconds[ms / 1000] - '0';
+		const bool shed = (x->seed ? (int)rng__below(&rng, 10) : i * tenths % 10) < tenths;
+
+		took = shed ? 5 : 200;
+		ev__line(
+			&e,
+			"{\"t_ns\":%1$d" MS_JSON
+			",\"type\":\"op\",\"workload\":\"web\",\"client\":0,\"node\":\"n1\",\"op\":\"request\","
+			"\"intended_ns\":%2$d" MS_JSON ",\"invoke_ns\":%2$d" MS_JSON
+			",\"return_ns\":%1$d" MS_JSON ",\"outcome\":\"ok\",\"status\":%3$d}",
+			ms + took, ms, shed ? 429 : 200);
+	}
+	return ev__complete(&e, 30200);
+}
+
+static void recovery_follows_the_goodput(void **state)
+{
+	static const struct service cases[] = {
+		{"for a while", "0000000000xxxxxx00000000000000", "pass", 4, "", 50},
+		{"at a low rate", "0000000000xxxxxx00000000000000", "pass", 4, "", 500},
+		{"for good", "000000000033333333333333333333", "unknown", 18, "at least", 100},
+		{"a relapse", "0000000000xx000000004444440000", "pass", 14, "", 50},
+		{"much later", "0000000000xx00000000000xx00000", "pass", 0, "", 50},
+		{"a fixed window", "00xx000xx000xx000xx000xx000xx0", "pass", 0, "", 50},
+		{"a window at the end", "000xx000xx000xx000xx000xx000xx", "pass", 0, "", 50},
+		{"the last window", "000000xxxxxxxxxxxxxxxxxxxxxxxx", "unknown", 0, "at least", 50},
+		{"a token bucket", "000007777777777777777777777777", "pass", 0, "", 50},
+		{"a scale-up", "888888888888000000000000000000", "pass", -1, NULL, 50},
+		{"a closed loop asks again", "000000000055555555555555555555", "pass", 0, ""},
+		{"a closed loop gets nothing", "0000000000xxxxxx00000000000000", "pass", 4, ""},
+		{"a closed loop slows down", "888888888888000000000000000000", "pass", -1, NULL},
+	};
+
+	(void)state;
+	for (const struct service *x = cases; x < cases + ARRAY_SIZE(cases); x++) {
+		_cleanup_json_ json_t *s = judge(x);
+		const double found = json_number_value(at(s, "recovery.time_s"));
+		const char *bound = json__text(at(s, "bounds"), "recovery.time_s", "");
+
+		if (strcmp(json__text(s, "verdict", ""), x->verdict) != 0 ||
+		    (x->bound &&
+		     (fabs(found - x->recovery_s) > 0.5 || strcmp(bound, x->bound) != 0)))
+			fail_msg("%s: %s, %s %g s", x->name, json__text(s, "verdict", ""), bound,
+				 found);
+	}
+}
+
+/* At an error rate of 0.2 %, more than 3 of 200 have a probability below 0.001. */
+static void random_shedding_is_usual(void **state)
+{
+	char seconds[30];
+	int wrong = 0;
+
+	(void)state;
+	for (uint64_t seed = 1; seed <= 200; seed++) {
+		_cleanup_json_ json_t *s = NULL;
+
+		memset(seconds, '1' + (int)(seed % 8), sizeof(seconds));
+		s = judge(&(struct service){.seconds = seconds, .every_ms = 100, .seed = seed});
+		wrong += strcmp(json__text(s, "verdict", ""), "pass") != 0 ||
+			 json_number_value(at(s, "recovery.time_s")) > 1;
+	}
+	assert_in_range(wrong, 0, 3);
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(recovery_follows_the_goodput),
+		cmocka_unit_test(random_shedding_is_usual),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
