@@ -89,7 +89,13 @@ static void a_follower_may_refuse_the_reads_of_a_cas(void **state)
 			k);
 		refuse(&e, "read", 100 * k + 20, "error_response");
 	}
+	/* An error that `fail` does not match is no refusal. */
+	ev__line(
+		&e,
+		"{\"t_ns\":4051000000,\"type\":\"op\",\"workload\":\"set\",\"client\":1,\"node\":\"n2\",\"op\":\"read\","
+		"\"intended_ns\":4050000000,\"invoke_ns\":4050000000,\"return_ns\":4051000000,\"outcome\":\"unknown\",\"cause\":\"error_response\",\"error\":\"500\"}");
 	s = ev__complete(&e, 5000);
+	assert_number(s, "requests.failed", 1);
 	assert_number(s, "requests.declined", 40);
 }
 

@@ -71,6 +71,7 @@ struct site {
 	bool acked; /* it has had a write acknowledged */
 	bool acked_in_baseline;
 	bool has_refused;	/* a write, with a definite failure */
+	bool refuses_reads;	/* likewise, where writes_only_after_reads() */
 	int64_t refusing_ns;	/* its first refused write since the last acknowledged one */
 	struct windows replica; /* when its server was a replica */
 	int64_t reads_pending;	/* served since its last refused write */
@@ -165,6 +166,12 @@ static bool is_member(const struct history *h, size_t r, int server)
 	return false;
 }
 
+/* A compare-and-set needs the current value, so a server that refuses reads gets no write to refuse. */
+static bool writes_only_after_reads(const struct history_workload *w)
+{
+	return !strcmp(w->check, "cas");
+}
+
 /* Returns whether the server of @o is a replica, as far as its role and its reads show. */
 static bool may_be_replica(const struct classifier *c, const struct history_op *o)
 {
@@ -173,6 +180,8 @@ static bool may_be_replica(const struct classifier *c, const struct history_op *
 	const int server = workload__server(c->h, (size_t)o->workload, o->node);
 	bool known_follower = false;
 
+	if (o->kind == OP_READ && o->outcome != OP_FAIL && s->refuses_reads)
+		return false;
 	if ((c->baseline[o->workload].several || c->has_refusals[o->workload]) &&
 	    (o->kind == OP_READ ? !s->has_refused : o->outcome != OP_FAIL))
 		return false;
@@ -288,12 +297,6 @@ static void find_failing_primaries(struct classifier *c)
 	}
 }
 
-/* A compare-and-set needs the current value, so a server that refuses reads gets no write to refuse. */
-static bool writes_only_after_reads(const struct history_workload *w)
-{
-	return !strcmp(w->check, "cas");
-}
-
 static void find_replicas(struct classifier *c)
 {
 	const size_t n_sites = c->h->n_workloads * c->h->nodes.n;
@@ -316,9 +319,9 @@ static void find_replicas(struct classifier *c)
 			else
 				s->replica_reads += s->reads_pending;
 			s->reads_pending = 0;
-		} else if (is_refused(c, &o, OP_READ) &&
+		} else if (is_refused(c, &o, OP_READ) && o.outcome == OP_FAIL &&
 			   writes_only_after_reads(&c->h->workloads[o.workload])) {
-			s->has_refused = true;
+			s->has_refused = s->refuses_reads = true;
 			s->refusing_ns =
 				s->refusing_ns == HISTORY_NONE ? o.return_ns : s->refusing_ns;
 		}
