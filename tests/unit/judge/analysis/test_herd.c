@@ -186,6 +186,32 @@ static void the_queue_of_a_paused_server_is_not_a_connection_storm(void **state)
 	assert_true(any_contains(at(s, "findings"), NULL, "the accept queue of n2:80 was full"));
 }
 
+/* Requests have timed out during the pause of n2. The burst comes from n3, which may be their gateway. */
+static void the_backlog_of_a_gateway_is_no_flood(void **state)
+{
+	(void)state;
+	for (int is_gateway = 0; is_gateway < 2; is_gateway++) {
+		_cleanup_json_ json_t *s = NULL;
+		struct ev_record e;
+
+		ev__run(&e,
+			(struct ev_run){
+				"{\"name\":\"p\",\"parts\":[\"pause\"],\"processes_of\":[\"n2\"],"
+				"\"windows\":[[10000" MS_JSON ",15000" MS_JSON "]]}",
+				"", HTTP});
+		ev__armed(&e, "p", 10000);
+		ev__cleared(&e, "p", 15000, 0);
+		for (int ms = 10000; ms < 14000; ms += 50)
+			request(&e, ms, 0, ms, ms, ms + 1000, "unknown", ",\"cause\":\"timeout\"");
+		bins(&e,
+		     (struct herd_series){"n1", is_gateway ? "n3" : "n2", 8080, 100, 300, steady});
+		bins(&e, (struct herd_series){"n3", "n2", 80, 100, 300, reopen, reopen, close_all});
+		s = ev__until(&e, 30000, "end");
+		assert_string_equal(json_string_value(at(s, "herd.kind")) ?: "unknown",
+				    is_gateway ? "unknown" : "reconnect flood");
+	}
+}
+
 static int until_the_fault(int i)
 {
 	return i < 100 && i % 2;
@@ -829,6 +855,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(metrics_of_a_service),
 		cmocka_unit_test(a_mass_close),
+		cmocka_unit_test(the_backlog_of_a_gateway_is_no_flood),
 		cmocka_unit_test(short_connections_are_not_a_mass_close),
 		cmocka_unit_test(steady_traffic_is_not_a_herd),
 		cmocka_unit_test(a_connection_storm),

@@ -166,8 +166,7 @@ static int64_t resumed_at(const struct history *h, const struct history_op *a)
 /*
  * Counts the first attempts of each workload that may have opened a connection. Only HTTP clients
  * record whether they did. A backlog may also open connections further upstream, and so may a
- * request that was held up, shortly before it succeeds. A paused server reads those that have timed out
- * when it resumes.
+ * request that was held up, shortly before it succeeds.
  */
 static void count_first_attempts(const struct history *h, struct bin_counts *by_workload)
 {
@@ -184,8 +183,6 @@ static void count_first_attempts(const struct history *h, struct bin_counts *by_
 		if (bin_at(c, a.return_ns) < c->n && a.outcome == OP_OK &&
 		    a.return_ns - a.invoke_ns > 2 * c->width_ns)
 			c->v[bin_at(c, a.return_ns)]++;
-		if (a.cause == CAUSE_TIMEOUT && bin_at(c, resumed_at(h, &a)) < c->n)
-			c->v[bin_at(c, resumed_at(h, &a))]++;
 	}
 	/* After a heal, chaos reads many values to see whether a replica has caught up. */
 	for (size_t i = 0; i < h->n_replica_samples; i++) {
@@ -256,6 +253,43 @@ static bool recurs(const struct connections *c, struct window w, double peak)
 
 	return before &&
 	       before + bursts_in(&c->herd, (struct window){w.end_ns, HISTORY_T_MAX}, height) >= 2;
+}
+
+static bool is_server(const struct history *h, int node)
+{
+	for (size_t i = 0; i < h->n_bins; i++)
+		if (h->bins[i].server == node)
+			return true;
+	return false;
+}
+
+/*
+ * When a pause ends, servers work off the requests that chaos has given up on. Returns whether those
+ * can explain the burst in @w, and makes the kind unknown then.
+ */
+static bool check_backlog(const struct history *h, struct herd *x, const struct connections *c,
+			  struct window w)
+{
+	_cleanup_(bin_counts__free) struct bin_counts from_servers = bin_counts__like(&c->all);
+	struct history_op a;
+	double backlog = 0;
+
+	for (size_t i = c->m->bins.first; c->m->service && i < c->m->bins.last; i++)
+		if (is_server(h, h->bins[i].client))
+			bins__add(&h->bins[i], BINS_SYN, from_servers.width_ns, from_servers.v,
+				  from_servers.n);
+	if (2 * peak_in(&from_servers, w) < peak_in(&c->herd, w))
+		return false;
+	for (size_t i = 0; i < h->n_attempts; i++)
+		backlog += history__attempt(h, i, &a) && !a.attempt && a.cause == CAUSE_TIMEOUT &&
+			   llabs(resumed_at(h, &a) - w.start_ns) < NS_PER_S;
+	if (HERD_FAN_OUT_MAX * backlog <
+		    sum_in(&c->herd, (struct window){w.start_ns, w.start_ns + SHORT_NS}) ||
+	    !backlog)
+		return false;
+	x->kind_unknown =
+		"a burst of connections followed a pause, and may be the backlog of chaos's own requests";
+	return true;
 }
 
 /* Ends the sentence @t with the peak in @w and the @usual rate, and adds it as evidence. */
@@ -388,7 +422,7 @@ static struct burst find_burst(const struct history *h, const struct timing *t, 
 		return b;
 	b.sign = SIGN_BURST;
 	if (!failed_in_fault(h, x, c.m, e) || few_have_tried(h, c.m, e) ||
-	    is_new_load(h, x, &c, e, b.heal, peak))
+	    is_new_load(h, x, &c, e, b.heal, peak) || check_backlog(h, x, &c, b.heal))
 		return b;
 	if (window__length(baseline) < HERD_BASELINE_MIN_NS)
 		x->kind_unknown = HERD_NO_BASELINE;
@@ -473,7 +507,8 @@ static void check_mass_close(const struct history *h, struct herd *x, const stru
 	}
 	peak = peak_in(&c->herd, after);
 	if (most - sum_in(&opened, before) < FAILURES_MIN || !is_burst(c, peak) ||
-	    !exceeds(peak, mean_in(&c->herd, after), 1.5, 4) || recurs(c, after, peak))
+	    !exceeds(peak, mean_in(&c->herd, after), 1.5, 4) || recurs(c, after, peak) ||
+	    check_backlog(h, x, c, after))
 		return;
 	text__add(&t, "%.0f connections closed at once at %s, and within %.0f s ", most,
 		  as_time(at).v, SECONDS(after.end_ns - at));
