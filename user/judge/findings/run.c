@@ -8,6 +8,14 @@
 #include <stdio.h>
 #include <string.h>
 
+static bool has_retries(const struct history *h)
+{
+	for (size_t i = 0; i < h->n_workloads; i++)
+		if (strcmp(h->workloads[i].retry ?: "none", "none") != 0)
+			return true;
+	return false;
+}
+
 static void incomplete(struct finding *f)
 {
 	const struct history_end *e = &f->h->end;
@@ -20,9 +28,12 @@ static void incomplete(struct finding *f)
 		finding__add(f, " (%s)", e->reason);
 	/* The last event follows the teardown, which takes time. */
 	if (e->present && f->a->timing.end_ns > 0 && f->a->timing.end_ns < f->h->duration_ns)
-		return finding__add(f, " at %s", as_time(finding__ns(f, "duration_s")).v);
-	finding__add(f, "%s%s", e->present ? " at " : ": the record ends at ",
-		     as_time(e->present ? e->t_ns : f->h->last_ns).v);
+		finding__add(f, " at %s", as_time(finding__ns(f, "duration_s")).v);
+	else
+		finding__add(f, "%s%s", e->present ? " at " : ": the record ends at ",
+			     as_time(e->present ? e->t_ns : f->h->last_ns).v);
+	if (!strcmp(e->status, "aborted") && has_retries(f->h))
+		finding__add(f, "; a guard counts a request as failed while it is being retried");
 }
 
 /* Counts the failures of @workload by their description. Returns NULL at its first success. */
