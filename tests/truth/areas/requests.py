@@ -733,7 +733,7 @@ defect('requests: those never sent are no errors', WORKLOAD + 'requests.c', 'c->
        family='comeback', caught_by='requests.error_rate')
 defect('latency: a timeout is an exact duration', WORKLOAD + 'latency.c', 'censored ? &d->censored : &d->complete',
        'censored ? &d->complete : &d->complete', family='web', caught_by='latency.intended_ms')
-defect('recovery: two thirds of the goodput are enough', WORKLOAD + 'recovery.c', '#define RECOVERED 0.9',
+defect('recovery: two thirds of the goodput are enough', WORKLOAD + 'recovery.h', '#define RECOVERED 0.9',
        '#define RECOVERED 0.5', family='comeback', caught_by='recovery.time_s')
 defect('requests: a leader that refuses all writes is a replica', WORKLOAD + 'outcomes.c',
        '(o->cause == CAUSE_READ_ONLY || may_be_replica(c, o))', '(true || may_be_replica(c, o))',

@@ -26,6 +26,22 @@ static const char *only_server(const struct finding *f)
 	return server;
 }
 
+/* Returns the target of all workloads that have lost writes, or -1. It may be a proxy for another side. */
+static int only_target(const struct finding *f)
+{
+	int target = -1;
+
+	for (size_t w = 0; w < f->h->n_workloads; w++) {
+		if (f->a->writes.workloads[w].lost <= 0)
+			continue;
+		if (f->h->workloads[w].target < 0 ||
+		    (target >= 0 && target != f->h->workloads[w].target))
+			return -1;
+		target = f->h->workloads[w].target;
+	}
+	return target;
+}
+
 static void by_sides(struct finding *f, int64_t lost)
 {
 	const char *side;
@@ -37,6 +53,9 @@ static void by_sides(struct finding *f, int64_t lost)
 		routes |= f->h->workloads[w].routes && f->h->workloads[w].is_set;
 	if (routes && only_server(f))
 		return finding__add(f, ", all acknowledged by server %s", only_server(f));
+	if (!routes && only_target(f) >= 0)
+		return finding__add(f, ", all acknowledged by %s",
+				    history__node(f->h, only_target(f)));
 	if (routes)
 		by = "written by clients at";
 	json_object_foreach((json_t *)finding__value(f, "writes.lost_by_side"), side, x) {

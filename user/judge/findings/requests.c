@@ -95,7 +95,7 @@ static void unavailability(struct finding *f)
 			finding__add(f, "went without %s ", success);
 		finding__add(f, "for %s%s",
 			     demand__is_coarse(gap->min_ns, gap->ns) ? "at most "
-			     : demand__lacks_requests(f->h)	     ? "at least "
+			     : demand__may_hide_gaps(f->h)	     ? "at least "
 								     : "",
 			     as_seconds(gap->ns).v);
 		described = true;
@@ -174,6 +174,10 @@ static void recovered(struct finding *f)
 
 	if (ns == HISTORY_NEVER || r->time.at_least || baseline <= 0)
 		return;
+	if (r->may_reject)
+		return finding__add(
+			f,
+			"More requests were shed or got a conflict after the heal than before the faults, but the baseline is too short to rule out chance");
 	if (r->end == RECOVERY_NEXT_FAULT)
 		return finding__add(
 			f,
@@ -433,7 +437,7 @@ static void shed(struct finding *f)
 	if (finding__count(f, "requests.shed"))
 		finding__add(
 			f,
-			"%s of %s got the status 429 or 5xx, which is neither goodput nor, since `expect_status` lists it, an error",
+			"%s of %s got the status 429 or 5xx, which is neither goodput nor, since the workload expects it, an error",
 			as_count(finding__count(f, "requests.shed")).v,
 			as_plural(finding__count(f, "requests.due"), "request", "requests").v);
 }
@@ -589,7 +593,10 @@ static void add_errors(const struct finding *f, enum cause cause, const char *wh
 	}
 	if (commonest)
 		add_cause(c, n, "with %s (%s%.100s)", what,
-			  most == n ? "" : "most often: ", commonest);
+			  most == n   ? ""
+			  : most == 1 ? "for example: "
+				      : "most often: ",
+			  commonest);
 	else
 		add_cause(c, n, "with %s", what);
 }

@@ -296,7 +296,7 @@ static struct metric_value gap_of_clients(const struct analysis *a, struct gap x
 	const bool at_most =
 		x.ns != HISTORY_NONE && (demand__is_coarse(x.min_ns, x.ns) || a->clients.stalled ||
 					 a->latency.stall_ns > x.ns / 2);
-	const bool unreported = demand__lacks_requests(a->h);
+	const bool unreported = demand__may_hide_gaps(a->h);
 
 	return bounded_seconds(x.ns, x.ns != HISTORY_NONE && unreported && !at_most, at_most);
 }
@@ -1088,7 +1088,7 @@ const struct metric metric_table[] = {
 	 .field = OF(split.level),
 	 .at_least = OF(split.level_at_least),
 	 .help = "Severity of the worst split brain, L0 to L5.",
-	 .if_at_least = "a check has failed, or writes during the overlap cannot be attributed to a leader or checked for a loss",
+	 .if_at_least = "the harm of the overlap is not known, as when writes cannot be attributed to a leader, or a check other than `set` has failed",
 	 .needs = {&need_roles, &need_role_samples},
 	 .sampled = true,
 	 .worse = WORSE_HIGHER,
@@ -1273,10 +1273,11 @@ const struct metric metric_table[] = {
 	 .performance = true,
 	 .unit = UNIT_SECONDS,
 	 .get = longest_gap,
+	 .if_at_least = "the results of a command may hide a longer gap: they have unfinished iterations or redirections, or are JUnit XML; request the final URL, or write JSON lines",
 	 .help = "Longest time in which a workload had no successful write or request on one side, with or without a fault. "
 		 "Idle time, in which none is due or in flight for over 250 ms, counts only between a failure and a later request. "
 		 "It is an upper bound if over a quarter of it is idle time that is not between two failures. "
-		 "A stall of the consumers of a log also counts, and so does a time in which its reads did not succeed either. A conflict is a success, unless it counts in requests.failed. "
+		 "A stall of the consumers of a log also counts, and so does a time in which its reads did not succeed either. A shed request is a success here. So is a conflict, unless it counts in requests.failed. "
 		 "A side's gap also ends when it declines a write while another side accepts them, unless a partition separates the two.",
 	 .needs = {&need_workloads},
 	 .if_absent = "no operation succeeded",

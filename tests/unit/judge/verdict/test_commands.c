@@ -412,6 +412,37 @@ static json_t *fails_early(const char *expect, const char *more)
 	return finish(&e, 1000, 28000, 1, more);
 }
 
+/* During the fault, every other request fails, and the others get a status. */
+static void a_redirection_or_a_rerun_may_hide_a_gap(void **state)
+{
+	static const struct {
+		int status;
+		const char *more, *verdict;
+	} cases[] = {{200, "", "pass"}, {302, "", "unknown"}, {200, JUNIT, "unknown"}};
+
+	(void)state;
+	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+		_cleanup_json_ json_t *s = NULL;
+		struct ev_record e;
+
+		start_expecting(&e, COMMAND(""),
+				"\"availability.gap < 2s\", \"requests.failed < 200\"", "", 20000);
+		for (int ms = 0; ms < 29000; ms += 100) {
+			ev__line(
+				&e,
+				"{\"t_ns\":%1$d" MS_JSON
+				",\"type\":\"op\",\"workload\":\"web\",\"client\":0,\"node\":\"n1\",\"op\":\"request\","
+				"\"intended_ns\":%1$d" MS_JSON ",\"invoke_ns\":%1$d" MS_JSON
+				",\"return_ns\":%1$d" MS_JSON
+				",\"outcome\":\"ok\",\"status\":%2$d}",
+				ms + 1, cases[i].status);
+			operation(&e, ms + 2, 5, ms >= 10000 && ms < 20000 ? "502" : NULL);
+		}
+		s = finish(&e, 0, 29000, 0, cases[i].more);
+		assert_string_at(s, "expectations.0.verdict", cases[i].verdict);
+	}
+}
+
 static void junit_has_no_phases(void **state)
 {
 	(void)state;
@@ -916,6 +947,7 @@ int main(void)
 		cmocka_unit_test(results_without_a_status_show_outages),
 		cmocka_unit_test(failed_tests_are_named),
 		cmocka_unit_test(junit_has_no_phases),
+		cmocka_unit_test(a_redirection_or_a_rerun_may_hide_a_gap),
 		cmocka_unit_test(an_invariant_that_alternates),
 		cmocka_unit_test(an_invariant_without_results_is_a_lost_source),
 		cmocka_unit_test(a_command_without_results_is_a_lost_source),

@@ -301,10 +301,31 @@ bool demand__is_coarse(int64_t min_ns, int64_t max_ns)
 	return max_ns - min_ns > IDLE_NS && max_ns - min_ns > max_ns / 4;
 }
 
-bool demand__lacks_requests(const struct history *h)
+static bool is_redirection(const struct history_op *o)
 {
-	for (size_t i = 0; i < h->n_workloads; i++)
-		if (h->workloads[i].command.unfinished > 0)
+	enum { NOT_MODIFIED = 304 };
+
+	return o->outcome == OP_OK && o->status / 100 == 3 && o->status != NOT_MODIFIED;
+}
+
+bool demand__may_hide_gaps(const struct history *h)
+{
+	for (size_t w = 0; w < h->n_workloads; w++) {
+		const struct history_command *c = &h->workloads[w].command;
+		bool redirected = false, held_up = false;
+
+		for (size_t i = 0; c->exists && i < h->n_ops; i++) {
+			const struct history_op o = history__op(h, i);
+
+			if ((size_t)o.workload != w)
+				continue;
+			if (c->junit && h->n_faults)
+				return true;
+			redirected |= is_redirection(&o);
+			held_up |= o.outcome != OP_OK || o.return_ns - o.scheduled_ns > NS_PER_S;
+		}
+		if (c->unfinished > 0 || (redirected && held_up))
 			return true;
+	}
 	return false;
 }

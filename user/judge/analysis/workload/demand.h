@@ -74,7 +74,11 @@ int64_t demand__unserved_since(const struct demand *d, struct window w);
 /* Returns whether a time of @min_ns to @max_ns is so uncertain that @max_ns is only an upper bound. */
 bool demand__is_coarse(int64_t min_ns, int64_t max_ns);
 
-/* True if k6 has given up iterations. It reports nothing of their requests that were in flight. */
-bool demand__lacks_requests(const struct history *h);
+/*
+ * Returns whether the results of a command may hide a longer gap. k6 reports nothing of the requests of
+ * iterations that it has given up, and a redirection as a success even if its target fails. JUnit XML
+ * omits the time between tests, and may list an attempt that was rerun as a success.
+ */
+bool demand__may_hide_gaps(const struct history *h);
 
 #endif

@@ -968,15 +968,20 @@ static bool lacks_baseline(const struct goodput_bins *b, size_t i, struct window
 static struct recovery_time review_closed(const struct goodput_bins *b, size_t i,
 					  struct window seen, struct recovery_time x)
 {
-	struct window w = window__intersect(seen, (struct window){0, b->v[i].load_end_ns});
+	const struct window w = window__intersect(seen, (struct window){0, b->v[i].load_end_ns});
+	const int64_t ns = window__length(w) / TREND_PARTS;
 
-	if (is_recovered(x))
-		w.end_ns = MIN(w.end_ns, w.start_ns + x.ns);
-	w.start_ns += window__length(w) / 2;
-	if (window__length(w) < DOWN_MIN_NS ||
-	    !rejections__have_become_goodput(&b->v[i].rejections, w) || has_failures(b, i, w))
+	if (is_recovered(x) || ns < DOWN_MIN_NS)
 		return x;
-	return upper_bound(w.start_ns - seen.start_ns);
+	/* The burst of a full token bucket can hide a stall in one part, so the bound includes the first that is tested. */
+	for (int64_t k = 1; k < TREND_PARTS; k++) {
+		const struct window part = {w.start_ns + k * ns, w.start_ns + (k + 1) * ns};
+
+		if (!rejections__have_become_goodput(&b->v[i].rejections, part) ||
+		    has_failures(b, i, part))
+			return x;
+	}
+	return upper_bound(2 * ns);
 }
 
 static void analyze_heal(const struct history *h, const struct timing *t,
@@ -1497,14 +1502,22 @@ static void check_rejections_after(const struct timing *t, const struct goodput_
 	const struct window w =
 		window__intersect(after_fault(t, k), (struct window){0, s->load_end_ns});
 	const struct window low = {w.start_ns, rejections__end(x, w, FINAL_NS)};
-	const int64_t ns = window__length(low), certain_ns = x->in_bursts ? 0 : ns;
+	const int64_t ns = window__length(low), certain_ns = x->rough ? 0 : ns;
 
+	if (!ns && k + 1 == t->faults.n &&
+	    rejections__may_be_unusual(
+		    x, (struct window){w.start_ns, MIN(w.end_ns, w.start_ns + FINAL_NS)}) &&
+	    !may_await_lease(x, w)) {
+		r->may_reject = true;
+		record_recovery(r, i, (struct recovery_time){0, .is_bound = true}, w.start_ns,
+				RECOVERY_OBSERVED);
+	}
 	if (!ns)
 		return;
 	if (rejections__have_ceased(x, low, w.end_ns))
 		record_recovery(r, i,
-				x->in_bursts ? upper_bound(ns)
-					     : until_next_demand(s->demand, w.start_ns, low.end_ns),
+				x->rough ? upper_bound(ns)
+					 : until_next_demand(s->demand, w.start_ns, low.end_ns),
 				w.start_ns, RECOVERY_OBSERVED);
 	else if (k + 1 < t->faults.n || may_await_lease(x, low))
 		record_recovery(r, i, (struct recovery_time){certain_ns, .is_bound = true},

@@ -24,7 +24,10 @@
 
 #define SHORTFALL_MIN 2.5   /* requests */
 #define STANDARD_ERRORS 3.5 /* high, because the search for a change point makes many tests */
+#define STANDARD_ERRORS_DOUBT 2
+/* A token bucket shows its rate if it has run empty this often, over this time. */
 #define REFILLS_MIN 3
+#define LIMITED_MIN_NS NS_PER_S
 /* After the first of these times, a test can show that rejections have ended. The second needs none. */
 #define CEASED_MIN_NS (500 * NS_PER_MS)
 #define CEASED_NS (3 * NS_PER_S)
@@ -65,23 +68,33 @@ static double shortfall(const struct rejections *r, struct response_counts c)
 	return r->needed * c.n - c.accepted;
 }
 
-/* A token bucket is full at first. Returns the part of @baseline in which it was seen to limit the rate, or all. */
-static struct window steady_part(const struct rejections *r, struct window baseline)
+/*
+ * Returns @baseline without the start-up, in which a service may reject all requests, and a token bucket
+ * is still full. Sets @r->rough if the rest may not show the usual share.
+ */
+static struct window steady_part(struct rejections *r, struct window baseline)
 {
 	struct window limited = {baseline.end_ns, baseline.end_ns};
 	bool was_empty = false;
 	int64_t refills = 0;
 
+	if (!r->shed)
+		return baseline;
+	while (baseline.start_ns < baseline.end_ns &&
+	       !r->bins[bin_at(r, baseline.start_ns)].accepted) {
+		r->rough |= r->bins[bin_at(r, baseline.start_ns)].rejected > 0;
+		baseline.start_ns += r->width_ns;
+	}
 	for (int64_t i = bin_at(r, baseline.start_ns); i < bin_at(r, baseline.end_ns); i++) {
 		refills += was_empty && r->bins[i].accepted;
 		was_empty = r->bins[i].rejected || (was_empty && !r->bins[i].accepted);
 		if (was_empty)
 			limited.start_ns = MIN(limited.start_ns, i * r->width_ns);
 	}
-	return r->shed && refills >= REFILLS_MIN &&
-			       window__length(limited) >= window__length(baseline) / 4
-		       ? limited
-		       : baseline;
+	if (refills >= REFILLS_MIN && window__length(limited) >= LIMITED_MIN_NS)
+		return limited;
+	r->rough |= window__exists(limited);
+	return baseline;
 }
 
 static void measure_baseline(struct rejections *r, struct window w, double fraction)
@@ -96,7 +109,7 @@ static void measure_baseline(struct rejections *r, struct window w, double fract
 			c = (struct response_counts){0};
 		r->burst = fmax(r->burst, shortfall(r, c));
 	}
-	r->in_bursts = r->burst > fmax(SHORTFALL_MIN, (1 - RECOVERED) * r->usual.accepted);
+	r->rough |= r->burst > fmax(SHORTFALL_MIN, (1 - RECOVERED) * r->usual.accepted);
 }
 
 void rejections__compute(const struct history *h, const struct timing *t, const struct outcomes *x,
@@ -140,15 +153,32 @@ static double rate_shortfall(const struct rejections *r, struct response_counts 
 	       c.accepted;
 }
 
+/*
+ * Returns whether @c lacks @tolerated accepted requests, and @z standard errors more. The variance is
+ * binomial, for @c and for the baseline. Pooling them must not raise it, since a baseline without
+ * rejections has none.
+ */
+static bool falls_short(const struct rejections *r, struct response_counts c, double tolerated,
+			double z)
+{
+	const double p = share(r->usual),
+		     pooled = (r->usual.accepted + c.accepted) / fmax(1, r->usual.n + c.n);
+	const double variance =
+		fmin(p * (1 - p), pooled * (1 - pooled)) * c.n * (1 + c.n / fmax(1, r->usual.n));
+
+	return shortfall(r, c) > tolerated &&
+	       p * c.n - c.accepted > tolerated + z * sqrt(variance) &&
+	       (!r->closed || rate_shortfall(r, c) > tolerated);
+}
+
 static bool is_unusual(const struct rejections *r, struct response_counts c)
 {
-	const double p = share(r->usual), tolerated = SHORTFALL_MIN + r->burst;
+	return falls_short(r, c, SHORTFALL_MIN + r->burst, STANDARD_ERRORS);
+}
 
-	/* The variance is binomial, both for @c and for the estimate from the baseline. */
-	return shortfall(r, c) > tolerated &&
-	       p * c.n - c.accepted > tolerated + STANDARD_ERRORS * sqrt(p * (1 - p) * c.n *
-									 (1 + c.n / r->usual.n)) &&
-	       (!r->closed || rate_shortfall(r, c) > tolerated);
+bool rejections__may_be_unusual(const struct rejections *r, struct window w)
+{
+	return falls_short(r, count(r, w), SHORTFALL_MIN + r->burst, STANDARD_ERRORS_DOUBT);
 }
 
 bool rejections__are_unusual(const struct rejections *r, struct window w)
@@ -192,15 +222,31 @@ int64_t rejections__end(const struct rejections *r, struct window w, int64_t fin
 	return w.start_ns;
 }
 
+/* Returns the longest time between two rejections in @w. */
+static int64_t longest_pause(const struct rejections *r, struct window w)
+{
+	int64_t longest = 0, last = -1;
+
+	for (int64_t i = bin_at(r, w.start_ns); i < bin_at(r, w.end_ns); i++) {
+		if (!r->bins[i].rejected)
+			continue;
+		longest = MAX(longest, last < 0 ? 0 : i - last);
+		last = i;
+	}
+	return longest * r->width_ns;
+}
+
 bool rejections__have_ceased(const struct rejections *r, struct window low, int64_t until_ns)
 {
 	const struct response_counts x = count(r, low),
 				     y = count(r, (struct window){low.end_ns, until_ns});
 
+	/* A circuit breaker that flaps has been closed for that long before. */
+	if (y.ns < longest_pause(r, low) + CEASED_MIN_NS)
+		return false;
 	if (y.ns >= CEASED_NS && (shortfall(r, y) < 0 || (r->closed && rate_shortfall(r, y) < 0)))
 		return true;
-	return y.ns >= CEASED_MIN_NS &&
-	       fisher__test((struct error_count){x.n, x.n - x.accepted},
+	return fisher__test((struct error_count){x.n, x.n - x.accepted},
 			    (struct error_count){y.n, y.n - y.accepted}) < P_VALUE_CEASED;
 }
 
