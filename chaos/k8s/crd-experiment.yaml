@@ -639,7 +639,7 @@ spec:
                       follower:
                         minLength: 1
                         type: string
-                        description: "Regular expression that matches the response of a follower. By default, any that is not of a leader or a candidate."
+                        description: "Regular expression that matches the response of a follower. By default, any that is not of a leader or a candidate, except an HTTP error. The status 503 is such an error only if it comes without an epoch, and other followers respond with 2xx."
                       epoch:
                         minLength: 1
                         type: string
