@@ -177,7 +177,7 @@ static void recovered(struct finding *f)
 	if (r->may_reject)
 		return finding__add(
 			f,
-			"More requests were shed or got a conflict after the heal than before the faults, but the baseline is too short to rule out chance");
+			"More requests were shed or got a conflict after the heal than before the faults, but the baseline does not show whether that is normal");
 	if (r->end == RECOVERY_NEXT_FAULT)
 		return finding__add(
 			f,

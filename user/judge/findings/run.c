@@ -32,7 +32,8 @@ static void incomplete(struct finding *f)
 	else
 		finding__add(f, "%s%s", e->present ? " at " : ": the record ends at ",
 			     as_time(e->present ? e->t_ns : f->h->last_ns).v);
-	if (!strcmp(e->status, "aborted") && has_retries(f->h))
+	if (!strcmp(e->status, "aborted") && strstr(e->reason ?: "", "requests.") &&
+	    has_retries(f->h))
 		finding__add(f, "; a guard counts a request as failed while it is being retried");
 }
 

@@ -730,6 +730,17 @@ static struct comparison compare_row(const struct compare_row *row,
 	return c;
 }
 
+/* A smaller change in the share of the requests that are shed hardly moves a percentile. */
+#define SHED_EFFECT_MIN 0.1
+
+static struct comparison comparison_of(const struct compare_rows *rows, const struct comparison *c,
+				       const char *path)
+{
+	const json_t *at = json_object_get(rows->index, path);
+
+	return at ? c[json_integer_value(at)] : (struct comparison){0};
+}
+
 static bool is_without_errors(const struct compare_row *row)
 {
 	return json__number(row->phases[0], "error_rate", 1) == 0 &&
@@ -742,10 +753,10 @@ static bool is_without_errors(const struct compare_row *row)
  */
 static void check_latencies(const struct compare_rows *rows, struct comparison *c)
 {
-	const json_t *at = json_object_get(rows->index, "requests.shed");
-	const struct comparison shed = at ? c[json_integer_value(at)] : (struct comparison){0};
-	const bool shedding_differs =
-		fmax(shed.before, shed.after) > 2 * fmin(shed.before, shed.after) + 10;
+	const struct comparison shed = comparison_of(rows, c, "requests.shed");
+	const struct comparison due = comparison_of(rows, c, "requests.due");
+	const double less_shed =
+		shed.before / fmax(1, due.before) - shed.after / fmax(1, due.after);
 	const char *errors = "";
 
 	for (size_t i = 0; i < rows->n; i++)
@@ -759,8 +770,8 @@ static void check_latencies(const struct compare_rows *rows, struct comparison *
 		const struct metric *m = rows->v[i].metric;
 		const double change = c[i].after - c[i].before;
 
-		if (m->quantile && shedding_differs &&
-		    !strcmp(c[i].call, direction(m, shed.before - shed.after))) {
+		if (m->quantile && fabs(less_shed) >= SHED_EFFECT_MIN &&
+		    !strcmp(c[i].call, direction(m, less_shed))) {
 			c[i].call = "unknown";
 			snprintf(c[i].reason, sizeof(c[i].reason),
 				 "the faster side shed more requests");
@@ -842,8 +853,7 @@ static bool may_move_percentile(const struct compare_row *row, bool side, const 
 static void check_failing_fast(const struct compare_rows *rows, const struct compare_side *before,
 			       const struct compare_side *after, struct comparison *c)
 {
-	const json_t *at = json_object_get(rows->index, "requests.timed_out");
-	const struct comparison timeouts = at ? c[json_integer_value(at)] : (struct comparison){0};
+	const struct comparison timeouts = comparison_of(rows, c, "requests.timed_out");
 	const bool closed = has_closed_loop(before->h[0]);
 	const bool timeouts_differ =
 		fmax(timeouts.before, timeouts.after) > 2 * fmin(timeouts.before, timeouts.after);

@@ -1273,7 +1273,7 @@ const struct metric metric_table[] = {
 	 .performance = true,
 	 .unit = UNIT_SECONDS,
 	 .get = longest_gap,
-	 .if_at_least = "the results of a command may hide a longer gap: they have unfinished iterations or redirections, or are JUnit XML; request the final URL, or write JSON lines",
+	 .if_at_least = "the record may hide a longer gap, as when the results of a command have unfinished iterations or redirections, or are JUnit XML",
 	 .help = "Longest time in which a workload had no successful write or request on one side, with or without a fault. "
 		 "Idle time, in which none is due or in flight for over 250 ms, counts only between a failure and a later request. "
 		 "It is an upper bound if over a quarter of it is idle time that is not between two failures. "

@@ -2,6 +2,7 @@
 /* The recovery of a service that sheds requests with an expected status. The fault is from 10 to 12 s. */
 #include "events.h"
 
+#include "judge/verdict/compare.h"
 #include "lib/algo/rng.h"
 #include "lib/json.h"
 
@@ -18,32 +19,40 @@ struct service {
 	uint64_t seed; /* 0: the rejections are evenly spaced */
 };
 
-#define WEB_WITH(more)                                                                                   \
-	"{\"name\":\"web\",\"system\":\"http\",\"check\":\"none\",\"nodes\":[\"n1\"],\"clients\":1" more \
-	"}"
+#define HTTP(name, more)    \
+	"{\"name\":\"" name \
+	"\",\"system\":\"http\",\"check\":\"none\",\"nodes\":[\"n1\"],\"clients\":1" more "}"
+
+static void start(struct ev_record *e, const char *workloads)
+{
+	ev__run(e, (struct ev_run){.resources = "", .workloads = workloads});
+	ev__armed(e, "cut", 10000);
+	ev__cleared(e, "cut", 12000, 5);
+}
+
+static void respond(struct ev_record *e, const char *workload, int ms, int took_ms, bool shed)
+{
+	ev__line(
+		e,
+		"{\"t_ns\":%1$d" MS_JSON
+		",\"type\":\"op\",\"workload\":\"%4$s\",\"client\":0,\"node\":\"n1\",\"op\":\"request\","
+		"\"intended_ns\":%2$d" MS_JSON ",\"invoke_ns\":%2$d" MS_JSON
+		",\"return_ns\":%1$d" MS_JSON ",\"outcome\":\"ok\",\"status\":%3$d}",
+		ms + took_ms, ms, shed ? 429 : 200, workload);
+}
 
 static json_t *judge(const struct service *x)
 {
 	struct rng rng = rng__fork(x->seed, 0);
 	struct ev_record e;
 
-	ev__run(&e, (struct ev_run){.resources = "",
-				    .workloads = x->every_ms ? WEB_WITH("")
-							     : WEB_WITH(",\"mode\":\"closed\"")});
-	ev__armed(&e, "cut", 10000);
-	ev__cleared(&e, "cut", 12000, 5);
+	start(&e, x->every_ms ? HTTP("web", "") : HTTP("web", ",\"mode\":\"closed\""));
 	for (int ms = 1, i = 0, took; ms < 30000; ms += x->every_ms ?: took, i++) {
 		const int tenths = x->seconds[ms / 1000] == 'x' ? 10 : x->seconds[ms / 1000] - '0';
 		const bool shed = (x->seed ? (int)rng__below(&rng, 10) : i * tenths % 10) < tenths;
 
 		took = shed ? 5 : 200;
-		ev__line(
-			&e,
-			"{\"t_ns\":%1$d" MS_JSON
-			",\"type\":\"op\",\"workload\":\"web\",\"client\":0,\"node\":\"n1\",\"op\":\"request\","
-			"\"intended_ns\":%2$d" MS_JSON ",\"invoke_ns\":%2$d" MS_JSON
-			",\"return_ns\":%1$d" MS_JSON ",\"outcome\":\"ok\",\"status\":%3$d}",
-			ms + took, ms, shed ? 429 : 200);
+		respond(&e, "web", ms, took, shed);
 	}
 	return ev__complete(&e, 30200);
 }
@@ -104,11 +113,82 @@ static void random_shedding_is_usual(void **state)
 	assert_in_range(wrong, 0, 3);
 }
 
+/* A limiter sheds every other request from 4 s on. The others are slow from then on, or from the fault. */
+static void the_queue_of_a_limiter_is_no_slowdown(void **state)
+{
+	(void)state;
+	for (int slow_ms = 4000; slow_ms <= 10000; slow_ms += 6000) {
+		_cleanup_json_ json_t *s = NULL;
+		struct ev_record e;
+
+		start(&e, HTTP("web", ""));
+		for (int ms = 1; ms < 30000; ms += 50) {
+			const bool shed = ms > 4000 && ms / 50 % 2;
+
+			respond(&e, "web", ms, !shed && ms > slow_ms ? 800 : 5, shed);
+		}
+		s = ev__complete(&e, 31000);
+		assert_int_equal(json_number_value(at(s, "availability.slow_s")) > 10,
+				 slow_ms == 10000);
+	}
+}
+
+static void workloads_may_swap_their_shares_of_a_limit(void **state)
+{
+	_cleanup_json_ json_t *s = NULL;
+	struct ev_record e;
+
+	(void)state;
+	start(&e, HTTP("a", "") "," HTTP("b", ""));
+	for (int ms = 1; ms < 30000; ms += 50) {
+		respond(&e, "a", ms, 5, ms < 11000);
+		respond(&e, "b", ms, 5, ms > 11000);
+	}
+	s = ev__complete(&e, 30000);
+	assert_number(s, "recovery.time_s", 0);
+	assert_string_at(s, "verdict", "unknown");
+}
+
+/* Of 600 requests, @shed are shed, and the others take @took_ms. */
+static struct history *shedding(int shed, int took_ms)
+{
+	struct ev_record e;
+
+	start(&e, HTTP("web", ""));
+	for (int i = 0; i < 600; i++)
+		respond(&e, "web", 50 * i + 1, i * shed % 600 < shed ? 1 : took_ms,
+			i * shed % 600 < shed);
+	ev__end(&e, 30100, "complete", 0);
+	return ev__history(&e);
+}
+
+static void assert_regressions(int shed_before, int took_before_ms, int expected)
+{
+	_cleanup_(cleanup_history) struct history *a = shedding(shed_before, took_before_ms),
+						  *b = shedding(0, 80);
+	_cleanup_json_ json_t *x = judge__summary(a), *y = judge__summary(b);
+	_cleanup_json_ json_t *c = compare__runs(
+		&(struct compare_side){(const struct history *[]){a}, (const json_t *[]){x}, 1},
+		&(struct compare_side){(const struct history *[]){b}, (const json_t *[]){y}, 1});
+
+	assert_number(c, "regressions", expected);
+}
+
+static void only_much_shedding_explains_a_lower_latency(void **state)
+{
+	(void)state;
+	assert_regressions(420, 80, 0);
+	assert_regressions(15, 5, 1);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(recovery_follows_the_goodput),
 		cmocka_unit_test(random_shedding_is_usual),
+		cmocka_unit_test(the_queue_of_a_limiter_is_no_slowdown),
+		cmocka_unit_test(workloads_may_swap_their_shares_of_a_limit),
+		cmocka_unit_test(only_much_shedding_explains_a_lower_latency),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -416,6 +416,10 @@ static void measure_end(const struct history *h, const struct timing *t,
 #define STREAK_MARGIN_NS NS_PER_S
 #define STREAK_MIN_NS (2 * NS_PER_S) /* after a pause of this host, the responses arrive at once */
 
+/* The initial burst of a rate limiter ends within the first time, and its queue is measured for the second. */
+#define BURST_MAX_NS (10 * NS_PER_S)
+#define LIMITED_NS (2 * NS_PER_S)
+
 /* Consecutive responses that are all slow. */
 struct slow_streak {
 	int64_t n, from_ns, last_ns;
@@ -448,6 +452,7 @@ struct slow_series {
 	bool censored;	     /* as in struct request_series */
 	int64_t start_ns;    /* of the load */
 	int64_t steady_ns;   /* from when on slow responses arrive too */
+	int64_t limited_ns;  /* see median_when_limited() */
 	struct slow_streak streak;
 	bool last; /* marks the end of the array */
 };
@@ -558,6 +563,7 @@ static void find_baseline(struct slow_series *c, const struct windows *faults)
 			quartile = MIN(quartile,
 				       MAX(p->upper_quartile_ns, p[has_next].upper_quartile_ns));
 	}
+	baseline = MAX(baseline, c->limited_ns);
 	c->median_ns = baseline;
 	/* With hits and misses of a cache, some bucket has a majority of hits by chance. */
 	if (baseline != INT64_MAX && clients__is_slow(quartile, baseline))
@@ -659,7 +665,7 @@ static void find_streaks(const struct history *h, const struct timing *t, struct
 	}
 	for (struct slow_series *x = c; !x->last; x++)
 		if (x->hist && x->hist->n >= STREAK_SAMPLES)
-			x->baseline_ns = hist__quantile(x->hist, 0.5);
+			x->baseline_ns = MAX(hist__quantile(x->hist, 0.5), x->limited_ns);
 	for (size_t i = 0; i < h->n_ops; i++) {
 		const struct history_op o = history__op(h, i);
 
@@ -765,6 +771,33 @@ static int64_t start_up_time(const struct history *h, const struct slow_series *
 	return hist__quantile(times, 0.75);
 }
 
+/*
+ * A rate limiter passes an initial burst, then queues requests, and sheds them once that queue is full.
+ * Returns the median service time just after @series began to shed before the first fault, or 0.
+ */
+static int64_t median_when_limited(const struct history *h, const struct timing *t, size_t series)
+{
+	_cleanup_free_ struct hist *times = xcalloc(1, sizeof(*times));
+	int64_t until_ns = h->workloads[series / 2].active.start_ns + BURST_MAX_NS;
+	bool limited = false;
+
+	for (size_t i = 0; i < h->n_ops; i++) {
+		const struct history_op o = history__op(h, i);
+
+		if (o.return_ns >= until_ns || (t->faults.n && o.return_ns >= t->first_fault_ns))
+			break;
+		if (request__series(&o) != series)
+			continue;
+		if (!limited && request__is_shed(&o)) {
+			limited = true;
+			until_ns = o.return_ns + LIMITED_NS;
+		} else if (limited && request__is_accepted(&o)) {
+			hist__add(times, history_op__service_time(&o));
+		}
+	}
+	return times->n >= STREAK_SAMPLES ? hist__quantile(times, 0.5) : 0;
+}
+
 static void find_slowdowns(const struct history *h, const struct timing *t,
 			   const struct outcomes *x, struct clients *ret)
 {
@@ -793,6 +826,7 @@ static void find_slowdowns(const struct history *h, const struct timing *t,
 		c[w].censored = x->series[w].censored;
 		c[w].start_ns = h->workloads[w / 2].active.start_ns;
 		c[w].steady_ns = c[w].start_ns + start_up_time(h, &c[w], w);
+		c[w].limited_ns = median_when_limited(h, t, w);
 		find_slow(&c[w], (int)(w / 2), faults, timing__active(h, t, w / 2).end_ns, ret);
 	}
 	find_streaks(h, t, c, ret);

@@ -1514,6 +1514,7 @@ static void check_rejections_after(const struct timing *t, const struct goodput_
 	}
 	if (!ns)
 		return;
+	r->may_reject |= x->rough;
 	if (rejections__have_ceased(x, low, w.end_ns))
 		record_recovery(r, i,
 				x->rough ? upper_bound(ns)

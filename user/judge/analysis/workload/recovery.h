@@ -56,7 +56,7 @@ struct recovery {
 	bool masked_to_end; /* it was still low at the end of the run */
 	/* How requests are refused without an error since the faults, or NULL. */
 	const char *turned_away;
-	bool may_reject; /* more were after the last heal, but that may be chance */
+	bool may_reject; /* more were rejected after a heal, but that may be normal */
 	/* A series is censored (struct request_series); that has left its recovery undecided. */
 	bool censored_baseline, censored;
 	/* A fault that lasted until the end of the run, with requests still failing, or NULL. */

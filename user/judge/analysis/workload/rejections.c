@@ -130,6 +130,9 @@ void rejections__compute(const struct history *h, const struct timing *t, const 
 		const struct history_op o = history__op(h, i);
 		struct rejection_bin *bin;
 
+		/* Workloads that compete for one limit can swap their shares of it. */
+		ret->rough |= ret->shed && o.workload != first->workload && request__is_shed(&o) &&
+			      o.return_ns < baseline.end_ns;
 		if (request__series(&o) != request__series(first) ||
 		    x->result[i] != REQUEST_SUCCEEDED)
 			continue;

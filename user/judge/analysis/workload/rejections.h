@@ -24,7 +24,7 @@ struct rejections {
 	struct response_counts usual; /* in the baseline */
 	double needed;		      /* the share of the responses that a recovery must accept */
 	double burst; /* the most requests by which any part of the baseline fell short of that */
-	bool rough;   /* the baseline is too short for its rejections, so @usual may be far off */
+	bool rough; /* @usual may be far off, as after a short baseline, so a shortfall proves nothing */
 };
 
 static inline bool request__is_rejected(const struct history_op *o)
@@ -38,7 +38,7 @@ void rejections__compute(const struct history *h, const struct timing *t, const 
 void rejections__free(struct rejections *r);
 /* Returns whether rejections have cost more of the goodput in @w than the baseline explains. */
 bool rejections__are_unusual(const struct rejections *r, struct window w);
-/* The same with less evidence, so that chance makes it true in up to 2 % of the runs. */
+/* The same at only two standard errors, which chance may reach. */
 bool rejections__may_be_unusual(const struct rejections *r, struct window w);
 /*
  * Returns when the last such time in @w ended, or the start of @w if there is none. What begins after
