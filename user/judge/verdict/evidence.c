@@ -275,7 +275,7 @@ static bool has_replicas(const struct metric_at *at)
 }
 
 const struct evidence need_replicas = {
-	.name = "a set, a queue or a bank with several replicas",
+	.name = "a set, a queue or a bank with several replicas, or other replicas that differ",
 	.holds = has_replicas,
 	.why = "no set, queue or bank has several replicas",
 	.optional = true,
@@ -622,7 +622,7 @@ static void explain_recovery(const struct metric_at *at, struct text *t)
 	if (at->a->recovery.turned_away)
 		return text__add(
 			t,
-			"%s after the last heal; set a longer `duration`, or `allow: [recovery.time]`",
+			"%s after the last heal; set a longer `duration`, or `allow: [recovery.time]`. If that also happens without a fault, start the first one later, so that the baseline shows it",
 			at->a->recovery.turned_away);
 	if (at->a->recovery.unfinished < 0)
 		return text__add(

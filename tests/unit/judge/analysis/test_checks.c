@@ -785,6 +785,22 @@ static void a_lagging_replica_loses_no_message(void **state)
 	assert_true(json_is_true(at(s, "writes.diverged")));
 }
 
+static void diverged_counters_fail_by_default(void **state)
+{
+	_cleanup_json_ json_t *s = NULL;
+	struct ev_record e;
+
+	(void)state;
+	start(&e, WORKLOAD("counter"), NULL);
+	op(&e, 1, 1000, 1001, "inc", "1", "ok", "");
+	op(&e, 1, 2000, 2001, "inc", "null", "unknown", "");
+	final_read(&e, "n1", "[2,2]");
+	final_read(&e, "n2", "[1,1]");
+	s = finish(&e);
+	assert_string_at(s, "defaults.0.expr", "writes.diverged == false");
+	assert_string_at(s, "defaults.0.verdict", "fail");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -814,6 +830,7 @@ int main(void)
 		cmocka_unit_test(unsupported_operations),
 		cmocka_unit_test(violations_across_segments),
 		cmocka_unit_test(a_lagging_replica_loses_no_message),
+		cmocka_unit_test(diverged_counters_fail_by_default),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

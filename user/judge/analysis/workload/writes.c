@@ -317,7 +317,7 @@ static void analyze_workload(const struct history *h, const struct timing *t,
 
 	finals__compute(h, i, claims, &x->finals);
 	x->diverged = finals__diverged(&x->finals);
-	if (h->workloads[i].is_set || !strcmp(h->workloads[i].check, "queue") ||
+	if (x->diverged > 0 || h->workloads[i].is_set || !strcmp(h->workloads[i].check, "queue") ||
 	    (!strcmp(h->workloads[i].check, "bank") && !x->finals.only_total))
 		w->n_replicated += finals__are_several(&x->finals);
 	if (!strcmp(h->workloads[i].check, "queue") && x->finals.responded)

@@ -35,7 +35,8 @@ struct writes {
 	int64_t set_acked;			   /* acknowledged adds to sets */
 	struct workload_writes *workloads;
 	size_t n_workloads;
-	size_t n_replicated; /* sets, queues and banks that were read through several nodes */
+	/* Sets, queues and banks that were read through several nodes, and all that has diverged. */
+	size_t n_replicated;
 	struct workload_writes all; /* totals */
 	bool lost_is_lower_bound,
 		vanished_is_lower_bound; /* the totals leave out what is not proved */
