@@ -80,7 +80,7 @@ def times(t, name, what):
             'retried': [a.sent for a in attempts if a.sent is not None and a.number],
             'reconnected': [a.sent for a in attempts if a.connected and a.number],
             'offered': [a.due for a in attempts if not a.number],
-            'goodput': [a.ended for a in attempts if a.outcome == 'ok']}[what]
+            'goodput': [a.ended for a in attempts if a.outcome == 'ok' and a.status not in (429, 503)]}[what]
 
 
 def intervals(t, phase):

@@ -1791,7 +1791,7 @@ const struct metric metric_table[] = {
 	{LOAD("offered_recovery_per_s"), .unit = UNIT_PER_S, OF_WORKLOAD(offered.recovery),
 	 .help = "Offered load: operations scheduled per second after the faults."},
 	{LOAD("goodput_baseline_per_s"), .unit = UNIT_PER_S, OF_WORKLOAD(goodput.baseline),
-	 .help = "Successful operations per second before the faults.", .worse = WORSE_LOWER},
+	 .help = "Successful operations per second before the faults. Shed requests are no goodput.", .worse = WORSE_LOWER},
 	{LOAD("goodput_fault_per_s"), .unit = UNIT_PER_S, OF_WORKLOAD(goodput.fault),
 	 .help = "Successful operations per second during the faults.", .worse = WORSE_LOWER},
 	{LOAD("goodput_recovery_per_s"), .unit = UNIT_PER_S, OF_WORKLOAD(goodput.recovery),

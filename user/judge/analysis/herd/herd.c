@@ -436,6 +436,14 @@ static bool succeeded(const struct time_source *m, size_t i, int64_t *ret)
 	return o.workload == m->workload && o.outcome == OP_OK;
 }
 
+static bool was_accepted(const struct time_source *m, size_t i, int64_t *ret)
+{
+	const struct history_op o = history__op(m->h, i);
+
+	*ret = o.return_ns;
+	return o.workload == m->workload && request__is_accepted(&o);
+}
+
 /* Operations that were never sent are excluded. */
 static void measure_retries(const struct history *h, const struct herd_windows *x,
 			    struct herd_metric *m)
@@ -473,19 +481,15 @@ static struct herd_load rates(const struct arrivals *a, const struct herd_window
 	};
 }
 
-static void measure_ops(const struct history *h, int w, const struct herd_windows *x,
-			struct herd_metric *m)
+static struct herd_load op_rates(const struct history *h, const struct herd_metric *m,
+				 typeof(succeeded) *at)
 {
-	_cleanup_(arrivals__free) struct arrivals offered = {0}, good = {0};
-	struct time_source ops = {.n = h->n_ops, .at = was_scheduled, .h = h, .workload = w};
+	_cleanup_(arrivals__free) struct arrivals a = {0};
 
-	arrivals__collect(&ops, &offered);
-	m->offered = rates(&offered, x);
-	arrivals__free(&offered);
-	offered.v = NULL;
-	ops.at = succeeded;
-	arrivals__collect(&ops, &good);
-	m->goodput = rates(&good, x);
+	arrivals__collect(
+		&(struct time_source){.n = h->n_ops, .at = at, .h = h, .workload = m->workload},
+		&a);
+	return rates(&a, m->windows);
 }
 
 static int64_t total(const struct arrivals *a)
@@ -511,7 +515,9 @@ static void add_workload(const struct history *h, const struct timing *t, const 
 	m->windows = &x->workloads[w].windows;
 	m->reach = service__reach(h, w);
 	measure_retries(h, m->windows, m);
-	measure_ops(h, w, m->windows, m);
+	m->offered = op_rates(h, m, was_scheduled);
+	m->served = op_rates(h, m, succeeded);
+	m->goodput = op_rates(h, m, was_accepted);
 	m->recovery_time = r->by_workload[w];
 	arrivals__collect(&all, &attempts);
 	m->load = rates(&attempts, m->windows);

@@ -95,8 +95,9 @@ struct herd_metric {
 	/* The remaining members are set only for the attempts of a workload; -1 if unknown. */
 	enum service_reach *reach; /* of service__reach() */
 	double attempts_per_op;
-	int64_t retry_interval_ns;	   /* mean, from one attempt to the next; or HISTORY_NONE */
-	struct herd_load offered, goodput; /* scheduled operations, successes */
+	int64_t retry_interval_ns;	  /* mean, from one attempt to the next; or HISTORY_NONE */
+	struct herd_load offered, served; /* scheduled operations, successes */
+	struct herd_load goodput;	  /* those successes that were not shed */
 	struct recovery_time recovery_time;
 };
 

@@ -211,10 +211,10 @@ static bool find_bottleneck(const struct history *h, const struct herd *x, struc
 		usual = service__rates(h, s->bins, w->windows->baseline).responses;
 		responses = service__rates(h, s->bins, w->windows->end).responses;
 		/* This excludes health checks and the like. */
-		if (usual < 0.1 * w->goodput.baseline)
+		if (usual < 0.1 * w->served.baseline)
 			continue;
 		usual = fmax(usual + scheduled_change(h, x, s, w->windows),
-			     fmin(usual, w->goodput.baseline));
+			     fmin(usual, w->served.baseline));
 		if (responses < 0.5 * usual) {
 			set_unknown(w, NOT_OVERLOADED);
 			return false;
@@ -247,7 +247,7 @@ static double failed_at_end(const struct herd *x, const struct herd_metric *m)
 static void check_workload(const struct history *h, const struct herd *x, struct herd_metric *m)
 {
 	const struct herd_windows *w = m->windows;
-	double need = recovered_per_s(w, m->goodput.baseline);
+	double need = recovered_per_s(w, m->served.baseline);
 	/* The mean at the end is low if the recovery came late. */
 	bool just_recovered = !m->recovery_time.at_least &&
 			      m->recovery_time.ns >= w->end.start_ns - w->recovery.start_ns &&
@@ -260,7 +260,7 @@ static void check_workload(const struct history *h, const struct herd *x, struct
 		return;
 	if (need <= 0 || m->load.baseline <= 0)
 		return set_unknown(m, TOO_FEW);
-	if (m->goodput.end >= need || just_recovered)
+	if (m->served.end >= need || just_recovered)
 		return;
 	if (window__length(w->recovery) < HERD_HEAL_NS)
 		return set_unknown(m, TOO_SHORT);
@@ -314,7 +314,7 @@ static bool is_decided(const struct history *h, const struct herd *x, const stru
 		if (herd_metric__reaches(h, w, m) &&
 		    (w->metastable == 1 ||
 		     (!w->metastable &&
-		      w->goodput.end >= recovered_per_s(w->windows, w->goodput.baseline))))
+		      w->served.end >= recovered_per_s(w->windows, w->served.baseline))))
 			return true;
 	}
 	return false;
