@@ -636,6 +636,21 @@ def shedding_delays_the_recovery(t, _):
         yield f"{summary['verdict']} and {summary['recovery']} after {seconds} s of shedding"
 
 
+def add_usual_behaviour(pick, s, w):
+    """Adds what a healthy service does: it has cache misses, a latency tail, garbage collections or a rate limit."""
+    what = pick(['cache', 'cache', 'tail', 'collector'] + ['limit'] * (w['api'] == 'http'))
+    if what == 'cache':
+        add_episode(s, 'slow', ['n1'], seconds=0.15, ratio=pick([0, 0.02, 0.2, 1]))
+    elif what == 'tail':
+        add_episode(s, 'slow', ['n1'], seconds=pick([0.005, 0.02]), sigma=0.8)
+    elif what == 'collector':
+        for at in range(pick([1, 4]), s['duration'], pick([2, 7])):
+            add_episode(s, 'stall', ['n1'], at, at + 0.2)
+    else:
+        w['expect_status'] = 429
+        add_episode(s, 'limit', ['n1'], rate=w['rate'] * pick([0.5, 0.8, 2]), burst=pick([2, 20]))
+
+
 @prop
 def the_shape_of_the_load_decides_no_verdict(t, _):
     """Whatever the clients, the response times and the faults, a healthy service does not fail, and a broken one does not pass."""
@@ -655,9 +670,25 @@ def the_shape_of_the_load_decides_no_verdict(t, _):
     s['duration'] = heal + pick([6, 10, 15])
     if harm := pick([None, None, 'hang', 'errors']):
         add_episode(s, harm, ['n1'], heal - 0.5)
-    add_episode(s, 'slow', ['n1'], seconds=0.15, ratio=pick([0, 0.02, 0.2, 1]))
+    add_usual_behaviour(pick, s, w)
     if (verdict := chaos.run_virtual(s)[1].summary['verdict']) == ('pass' if harm else 'fail'):
-        yield f"{verdict} for {harm}: {w}, {s['duration']} s, {s['faults']}"
+        yield f"{verdict} for {harm}: {w}, {s['duration']} s, {s['faults']}, {s['script'][-1]}"
+
+
+@prop
+def the_tail_of_a_closed_loop_is_no_late_recovery(t, _):
+    """With these seeds, chance makes the responses after the heal slower than before, or so fast that their mean hides a stall."""
+    if t.real or t.s['family'] != 'stragglers':
+        return
+    for stalls in False, True:
+        s = {**one_server(t, 24), 'seed': (1, 10, 21, 34)[t.s['seed'] % 4], 'expect': ['recovery.time <= 2s']}
+        add_workload(s, 'http', ['c1'], 'n1', mode='closed', think=0.001, timeout=10)
+        add_fault(s, 'delay', 5, 2, source='c1', target='n1', latency=0.002)
+        add_episode(s, 'slow', ['n1'], seconds=0.05, sigma=1)
+        if stalls:
+            add_episode(s, 'stall', ['n1'], 7.5, 12)
+        if (result := chaos.run_virtual(s)[1].summary['expectations'][0])['verdict'] == ('pass' if stalls else 'fail'):
+            yield str(result)
 
 
 @prop

@@ -10,7 +10,9 @@ Log:
 
 Episodes, each optionally with `ratio`, `api`, `op` and `workload`:
     errors   status     the request is refused; the status is for the HTTP API
-    slow     seconds    it takes that much longer
+    limit    rate, burst  a token bucket admits it, or else it gets the status 429
+    stall               it waits until the episode ends, as in a garbage collection
+    slow     seconds    it takes that much longer; with `sigma`, that is the median of a log-normal distribution
     hang                it gets no response, and has no effect
     silent              it is performed, but gets no response
     wrong               an HTTP response has the status 200 and the wrong body
@@ -24,6 +26,7 @@ class Frontend:
         self.queue = node.scenario['queue']
         self.waiting = deque()
         self.busy = 0
+        self.bucket_full_at = 0
 
     def accept(self, request, respond):
         node = self.node
@@ -32,12 +35,24 @@ class Frontend:
         if episode := node.active('errors', request):
             self.refuse(request, respond, episode.get('status', 500))
             return
+        if (episode := node.active('limit', request)) and not self.take_token(episode['rate'], episode['burst']):
+            self.refuse(request, respond, 429)
+            return
         if node.active('silent', request):
             respond = ignore
-        if episode := node.active('slow', request):
-            self.env.after(episode['seconds'], self.enqueue, request, respond)
+        if episode := node.active('stall', request):
+            node.at(episode['to'], self.enqueue, request, respond)
+        elif episode := node.active('slow', request):
+            factor = node.rng.lognormvariate(0, episode['sigma']) if 'sigma' in episode else 1
+            self.env.after(episode['seconds'] * factor, self.enqueue, request, respond)
         else:
             self.enqueue(request, respond)
+
+    def take_token(self, rate, burst):
+        full_at = max(self.bucket_full_at, self.env.now) + 1 / rate
+        if admitted := full_at - self.env.now <= burst / rate:
+            self.bucket_full_at = full_at
+        return admitted
 
     @staticmethod
     def refuse(request, respond, status):

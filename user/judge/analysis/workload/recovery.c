@@ -501,6 +501,23 @@ static int64_t shortest(struct recovery_time x)
 	return x.ns - x.idle_ns;
 }
 
+/* Returns whether @x is the new maximum. */
+static bool keep_longest(struct recovery_time *longest, struct recovery_time x)
+{
+	const bool longer = x.ns > longest->ns;
+	const int64_t min_ns = shortest(x) > shortest(*longest) ? shortest(x) : shortest(*longest);
+
+	longest->ns = longer ? x.ns : longest->ns;
+	longest->at_least = (longest->at_least || x.at_least) && longest->ns != HISTORY_NEVER;
+	longest->is_bound =
+		(longest->is_bound || x.is_bound || x.at_least) && longest->ns != HISTORY_NEVER;
+	if (longest->is_bound)
+		longest->ns = min_ns;
+	longest->idle_ns = longest->ns - min_ns;
+	longest->at_most = demand__is_coarse(min_ns, longest->ns);
+	return longer;
+}
+
 static bool is_recovered(struct recovery_time x)
 {
 	return x.ns != HISTORY_NONE && x.ns != HISTORY_NEVER && !x.at_least;
@@ -614,7 +631,8 @@ struct sparse_series {
 	int64_t in_flight_ns;		  /* the same for the requests in flight at the heal too */
 	/* How long after the heal that was, beyond what the backoff of TCP explains. */
 	int64_t overdue_ns;
-	bool stuck; /* a request has held its client for all of the last 5 s */
+	int64_t outlier_ns; /* when the last response of is_outlier() arrived, or the heal */
+	bool stuck;	    /* a request has held its client for all of the last 5 s */
 };
 
 /* The next retransmission may come as long after the heal as the request has waited before it. */
@@ -627,10 +645,17 @@ static void add_in_flight(struct sparse_series *s, const struct history_op *o, b
 	s->overdue_ns = ns > s->overdue_ns ? ns : s->overdue_ns;
 }
 
+/* A mean hides one such response, although it may have been an outage for a few clients. */
+static bool is_outlier(const struct goodput_series *s, const struct history_op *o)
+{
+	return o->return_ns - o->scheduled_ns > SLOWEST_FACTOR * s->max_in_flight_ns + DOWN_MIN_NS;
+}
+
 static struct sparse_series sum_up(const struct history *h, const struct goodput_bins *b,
 				   size_t series, struct window w, bool last)
 {
-	struct sparse_series s = {.failed_ns = w.start_ns, .in_flight_ns = w.start_ns};
+	struct sparse_series s = {
+		.failed_ns = w.start_ns, .in_flight_ns = w.start_ns, .outlier_ns = w.start_ns};
 	const int64_t stop_ns = CLAMP(b->v[series].load_end_ns, w.start_ns, w.end_ns);
 
 	for (size_t i = 0; i < h->n_ops; i++) {
@@ -658,6 +683,10 @@ static struct sparse_series sum_up(const struct history *h, const struct goodput
 			weight_sums__add(&s.late, outcomes__weight(b->outcomes, &o));
 		if (!served && o.scheduled_ns >= w.start_ns)
 			s.failed_ns = o.return_ns;
+		if (o.scheduled_ns >= w.start_ns &&
+		    o.scheduled_ns < MAX(s.in_flight_ns, s.outlier_ns) + FINAL_NS &&
+		    is_outlier(&b->v[series], &o))
+			s.outlier_ns = o.return_ns;
 		s.stuck |= last && o.scheduled_ns >= w.start_ns &&
 			   o.scheduled_ns <= stop_ns - RECOVERY_NEVER_NS &&
 			   o.return_ns >= stop_ns &&
@@ -705,11 +734,48 @@ static struct recovery_time review_sparse(const struct history *h, const struct 
 	/* A good start must not hide a relapse. */
 	if (s.stuck || (s.late.n && is_slower(&s.before, &s.late)))
 		return x;
-	if (s.after.n && RECOVERED_CLOSED * s.after.sum <= s.after.n)
-		return until_next_demand(b->v[i].demand, w.start_ns, s.in_flight_ns);
+	if (s.after.n && RECOVERED_CLOSED * s.after.sum <= s.after.n) {
+		x = until_next_demand(b->v[i].demand, w.start_ns, s.in_flight_ns);
+		keep_longest(&x, upper_bound(s.outlier_ns - w.start_ns));
+		return x;
+	}
 	if (s.after.n ? is_slower(&s.before, &s.after) : x.ns != HISTORY_NEVER)
 		return x;
 	return (struct recovery_time){ns < window__length(w) ? ns : window__length(w), true};
+}
+
+/* Returns whether the @usual response times vary enough to explain those of @x. */
+static bool is_within_spread(const struct weight_sums *usual, const struct weight_sums *x)
+{
+	double noise;
+
+	if (usual->n < 2 || !x->n)
+		return false;
+	noise = SIGNIFICANT *
+		sqrt(relative_spread(usual) / (usual->n - 1) * (1 / usual->n + 1 / x->n));
+	/* A short baseline lacks the tail, so it shows too little noise. */
+	return log(x->sum / x->n) < noise + fmin(noise, -log(RECOVERED_CLOSED));
+}
+
+/*
+ * Rechecks @x, the time that a closed loop took to recover from the heal at the start of @w. A few
+ * responses from the tail of the usual distribution lower its goodput for a while. If they explain that
+ * time, only the failures and the requests in flight at the heal are certain.
+ */
+static struct recovery_time review_spread(const struct history *h, const struct goodput_bins *b,
+					  size_t i, struct window w, struct recovery_time x)
+{
+	struct sparse_series s;
+
+	if (!h->workloads[i / 2].closed || !is_recovered(x) || x.is_bound || x.ns < DOWN_MIN_NS)
+		return x;
+	w.end_ns = w.start_ns + x.ns;
+	s = sum_up(h, b, i, w, true);
+	if (s.outlier_ns > w.start_ns || !is_within_spread(&s.before, &s.after))
+		return x;
+	x.idle_ns = MAX(x.idle_ns, w.end_ns - s.in_flight_ns);
+	x.at_most = demand__is_coarse(shortest(x), x.ns);
+	return x;
 }
 
 /* ---- open loops that stay slow ---- */
@@ -815,23 +881,6 @@ static struct recovery_time review_trend(const struct history *h, const struct g
 }
 
 /* ---- all series and heals ---- */
-
-/* Returns whether @x is the new maximum. */
-static bool keep_longest(struct recovery_time *longest, struct recovery_time x)
-{
-	const bool longer = x.ns > longest->ns;
-	const int64_t min_ns = shortest(x) > shortest(*longest) ? shortest(x) : shortest(*longest);
-
-	longest->ns = longer ? x.ns : longest->ns;
-	longest->at_least = (longest->at_least || x.at_least) && longest->ns != HISTORY_NEVER;
-	longest->is_bound =
-		(longest->is_bound || x.is_bound || x.at_least) && longest->ns != HISTORY_NEVER;
-	if (longest->is_bound)
-		longest->ns = min_ns;
-	longest->idle_ns = longest->ns - min_ns;
-	longest->at_most = demand__is_coarse(min_ns, longest->ns);
-	return longer;
-}
 
 static int64_t effect_length(int64_t recovery_ns)
 {
@@ -1006,7 +1055,7 @@ static void analyze_heal(const struct history *h, const struct timing *t,
 			continue;
 		if (!s->bins || w.start_ns < 0 || (last && lasts_to_the_end(h, t, t->faults.v[k])))
 			continue;
-		x = recovery_in(h, t, b, i, seen, ends);
+		x = review_spread(h, b, i, seen, recovery_in(h, t, b, i, seen, ends));
 		if ((ends || window__length(seen) >= INTERVAL_MIN_NS) && !is_recovered(x))
 			x = review_sparse(h, t, b, i, seen, ends, x);
 		if (ends)
