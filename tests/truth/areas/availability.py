@@ -435,13 +435,13 @@ def fault_free_gaps(t, ops, certain=False, cut=False):
 def min_outage(t, ops, hang=False):
     """
     An outage is at least as long as the time in which ten requests are due, without those that a fault made a closed loop send.
-    For a `hang` of 5 s, two may suffice.
+    For a `hang` of 1 s, two may suffice.
     """
     w = next(w for w in t.workloads() if w['name'] == ops[0][0].workload)
     extra = sum(w['mode'] == 'closed' and not served(o) and any(a <= o[0].due < b for a, b in fault_windows(t)) for o in ops)
     start = min(o[0].due for o in ops) if 'pauses' in w else active(t, w)[0]
     interval = (min(t.end, start + w['more'].get('for', t.end)) - start) / max(1, len(ops) - extra)
-    return 10 * interval if 'pauses' in w or not hang else min(10 * interval, max(5, 2 * interval))
+    return 10 * interval if 'pauses' in w or not hang else min(10 * interval, max(1, 2 * interval))
 
 
 def with_reads(t):
@@ -780,6 +780,17 @@ def a_hang_does_not_raise_its_own_threshold(t, _):
     add_episode(s, 'slow', ['n1'], 2, 10, seconds=18)
     if (found := chaos.run_virtual(s)[1].summary['availability']['outage_s']) < 17:
         yield f'the only client waited for 18 s; found {found}'
+
+
+@prop
+def a_short_stall_at_a_low_rate_is_an_outage(t, _):
+    if t.s['family'] != 'degraded' or t.s['seed'] % 16 != 8:
+        return
+    s = one_server(t, 12)
+    add_workload(s, 'http', ['c1'], 'n1', rate=2, timeout=10)
+    add_episode(s, 'stall', ['n1'], 4, 8)
+    if (found := chaos.run_virtual(s)[1].summary['availability']['outage_s']) < 3.5:
+        yield f'eight requests waited for up to 4 s; found {found}'
 
 
 @prop

@@ -1291,7 +1291,7 @@ const struct metric metric_table[] = {
  "A time of over 1 s in which only reads were sent, and none succeeded, counts too. "
 		 "Idle time, in which no request is due or in flight for over 250 ms, counts only between two failures. "
 		 "An outage counts if it is as long as ten requests take to be due, or two failed in it. "
- "Two requests also suffice if it lasts 5 s, and ten times the lower quartile of the service time. "
+ "Two requests also suffice if it lasts 1 s, and ten times the lower quartile of the service time. "
 		 "It is a lower bound if a fault began or the load ended after 5 s or more of an outage. Requests that time out after the end of the load do not extend it. "
 		 "If even the fastest write or request took 100 ms or more, a gap begins no earlier than that long after a heal, because no response can arrive sooner.",
 	 .needs = {&need_workloads},

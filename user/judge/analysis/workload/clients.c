@@ -37,6 +37,7 @@
 #include <sys/param.h>
 
 #define OUTAGE_MIN_OPS 10
+#define HANG_MIN_NS NS_PER_S
 #define STALL_FACTOR 3 /* times the mean duration of a successful operation */
 
 /* ---- outage ---- */
@@ -173,14 +174,14 @@ static int64_t first_response_due(const struct outage_state *x, const struct his
 
 /*
  * At a low rate, ten requests take long, and a closed loop that hangs lowers its own rate. So a hang
- * of 5 s and two requests counts too, if it is ten times the lower quartile of the service time.
+ * of 1 s and two requests counts too, if it is ten times the lower quartile of the service time.
  */
 static int64_t min_hang(const struct history *h, size_t workload, int64_t min_outage_ns)
 {
 	_cleanup_free_ struct hist *times = xcalloc(1, sizeof(*times));
 	int64_t ns;
 
-	if (min_outage_ns <= RECOVERY_NEVER_NS || h->workloads[workload].command.exists)
+	if (min_outage_ns <= HANG_MIN_NS || h->workloads[workload].command.exists)
 		return min_outage_ns;
 	for (size_t i = 0; i < h->n_ops; i++) {
 		const struct history_op o = history__op(h, i);
@@ -188,7 +189,7 @@ static int64_t min_hang(const struct history *h, size_t workload, int64_t min_ou
 		if (request__series(&o) == 2 * workload && o.outcome == OP_OK)
 			hist__add(times, history_op__service_time(&o));
 	}
-	ns = MAX(RECOVERY_NEVER_NS, 10 * hist__quantile(times, 0.25));
+	ns = MAX(HANG_MIN_NS, 10 * hist__quantile(times, 0.25));
 	return CLAMP(ns, min_outage_ns / OUTAGE_MIN_OPS * 2, min_outage_ns);
 }
 
