@@ -5,7 +5,7 @@ import random
 
 import chaos
 from compare import ANY, NEVER, UNKNOWN, agrees, between, defect, finding, metric, near, prop
-from scenario import FOREVER, add_fault, add_nodes, add_workload, family, isolate, uniform
+from scenario import FOREVER, add_episode, add_fault, add_nodes, add_workload, family, isolate, uniform
 from virtual.harness import extension
 from virtual.world import ns
 
@@ -281,6 +281,35 @@ def the_next_fault_does_not_restart_within(t, run):
         s['invariants'] = [{'name': 'within', 'within': 3, 'state': 'false', 'from': 2, 'to': true_from, 'since': 4}]
         if (found := chaos.run_virtual(s)[1].summary['invariants'][0])['verdict'] != right:
             yield f'true from {true_from} s on: {found}'
+
+
+@prop
+def the_next_fault_does_not_erase_a_relapse(t, run):
+    """The rule is true after the heal at 4 s. It turns false again before a second fault, from 9 to 10 s."""
+    if t.s['family'] != 'rules' or t.s['seed'] % 2 or not t.s['faults'] or not t.s['workloads'] or not t.s['invariants']:
+        return
+    s = copy.deepcopy(t.s)
+    s.update(duration=16, expect=['invariants[within].time <= 2s'], allow=[], impairments=[], busy_host=None)
+    s['workloads'][0]['more'] = {}
+    add_fault(s, 'partition', 9, 1, sides=isolate(s, 'n1'))
+    for again, right, too_long in ((8.5, 10.5), 'pass', False), ((6, 10.5), 'pass', True), ((6, 11.7), UNKNOWN, True):
+        s['invariants'] = [{'name': 'within', 'within': 4, 'state': 'false', 'from': 2, 'to': 4, 'since': 4, 'again': [again]}]
+        summary = chaos.run_virtual(s)[1].summary
+        if summary['invariants'][0]['verdict'] != right or (summary['expectations'][0]['verdict'] == 'fail') != too_long:
+            yield f"false in {again}: {summary['invariants']}"
+
+
+@prop
+def a_request_in_flight_is_load(t, run):
+    if t.s['family'] != 'rules' or t.s['seed'] % 2 or not t.s['faults'] or not t.s['workloads'] or not t.s['invariants']:
+        return
+    s = copy.deepcopy(t.s)
+    s.update(duration=16, expect=[], allow=[], impairments=[], busy_host=None, script=[])
+    s['workloads'][0].update(timeout=5, more={'for': 9})
+    add_episode(s, 'slow', ['n1'], seconds=2.5)
+    s['invariants'] = [{'name': 'within', 'within': 2, 'state': 'false', 'from': 2, 'to': 4, 'again': [(10.5, 11)]}]
+    if (found := chaos.run_virtual(s)[1].summary['invariants'][0])['verdict'] != 'pass':
+        yield f'{found}'
 
 
 @prop

@@ -41,6 +41,7 @@
 #include "systems/settle.h"
 
 #include <string.h>
+#include <sys/param.h>
 
 /* The results of one invariant at one node, in order. */
 struct evaluations {
@@ -177,6 +178,15 @@ static bool is_under_load(const struct history *h, const struct timing *t, int64
 	return false;
 }
 
+static bool has_request_in_flight(const struct history *h, int64_t t_ns)
+{
+	for (size_t i = LOWER_BOUND(h->n_ops, k, history__op(h, k).return_ns < t_ns); i < h->n_ops;
+	     i++)
+		if (history__op(h, i).scheduled_ns <= t_ns)
+			return true;
+	return false;
+}
+
 /*
  * @e has the results that follow the heal at @heal_ns. If they stop alternating although the load goes
  * on, the load does not explain them. A load balancer may have chosen between right and wrong servers.
@@ -239,7 +249,10 @@ static void judge_heal(const struct history *h, const struct timing *t, struct i
 			continue;
 		}
 		if (held)
-			since_ns = is_under_load(h, t, held->send_ns) ? x->send_ns : w.start_ns;
+			since_ns = is_under_load(h, t, held->send_ns) ||
+						   has_request_in_flight(h, held->send_ns)
+					   ? x->send_ns
+					   : w.start_ns;
 		if (*at + 1 == e.n && is_final(h, t, x))
 			since_ns = w.start_ns;
 		if (x->send_ns - since_ns > within_ns)
@@ -257,6 +270,11 @@ static void judge_heal(const struct history *h, const struct timing *t, struct i
 							 : inv->time_ns;
 	} else if (true_ns > inv->time_ns) {
 		inv->time_ns = true_ns;
+	}
+	/* Under load it is often false for a moment, so only a long relapse leaves the time open. */
+	if (!held && since_ns != w.start_ns && false_ns > NS_PER_S) {
+		inv->time_at_least = true;
+		inv->time_ns = MAX(inv->time_ns, false_ns);
 	}
 	if (true_ns == HISTORY_NONE ? last || window__length(w) > within_ns : true_ns > within_ns)
 		set_unknown(
@@ -294,39 +312,43 @@ static bool held_at_end(struct evaluations e, struct window w)
 }
 
 /*
- * @heals has the times from each heal until the next fault, in order. Each of those faults may have
- * made the invariant false again, so the result is unknown.
+ * The invariant was not true in @w. @heals has the times from each heal until the next fault, in order.
+ * Each of those faults may have made it false again, so the result is unknown.
  */
-static void check_close_faults(const struct windows *heals, struct invariant *inv,
-			       struct evaluations e)
+static void check_close_faults(const struct windows *heals, struct invariant *inv, struct window w)
 {
-	int64_t waited_ns = 0; /* after a heal, and without a true result */
-	size_t first = 0, at = 0;
+	const size_t first = windows__after(heals, w.start_ns);
+	int64_t waited_ns = 0;
+	size_t k = first;
 
-	for (size_t i = 0; i < heals->n; i++) {
-		const struct window w = heals->v[i];
-		int64_t until_ns = w.end_ns;
+	for (; k < heals->n && heals->v[k].start_ns < w.end_ns; k++)
+		waited_ns += window__length(window__intersect(heals->v[k], w));
+	if (k > first + 1 && waited_ns > inv->probe->within_ns)
+		set_unknown(
+			inv,
+			xasprintf(
+				"invariant `%s` was not true for %s in all after the heal at %s, but further faults came in between; keep them more than %s apart",
+				inv->probe->name, as_seconds(waited_ns).v,
+				as_time(heals->v[first].start_ns).v,
+				as_seconds(inv->probe->within_ns).v));
+}
 
-		for (; at < e.n && e.v[at].t_ns < w.start_ns; at++)
-			if (!e.v[at].error)
-				waited_ns = 0;
-		if (!waited_ns)
-			first = i;
-		while (at < e.n && e.v[at].error && e.v[at].t_ns < w.end_ns)
-			at++;
-		if (at < e.n && e.v[at].t_ns < w.end_ns)
-			until_ns = e.v[at].t_ns;
-		if (until_ns == INT64_MAX)
-			return;
-		waited_ns += until_ns - w.start_ns;
-		if (first < i && waited_ns > inv->probe->within_ns)
-			return set_unknown(
-				inv,
-				xasprintf(
-					"invariant `%s` was not true for %s in all after the heal at %s, but further faults came in between; keep them more than %s apart",
-					inv->probe->name, as_seconds(waited_ns).v,
-					as_time(heals->v[first].start_ns).v,
-					as_seconds(inv->probe->within_ns).v));
+/* Checks the time before each true result, from the first other result or heal since the previous one. */
+static void check_times_until_true(const struct windows *heals, struct invariant *inv,
+				   struct evaluations e)
+{
+	int64_t since_ns = 0;
+
+	for (const struct history_probe_result *x = e.v; x < e.v + e.n; x++) {
+		size_t next;
+
+		if (x->error) {
+			since_ns = MIN(since_ns, x->send_ns);
+			continue;
+		}
+		check_close_faults(heals, inv, (struct window){since_ns, x->t_ns});
+		next = LOWER_BOUND(heals->n, k, heals->v[k].start_ns <= x->t_ns);
+		since_ns = next < heals->n ? heals->v[next].start_ns : INT64_MAX;
 	}
 }
 
@@ -357,7 +379,7 @@ static void judge_within(const struct history *h, const struct timing *t, struct
 		*ARRAY_ADD(heals.v, heals.n) = w;
 	}
 	windows__merge(&heals);
-	check_close_faults(&heals, inv, e);
+	check_times_until_true(&heals, inv, e);
 }
 
 /* Settling can time out. If the result still alternates then, the last one is arbitrary. */
