@@ -822,6 +822,35 @@ static void a_leader_that_outlasts_its_lease_bounds_the_stepdown(void **state)
 	}
 }
 
+static void a_leader_that_outlasts_its_followers_bounds_the_stepdown(void **state)
+{
+	(void)state;
+	for (int both = 0; both < 2; both++) {
+		_cleanup_json_ json_t *s = NULL;
+		struct ev_record e;
+
+		ev__run(&e,
+			(struct ev_run){
+				.faults = both ? SECOND("pause", "\"processes_of\":[\"n1\",\"n3\"]")
+					       : SECOND("pause", "\"processes_of\":[\"n3\"]"),
+				.resources = THREE_ROLES,
+				.workloads = ""});
+		ev__armed(&e, "cut", 1000);
+		ev__cleared(&e, "cut", 3000, 5);
+		ev__armed(&e, "second", 4000);
+		ev__cleared(&e, "second", 9000, 5);
+		for (int ms = 0; ms < 10000; ms += 20) {
+			ev__role(&e, "n1", ms, ms < 1500, 1);
+			ev__role(&e, "n2", ms, ms > 2000, 2);
+			ev__role(&e, "n3", ms, 0, 2);
+		}
+		s = ev__complete(&e, 10000);
+		assert_int_equal(!!json_object_get(json_object_get(s, "bounds"),
+						   "availability.t_stepdown_s"),
+				 both);
+	}
+}
+
 static void a_proxy_to_the_old_primary_is_no_replica(void **state)
 {
 	_cleanup_json_ json_t *s = NULL;
@@ -903,6 +932,7 @@ int main(void)
 		cmocka_unit_test(an_election_that_the_end_cuts_short),
 		cmocka_unit_test(an_isolated_standby_needs_no_failover),
 		cmocka_unit_test(a_leader_that_outlasts_its_lease_bounds_the_stepdown),
+		cmocka_unit_test(a_leader_that_outlasts_its_followers_bounds_the_stepdown),
 		cmocka_unit_test(a_proxy_to_the_old_primary_is_no_replica),
 		cmocka_unit_test(a_write_at_a_redis_replica_shows_a_proxy),
 	};

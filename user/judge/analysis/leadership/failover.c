@@ -33,6 +33,7 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 /* A time that is uncertain by less than this is not reported as a bound. */
 #define RESOLUTION_NS (NS_PER_S / 4)
@@ -137,10 +138,11 @@ struct disruption {
 	int64_t start_ns, end_ns;
 	bool partition, action;
 	enum failover_need need;
-	int hit;	   /* the leader that it hit, or -1 */
-	int64_t joined_ns; /* when the first fault began that was merged into it later, or 0 */
-	bool from_witness; /* see cuts_only_leader() */
-	bool risks_lease;  /* that, or may_cost_lease() */
+	int hit;	      /* the leader that it hit, or -1 */
+	int64_t joined_ns;    /* when the first fault began that was merged into it later, or 0 */
+	bool from_witness;    /* see cuts_only_leader() */
+	bool risks_lease;     /* that, or may_cost_lease() */
+	int64_t no_quorum_ns; /* time_without_quorum() */
 };
 
 ORDER_BY(by_start, struct disruption, start_ns, end_ns);
@@ -260,6 +262,40 @@ static bool may_cost_lease(const struct history *h, const struct history_nodes *
 	return 2 * impaired >= servers->n;
 }
 
+/* Returns how many of the @servers the faults at @t_ns have stopped, or keep from @leader. */
+static size_t count_lost_peers(const struct history *h, const struct history_nodes *servers,
+			       int leader, int64_t t_ns)
+{
+	size_t n = 0;
+
+	for (const int *peer = servers->v; peer < servers->v + servers->n; peer++) {
+		bool lost = false;
+
+		for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++)
+			if (!f->command && need_of(f) != NEED_NONE &&
+			    windows__overlap(&f->actual, (struct window){t_ns, t_ns + 1}))
+				lost |= has_node(&f->processes_of, *peer) ||
+					((f->partition || f->severe) &&
+					 (is_between(f, leader, *peer) ||
+					  is_between(f, *peer, leader)));
+		n += lost && *peer != leader && *peer != h->endpoint_of[leader];
+	}
+	return n;
+}
+
+/* Returns for how long from the start of @w all faults together have left @leader without a majority. */
+static int64_t time_without_quorum(const struct history *h, const struct history_nodes *servers,
+				   const struct claim *leader, struct window w)
+{
+	const int64_t step_ns = max_ns(RESOLUTION_NS, window__length(w) / 100);
+	int64_t at = w.start_ns;
+
+	while (leader && servers->n > 2 && at + step_ns < MIN(w.end_ns, leader->inner.end_ns) &&
+	       2 * count_lost_peers(h, servers, leader->node, at + step_ns) >= servers->n)
+		at += step_ns;
+	return at - w.start_ns;
+}
+
 /* Returns whether @f leaves @leader with a node that is none of @servers, and may hold its lease. */
 static bool may_keep_witness(const struct history_nodes *servers, int leader,
 			     const struct history_fault *f)
@@ -291,6 +327,7 @@ static bool merge_disruption(struct disruption *to, const struct disruption *d)
 	if (!to->joined_ns && d->start_ns > to->start_ns + RESOLUTION_NS)
 		to->joined_ns = d->start_ns;
 	to->end_ns = max_ns(to->end_ns, d->end_ns);
+	to->no_quorum_ns = max_ns(to->no_quorum_ns, d->no_quorum_ns);
 	to->partition |= d->partition;
 	to->action |= d->action;
 	to->need = d->need > to->need ? d->need : to->need;
@@ -318,6 +355,8 @@ static struct disruption *find_disruptions(const struct history *h, const struct
 			v[all - 1].risks_lease =
 				v[all - 1].from_witness ||
 				(leader && may_cost_lease(h, servers, leader->node, f));
+			v[all - 1].no_quorum_ns =
+				time_without_quorum(h, servers, leader, f->actual.v[k]);
 			if (may_keep_witness(servers, v[all - 1].hit, f))
 				v[all - 1].need = NEED_POSSIBLE;
 			if (disables(&v[all - 1]))
@@ -521,6 +560,8 @@ static void find_failovers(const struct history *h, const struct timing *t, cons
 			    (!elected || (old && last_part(c, old)->inner.end_ns >= end_ns)))
 				longest_time__add_pending(&stepdown, &d[i], end_ns - v.at_ns);
 		}
+		if (v.stepdown_ns == HISTORY_NONE)
+			stepdown.pending_ns = max_ns(stepdown.pending_ns, d[i].no_quorum_ns);
 		if (v.stepdown_ns == HISTORY_NONE && v.elect_ns == HISTORY_NONE)
 			continue;
 		/* The partition may be a fault that began later. */
