@@ -152,7 +152,7 @@ static bool parse_testcase(const char *testcase, struct result *x)
 			return false;
 		if (!is_tag(s, "failure") && !is_tag(s, "error"))
 			continue;
-		x->cause = CAUSE_WRONG_RESPONSE;
+		x->cause = CAUSE_OTHER;
 		add_attribute(&error, testcase, "name");
 		text__add(&error, ": ");
 		add_message(&error, s);

@@ -392,7 +392,7 @@ static void junit(void **state)
 	assert_int_equal(c.v[0].duration_ns, 1250 * NS_PER_MS);
 	assert_int_equal(c.v[1].cause, CAUSE_NONE);
 	assert_int_equal(c.v[2].end_ns, NOW_NS);
-	assert_int_equal(c.v[2].cause, CAUSE_WRONG_RESPONSE);
+	assert_int_equal(c.v[2].cause, CAUSE_OTHER);
 	assert_string_equal(c.v[2].error, "a < b: first");
 }
 

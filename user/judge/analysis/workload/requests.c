@@ -234,16 +234,12 @@ double requests__ended_fraction(const struct history *h, const struct timing *t,
 
 /* ---- wrong responses ---- */
 
-/*
- * A command may declare a response wrong. A failure in JUnit XML has the same cause but may be any
- * error, and the format is known only when the command has exited.
- */
+/* A command may declare a response wrong. In older records, all failures in JUnit XML have that cause. */
 static bool is_declared_wrong(const struct history *h, const struct history_op *o)
 {
 	const struct history_command *c = &h->workloads[o->workload].command;
 
-	return o->cause == CAUSE_WRONG_RESPONSE && c->exists && c->status != HISTORY_NONE &&
-	       !c->junit;
+	return o->cause == CAUSE_WRONG_RESPONSE && c->exists && !c->junit;
 }
 
 /* Programs such as dig also exit with status 0 after an error, and some stores report one with HTTP 200. */
