@@ -300,16 +300,37 @@ def gaps(t, most):
     return found
 
 
+def ends_in_gap(t, side, most):
+    """Returns whether the last requests of a workload on a side have failed for a second, possibly (`most`) or certainly."""
+    if not most and (not counts_against_the_service(t) or t.real):
+        return False
+    own = [o for o in (operations(t) if most else updates(t)) if o[0].node in side.split(',')]
+    series = [[o for o in own if o[0].workload == w['name']] for w in t.workloads()] + [own] * most
+    for ops in series + [[o for o in ops if o[0].op != 'read'] for ops in series]:
+        clients, since = Clients(t, ops, most), max([0] + [o[-1].ended for o in ops if served(o)])
+        if len(clients.failed(since, math.inf)) > 1 and (clients.unserved(since, t.end) or [0])[0] >= (0.9 - margin(t) if most else 1.1):
+            return True
+    return False
+
+
+def gap_metric(t, of_sides, variants):
+    """A gap that has not ended makes the longest one a lower bound."""
+    ended, m = time_without_success(t, variants, bool(redirected(t))), 2 * margin(t)
+    if not any(variants) or not any(ends_in_gap(t, side, True) for side in of_sides):
+        return ended
+    bound = at_least(between(min((x or [0])[0] for x in variants) - m, max(x[0] for x in variants if x) + m))
+    return bound if any(ends_in_gap(t, side, False) for side in of_sides) else one_of(bound, ended)
+
+
 @metric('availability.sides[side].longest_gap_s')
 def _(t):
-    return {name: time_without_success(t, [gaps(t, most)[name] for most in (False, True)], bool(redirected(t))) for name in sides(t)}
+    return {name: gap_metric(t, [name], [gaps(t, most)[name] for most in (False, True)]) for name in sides(t)}
 
 
 @metric('availability.gap_s')
 def _(t):
     outages = [x > 0 and (x, x) for x in outage(t) or (0, 0)]
-    return time_without_success(t, [longest([*gaps(t, most).values(), outages[most]]) for most in (False, True)],
-                                bool(redirected(t)))
+    return gap_metric(t, sides(t), [longest([*gaps(t, most).values(), outages[most]]) for most in (False, True)])
 
 
 @finding('availability.gap')

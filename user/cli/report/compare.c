@@ -359,7 +359,8 @@ static void print(const json_t *c, const json_t *view, bool all)
 		       "Compare four runs on each side: --compare A1,A2,A3,A4 B1,B2,B3,B4\n");
 	else
 		printf("%zu and %zu runs: medians. A difference is reported if the exact Mann-Whitney\n"
-		       "p <= 0.05 and the medians differ by more than the runs of either side do.\n",
+		       "p <= 0.05 and the medians differ by more than the runs of either side do,\n"
+		       "or if even the closest runs of the two sides differ by more than their own noise.\n",
 		       n, m);
 }
 

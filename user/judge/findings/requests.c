@@ -94,10 +94,10 @@ static void unavailability(struct finding *f)
 		if (!described)
 			finding__add(f, "went without %s ", success);
 		finding__add(f, "for %s%s",
-			     demand__is_coarse(gap->min_ns, gap->ns) ? "at most "
-			     : demand__may_hide_gaps(f->h)	     ? "at least "
-								     : "",
-			     as_seconds(gap->ns).v);
+			     !gap->open && demand__is_coarse(gap->min_ns, gap->ns) ? "at most "
+			     : gap->open || demand__may_hide_gaps(f->h)		   ? "at least "
+										   : "",
+			     as_seconds(gap->open ? gap->min_ns : gap->ns).v);
 		described = true;
 	}
 	if (listed && history__is_incomplete(f->h) && has_resumed_record(f->h))

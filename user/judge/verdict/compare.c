@@ -239,18 +239,27 @@ static bool is_in_phase(const struct history *h, const json_t *phase, int64_t t_
 {
 	const json_t *faults = json_object_get(phase, "faults"), *name;
 	const double s = (double)t_ns / NS_PER_S - json__number(phase, "from_s", 0);
-	size_t i, active = 0, named = 0;
+	uint32_t active = 0; /* a bit for each of @faults */
+	size_t i;
 
 	if (s < 0 || !json_array_size(faults))
 		return s >= 0 && s < json__number(phase, "duration_s", 0);
 	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++) {
 		if (!is_active(f, t_ns))
 			continue;
-		active++;
 		json_array_foreach(faults, i, name)
-			named += !strcmp(json_string_value(name), f->name);
+			if (!strcmp(json_string_value(name), f->written_as ?: f->name))
+				break;
+		active |= 1U << i;
 	}
-	return named == active && named == json_array_size(faults);
+	return active == (1U << json_array_size(faults)) - 1;
+}
+
+static bool is_in_scope(const struct history *h, const struct statistic *w,
+			const struct history_op *o)
+{
+	return (!w->workload || !strcmp(h->workloads[o->workload].name, w->workload)) &&
+	       (!w->phase || is_in_phase(h, w->phase, o->scheduled_ns));
 }
 
 static bool has_given_rate(const struct history *h)
@@ -282,8 +291,7 @@ static bool fill_blocks(const struct history *h, const struct statistic *w, stru
 	for (size_t i = 0; i < h->n_ops; i++) {
 		const struct history_op op = history__op(h, i), *o = &op;
 
-		if ((w->workload && strcmp(h->workloads[o->workload].name, w->workload) != 0) ||
-		    (w->phase && !is_in_phase(h, w->phase, o->scheduled_ns)))
+		if (!is_in_scope(h, w, o))
 			continue;
 		b->requests++;
 		if (!is_sample(w, o, x.result[i]) ||
@@ -663,6 +671,12 @@ static size_t count_verdict(const struct compare_side *s, enum verdict v)
 	return n;
 }
 
+static void withdraw(struct comparison *c, const char *reason)
+{
+	c->call = "unknown";
+	snprintf(c->reason, sizeof(c->reason), "%s", reason);
+}
+
 /*
  * Withdraws a result that the evidence does not support. A bound proves a change in only one
  * direction, and a run whose verdict is unknown may look better than it is, since its faults may
@@ -684,10 +698,13 @@ static void check_evidence(const struct compare_row *row, const struct compare_s
 		why = "the verdict of a run before is unknown";
 	else if (!strcmp(c->call, "improvement") && count_verdict(after, VERDICT_UNKNOWN))
 		why = "the verdict of a run after is unknown";
-	if (!why)
-		return;
-	c->call = "unknown";
-	snprintf(c->reason, sizeof(c->reason), "%s", why);
+	if (why)
+		withdraw(c, why);
+}
+
+static bool is_directed(const struct comparison *c)
+{
+	return !strcmp(c->call, "regression") || !strcmp(c->call, "improvement");
 }
 
 static bool are_complete(const struct compare_side *s)
@@ -726,11 +743,14 @@ static struct comparison compare_row(const struct compare_row *row,
 		compare_groups(row, a, n, b, m, &c);
 		compare_closest(row, before, a, after, b, &c);
 	}
+	if (is_directed(&c) && fmax(fabs(c.before), fabs(c.after)) < row->metric->neutral_up_to)
+		c.call = "changed";
 	check_evidence(row, before, after, &c);
 	return c;
 }
 
-/* A smaller change in the share of the requests that are shed hardly moves a percentile. */
+/* Smaller changes in the share of the requests that fail, or are shed, explain no change of the latency. */
+#define ERRORS_EFFECT_MIN 0.01
 #define SHED_EFFECT_MIN 0.1
 
 static struct comparison comparison_of(const struct compare_rows *rows, const struct comparison *c,
@@ -741,47 +761,83 @@ static struct comparison comparison_of(const struct compare_rows *rows, const st
 	return at ? c[json_integer_value(at)] : (struct comparison){0};
 }
 
-static bool is_without_errors(const struct compare_row *row)
+/* Returns the fraction of the requests of @row that were shed on the side @s, which may be @after. */
+static double shed_fraction(const struct compare_row *row, const struct compare_side *s, bool after)
 {
-	return json__number(row->phases[0], "error_rate", 1) == 0 &&
-	       json__number(row->phases[1], "error_rate", 1) == 0;
+	const struct statistic scope = {.workload = row->workload, .phase = row->phases[after]};
+	double n = 0, shed = 0;
+
+	for (size_t run = 0; run < s->n; run++)
+		for (size_t i = 0; i < s->h[run]->n_ops; i++) {
+			const struct history_op o = history__op(s->h[run], i);
+
+			if (!is_in_scope(s->h[run], &scope, &o))
+				continue;
+			n++;
+			shed += request__is_shed(&o);
+		}
+	return shed / fmax(1, n);
+}
+
+/* Returns the comparison of the error rate in the phase and the workload of @row. */
+static struct comparison errors_of(const struct compare_rows *rows, const struct comparison *c,
+				   const struct compare_row *row)
+{
+	_cleanup_free_ char *path =
+		xasprintf("requests.error_rate%s", strstr(row->path, " in ") ?: "");
+
+	return comparison_of(rows, c, path);
+}
+
+/* Returns whether this @fraction of the requests is enough to move the percentile of @row. */
+static bool may_move_percentile(const struct compare_row *row, double fraction)
+{
+	return fraction >= (1 - row->metric->quantile) / 4;
 }
 
 /*
  * An error may come sooner than a response, so a service that fails more can look faster, and the
  * fixed one slower. The latency says nothing then. The same goes for requests that are shed.
  */
-static void check_latencies(const struct compare_rows *rows, struct comparison *c)
+static void check_latencies(const struct compare_rows *rows, const struct compare_side *before,
+			    const struct compare_side *after, struct comparison *c)
 {
-	const struct comparison shed = comparison_of(rows, c, "requests.shed");
-	const struct comparison due = comparison_of(rows, c, "requests.due");
-	const double less_shed =
-		shed.before / fmax(1, due.before) - shed.after / fmax(1, due.after);
-	const char *errors = "";
-
-	for (size_t i = 0; i < rows->n; i++)
-		if (rows->v[i].metric->samples == SAMPLES_FAILED_REQUESTS &&
-		    rows->v[i].metric->unit == UNIT_RATIO && !rows->v[i].phases[0] &&
-		    !rows->v[i].phases[1])
-			/* Even within the noise, that many more errors can explain a faster tail. */
-			errors = c[i].after > 1.5 * c[i].before && c[i].after > 0.01 ? "regression"
-										     : c[i].call;
 	for (size_t i = 0; i < rows->n; i++) {
-		const struct metric *m = rows->v[i].metric;
-		const double change = c[i].after - c[i].before;
+		const struct compare_row *row = &rows->v[i];
+		const double sign = c[i].after > c[i].before ? 1 : -1;
+		struct comparison errors;
+		double more_errors, more_shed; /* on the faster side */
 
-		if (m->quantile && fabs(less_shed) >= SHED_EFFECT_MIN &&
-		    !strcmp(c[i].call, direction(m, less_shed))) {
-			c[i].call = "unknown";
-			snprintf(c[i].reason, sizeof(c[i].reason),
-				 "the faster side shed more requests");
-		}
-		if (!m->quantile || strcmp(c[i].call, direction(m, change)) != 0 ||
-		    strcmp(errors, direction(m, -change)) != 0 || is_without_errors(&rows->v[i]))
+		if (!row->metric->quantile || !is_directed(&c[i]))
 			continue;
-		c[i].call = "unknown";
-		snprintf(c[i].reason, sizeof(c[i].reason),
-			 "the error rate changed in the opposite direction");
+		errors = errors_of(rows, c, row);
+		more_errors = sign * (errors.before - errors.after);
+		more_shed = sign *
+			    (shed_fraction(row, before, false) - shed_fraction(row, after, true));
+		if (more_errors > 0 && may_move_percentile(row, more_errors) &&
+		    (is_directed(&errors) ||
+		     more_errors > fmax(ERRORS_EFFECT_MIN, fmin(errors.before, errors.after) / 2)))
+			withdraw(&c[i], "the error rate changed in the opposite direction");
+		else if (more_shed >= SHED_EFFECT_MIN)
+			withdraw(&c[i], "the faster side shed more requests");
+	}
+}
+
+/* A closed loop sends more requests to a faster service, so the same share of failures is a higher count. */
+static void check_counts(const struct compare_rows *rows, struct comparison *c)
+{
+	const struct comparison due = comparison_of(rows, c, "requests.due");
+	const double load = log(fmax(1, due.after) / fmax(1, due.before));
+
+	for (size_t i = 0; i < rows->n && fabs(load) > EFFECT_GROUPS; i++) {
+		const struct metric *m = rows->v[i].metric;
+
+		if (m->unit == UNIT_COUNT && m->worse == WORSE_HIGHER && m->scope != SCOPE_RUN &&
+		    !m->by_default && !strcmp(c[i].call, direction(m, load)) &&
+		    fmin(c[i].before, c[i].after) > 0 &&
+		    fabs(log(c[i].after / c[i].before)) <
+			    fabs(load) + Z_SCORE * sqrt(1 / c[i].before + 1 / c[i].after))
+			c[i].call = "changed";
 	}
 }
 
@@ -836,13 +892,14 @@ static struct failures count_failures(const struct compare_side *s)
 	return f;
 }
 
-/* Returns whether the requests that timeouts displaced on @side can move the percentile. */
-static bool may_move_percentile(const struct compare_row *row, bool side, const struct failures *f)
+/* Returns the fraction of the requests of @row that failures displaced on @side. */
+static double displaced_fraction(const struct compare_row *row, bool side, struct comparison errors,
+				 const struct failures *f)
 {
-	const double error_rate =
-		json__number(row->phases[side], "error_rate", f->failed / f->requests);
+	const double in_phase = side ? errors.after : errors.before;
 
-	return error_rate * (f->weighted / f->failed - 1) >= (1 - row->metric->quantile) / 4;
+	return (row->phases[side] ? in_phase : f->failed / f->requests) *
+	       (f->weighted / f->failed - 1);
 }
 
 /*
@@ -873,10 +930,14 @@ static void check_failing_fast(const struct compare_rows *rows, const struct com
 		return;
 	most_failures = closed ? 2 * hanging.weighted : 1.1 * (hanging.weighted + hanging.waited);
 	for (size_t i = 0; i < rows->n; i++) {
-		const struct metric *m = rows->v[i].metric;
+		const struct compare_row *row = &rows->v[i];
+		const struct metric *m = row->metric;
 		const bool explained =
 			m->quantile
-				? closed && may_move_percentile(&rows->v[i], hangs_after, &hanging)
+				? closed && may_move_percentile(
+						    row, displaced_fraction(row, hangs_after,
+									    errors_of(rows, c, row),
+									    &hanging))
 				: m->failures && other.weighted <= most_failures &&
 					  (closed || other.weighted >= hanging.weighted);
 
@@ -884,9 +945,8 @@ static void check_failing_fast(const struct compare_rows *rows, const struct com
 		if (!explained || (by_weight && m->failures && rows->v[i].phases[0]) ||
 		    strcmp(c[i].call, hangs_after ? "improvement" : "regression") != 0)
 			continue;
-		c[i].call = "unknown";
-		snprintf(
-			c[i].reason, sizeof(c[i].reason), "%s",
+		withdraw(
+			&c[i],
 			closed ? "a closed loop sends more requests if they fail fast than if they time out"
 			       : "the requests that fail fast on one side wait for the end of the fault on the other");
 	}
@@ -923,8 +983,7 @@ static void check_omission(const struct compare_rows *rows, const struct compare
 		if (!(m->quantile || strstr(m->path, "herd.metrics")) || rows->v[i].phases[0] ||
 		    strcmp(c[i].call, a < b ? "regression" : "improvement") != 0)
 			continue;
-		c[i].call = "unknown";
-		snprintf(c[i].reason, sizeof(c[i].reason),
+		withdraw(&c[i],
 			 "the closed loop sent far fewer requests during the faults on one side");
 	}
 }
@@ -1152,9 +1211,10 @@ json_t *compare__runs(const struct compare_side *before, const struct compare_si
 	c = xcalloc(rows.n + 1, sizeof(*c));
 	for (size_t i = 0; i < rows.n; i++)
 		c[i] = compare_row(&rows.v[i], before, after);
-	check_latencies(&rows, c);
+	check_latencies(&rows, before, after, c);
 	check_failing_fast(&rows, before, after, c);
 	check_omission(&rows, before, after, c);
+	check_counts(&rows, c);
 	add_expectations(worse, before, after, true);
 	add_expectations(better, after, before, false);
 	for (size_t i = 0; i < rows.n; i++) {

@@ -298,6 +298,8 @@ static struct metric_value gap_of_clients(const struct analysis *a, struct gap x
 					 a->latency.stall_ns > x.ns / 2);
 	const bool unreported = demand__may_hide_gaps(a->h);
 
+	if (x.open && !a->clients.stalled)
+		return seconds_at_least(x.min_ns, true);
 	return bounded_seconds(x.ns, x.ns != HISTORY_NONE && unreported && !at_most, at_most);
 }
 
@@ -844,7 +846,8 @@ static const struct metric_list links = {.names = NAMES_EDGES}; /* see explore/l
 		.path = "latency." name "_ms." step, .unit = UNIT_MS, .get = of, .quantile = q, \
 		.any_percentile = q == 0, .help = text, .needs = {&need_workloads},             \
 		.if_absent = "it was not measured for any operation", .worse = WORSE_HIGHER,    \
-		.samples = sampled, .scope = in, .performance = true, .censored = true          \
+		.samples = sampled, .scope = in, .performance = true, .censored = true,         \
+		.neutral_up_to = in == SCOPE_RUN ? INFINITY : 0 /* the lateness of chaos */     \
 	}
 #define LATENCY(name, of, sampled, in, what)                                                       \
 	PERCENTILE(name, of, "p50", 0.5, sampled, in, "Median " what "."),                         \
@@ -871,6 +874,7 @@ static const struct metric_list links = {.names = NAMES_EDGES}; /* see explore/l
 		.if_absent = "no message was sent", .worse = WORSE_HIGHER,                          \
 		.scope = SCOPE_SCHEDULED, .performance = true
 
+#define NEUTRAL .neutral_up_to = INFINITY
 #define LOAD(name) .path = "herd.metrics[metric@]." name, .list = &loads, .performance = true
 #define OF_LOAD(member) MEMBER(struct herd_metric, member)
 #define OF_WORKLOAD(member) .field = OF_LOAD(member), .needs = {&need_herd_workload}
@@ -880,10 +884,10 @@ static const struct metric_list links = {.names = NAMES_EDGES}; /* see explore/l
 					     [IN_RECOVERY] = "recovery_" name}
 #define LOAD_IN(window, bad, when)                                                                 \
 	{LOAD(#window "_per_s"), .unit = UNIT_PER_S, .field = OF_LOAD(window.per_s),               \
-	 .help = "Mean rate " when ".", .worse = bad},                                             \
+	 .help = "Mean rate " when ".", .worse = bad, NEUTRAL},                                    \
 		{LOAD(#window "_peak_per_s"), .unit = UNIT_PER_S,                                  \
 		 .field = OF_LOAD(window.peak_per_s), .help = "Peak rate " when ".",               \
-		 .worse = bad},                                                                    \
+		 .worse = bad, NEUTRAL},                                                           \
 	{                                                                                          \
 		LOAD(#window "_fano"), .unit = UNIT_RATIO, .field = OF_LOAD(window.fano),          \
 				       .help = "Fano factor (variance divided by mean) " when "." \
@@ -909,7 +913,7 @@ static const struct metric_list links = {.names = NAMES_EDGES}; /* see explore/l
 	.choices = CHOICES("unaffected", "slower", "errors", "hangs", "never came back")
 #define RECORDER(name, of)                                           \
 	.path = "recorder." name, .get = of, .subject = SUBJECT_RUN, \
-	.if_absent = "the record does not say"
+	.if_absent = "the record does not say", NEUTRAL
 #define HOST(name) .path = "cluster.nodes[node]." name, .list = &hosts, .subject = SUBJECT_RUN
 
 const struct metric metric_table[] = {
@@ -1273,10 +1277,10 @@ const struct metric metric_table[] = {
 	 .performance = true,
 	 .unit = UNIT_SECONDS,
 	 .get = longest_gap,
-	 .if_at_least = "the record may hide a longer gap, as when the results of a command have unfinished iterations or redirections, or are JUnit XML",
+	 .if_at_least = "requests were still failing when a workload ended, or the record may hide a longer gap, as when the results of a command have unfinished iterations or redirections, or are JUnit XML",
 	 .help = "Longest time in which a workload had no successful write or request on one side, with or without a fault. "
 		 "Idle time, in which none is due or in flight for over 250 ms, counts only between a failure and a later request. "
-		 "It is an upper bound if over a quarter of it is idle time that is not between two failures. "
+		 "It is an upper bound if over a quarter of it is idle time that is not between two failures, and a lower bound if a gap of 1 s or more had not ended when the clients stopped. "
 		 "A stall of the consumers of a log also counts, and so does a time in which its reads did not succeed either. A shed request is a success here. So is a conflict, unless it counts in requests.failed. "
 		 "A side's gap also ends when it declines a write while another side accepts them, unless a partition separates the two.",
 	 .needs = {&need_workloads},
@@ -1366,7 +1370,7 @@ const struct metric metric_table[] = {
 	 .field = OF(availability.stepdown_ns), .so_far = since_fault_start,
 	 .at_least = OF(availability.stepdown_at_least),
 	 .at_most = OF(availability.stepdown_at_most),
-	 .if_at_least = "a fault hit a leader or a server that it uses, and ended before that happened",
+	 .if_at_least = "a fault hit a leader, its quorum or a server that it uses, and ended before that happened",
 	 .help = "Longest time from the start of a fault until the old leader stepped down, or stopped responding to anything.",
 	 .needs = {&need_roles},
 	 .if_absent = NO_STEPDOWN,
@@ -1378,7 +1382,7 @@ const struct metric metric_table[] = {
 	 .field = OF(availability.elect_ns), .so_far = since_fault_start,
 	 .at_least = OF(availability.elect_at_least),
 	 .at_most = OF(availability.elect_at_most),
-	 .if_at_least = "a fault hit a leader or a server that it uses, and ended before that happened",
+	 .if_at_least = "a fault hit a leader, its quorum or a server that it uses, and ended before that happened",
 	 .help = "Longest time from the start of a fault until a new leader was elected. With a probe whose `every` is long, it is an upper bound.",
 	 .needs = {&need_roles},
 	 .if_absent = NO_ELECTION,
@@ -1753,31 +1757,31 @@ const struct metric metric_table[] = {
 	{LOAD("service"), .unit = UNIT_STRING, .help = "The service that is measured."},
 	{LOAD("workload"), .unit = UNIT_STRING, .help = "The workload that is measured."},
 	{LOAD("peak_per_s"), .unit = UNIT_PER_S, .field = OF_LOAD(later.peak_per_s),
-	 .help = "Peak rate.", .worse = WORSE_HIGHER,
+	 .help = "Peak rate.", NEUTRAL, .worse = WORSE_HIGHER,
 	 BY_PHASE("baseline_peak_per_s", "peak_per_s")},
 	{LOAD("pbr"), .unit = UNIT_RATIO, .field = OF_LOAD(pbr),
-	 .help = "Peak to baseline ratio: the highest rate divided by the mean before the faults.",
+	 .help = "Peak to baseline ratio: the highest rate divided by the mean before the faults.", .neutral_up_to = 2,
 	 .worse = WORSE_HIGHER, BY_PHASE(NULL, "pbr"),
 	 .why_no_phase = "it is measured against the baseline"},
 	{LOAD("fano"), .unit = UNIT_RATIO, .get = load_fano,
-	 .help = "Fano factor: variance divided by mean, which is 1 for independent arrivals.",
+	 .help = "Fano factor: variance divided by mean, which is 1 for independent arrivals.", NEUTRAL,
 	 .worse = WORSE_HIGHER, BY_PHASE("baseline_fano", "fano")},
 	{LOAD("synchrony_period_s"), .unit = UNIT_SECONDS, .field = OF_LOAD(synchrony.period_ns),
 	 .help = "Period of synchronized bursts.", .if_absent = "no period was found"},
 	{LOAD("synchrony_r"), .unit = UNIT_RATIO, .field = OF_LOAD(synchrony.r),
-	 .help = "Strength of that period (Rayleigh's R), from 0 to 1.", .worse = WORSE_HIGHER},
+	 .help = "Strength of that period (Rayleigh's R), from 0 to 1.", NEUTRAL, .worse = WORSE_HIGHER},
 	{LOAD("synchrony_p"), .unit = UNIT_RATIO, .field = OF_LOAD(synchrony.p),
 	 .help = "p-value of that period."},
 	{LOAD("amplification"), .unit = UNIT_RATIO, .field = OF_LOAD(amplification),
-	 .help = "Attempt rate during the faults, divided by the attempt rate before them.",
+	 .help = "Attempt rate during the faults, divided by the attempt rate before them.", .neutral_up_to = 1.2,
 	 .worse = WORSE_HIGHER},
 	LOAD_IN(baseline, WORSE_NEITHER, "before the faults"),
 	LOAD_IN(fault, WORSE_HIGHER, "during the faults"),
 	{LOAD("fault_pbr"), .unit = UNIT_RATIO, .field = OF_LOAD(fault_pbr),
-	 .help = "Peak to baseline ratio during the faults.", .worse = WORSE_HIGHER},
+	 .help = "Peak to baseline ratio during the faults.", .neutral_up_to = 2, .worse = WORSE_HIGHER},
 	LOAD_IN(recovery, WORSE_HIGHER, "after the faults"),
 	{LOAD("recovery_pbr"), .unit = UNIT_RATIO, .field = OF_LOAD(recovery_pbr),
-	 .help = "Peak to baseline ratio after the faults.", .worse = WORSE_HIGHER},
+	 .help = "Peak to baseline ratio after the faults.", .neutral_up_to = 2, .worse = WORSE_HIGHER},
 	{LOAD("settled_s"), .unit = UNIT_SECONDS, .field = OF_LOAD(settled_ns),
 	 .help = "Time from the end of the faults until the attempt rate returned to its baseline.",
 	 .worse = WORSE_HIGHER},
@@ -1799,7 +1803,7 @@ const struct metric metric_table[] = {
 	{LOAD("goodput_end_per_s"), .unit = UNIT_PER_S, OF_WORKLOAD(goodput.end),
 	 .help = "Successful operations per second at the end of the run, including any backlog."},
 	{LOAD("attempts_end_per_s"), .unit = UNIT_PER_S, .field = OF_LOAD(load.end),
-	 .needs = {&need_herd_load}, .help = "Attempts per second at the end of the run.",
+	 .needs = {&need_herd_load}, .help = "Attempts per second at the end of the run.", NEUTRAL,
 	 .worse = WORSE_HIGHER},
 	{LOAD("recovery_s"), .unit = UNIT_SECONDS, OF_WORKLOAD(recovery_time.ns),
 	 .at_least = OF_LOAD(recovery_time.is_bound), .at_most = OF_LOAD(recovery_time.at_most),
@@ -1835,13 +1839,13 @@ const struct metric metric_table[] = {
 	{TRAFFIC("closed"), .help = "Connections that were closed."},
 	{TRAFFIC("dropped"), .help = "Packets of the service that were dropped."},
 	{TRAFFIC("connect_ms"), .unit = UNIT_MS, .help = "Mean connect time.",
-	 .if_absent = "no connection was opened", .worse = WORSE_HIGHER},
+	 .if_absent = "no connection was opened", NEUTRAL, .worse = WORSE_HIGHER},
 	{TRAFFIC("first_byte_ms"), .unit = UNIT_MS, .help = "Mean time to first byte.",
-	 .if_absent = "no new connection got a response", .worse = WORSE_HIGHER},
+	 .if_absent = "no new connection got a response", NEUTRAL, .worse = WORSE_HIGHER},
 	{TRAFFIC("rtt_ms"), .unit = UNIT_MS, .help = "Mean round-trip time (RTT).",
-	 .if_absent = "no round trip was timed", .worse = WORSE_HIGHER},
+	 .if_absent = "no round trip was timed", NEUTRAL, .worse = WORSE_HIGHER},
 	{TRAFFIC("accept_queue_max"),
-	 .help = "Largest number of connections that waited to be accepted.",
+	 .help = "Largest number of connections that waited to be accepted.", NEUTRAL,
 	 .if_absent = "the accept queue was not sampled", .worse = WORSE_HIGHER},
 	{TRAFFIC("backlog"), .help = "Number of connections that the accept queue can hold.",
 	 .if_absent = "the accept queue was not sampled"},

@@ -198,6 +198,11 @@ struct metric {
 	bool failures;	  /* it counts failed requests, whether they failed fast or timed out */
 	bool replication; /* a fault on packets can affect it only through the writes during it */
 	enum metric_worse worse;
+	/*
+	 * Up to this value, --compare calls a change neither better nor worse. INFINITY is for a metric that
+	 * only explains others, as a rate of traffic, which also rises if a service gets faster.
+	 */
+	double neutral_up_to;
 	enum metric_samples samples;
 
 	enum metric_scope scope;

@@ -376,9 +376,27 @@ static int by_start(const void *x, const void *y)
 	return CMP(a, b) ?: CMP(*f, *g);
 }
 
+/*
+ * Adds the times of @f to its entry of the experiment, among the *@n in @v. A fault on a role is recorded
+ * for each server, but its phase must not depend on which of them had the role.
+ */
+static void add_as_written(const struct history_fault *f, struct history_fault *v, size_t *n)
+{
+	const char *name = f->written_as ?: f->name;
+	size_t i = 0;
+
+	while (i < *n && strcmp(v[i].name, name) != 0)
+		i++;
+	*n += i == *n;
+	v[i].name = name;
+	for (size_t k = 0; k < f->actual.n; k++)
+		*ARRAY_ADD(v[i].actual.v, v[i].actual.n) = f->actual.v[k];
+}
+
 json_t *phases__json(const struct analysis *a)
 {
 	const struct history *h = a->h;
+	_cleanup_free_ struct history_fault *written = xcalloc(h->n_faults + 1, sizeof(*written));
 	_cleanup_free_ const struct history_fault **active =
 		xcalloc(h->n_faults + 1, sizeof(void *));
 	json_t *rows = json_array();
@@ -388,11 +406,17 @@ json_t *phases__json(const struct analysis *a)
 		return rows;
 	for (size_t i = 0; i < h->n_faults; i++)
 		if (h->faults[i].actual.n)
-			active[n++] = &h->faults[i];
+			add_as_written(&h->faults[i], written, &n);
+	for (size_t i = 0; i < n; i++) {
+		windows__merge(&written[i].actual);
+		active[i] = &written[i];
+	}
 	qsort(active, n, sizeof(void *), by_start);
 	add_phase(a, IN_BASELINE, "baseline", NULL, rows);
 	add_faults(a, active, n, rows);
 	add_gaps(a, rows);
 	add_phase(a, IN_RECOVERY, "recovery", NULL, rows);
+	for (size_t i = 0; i < n; i++)
+		free(written[i].actual.v);
 	return rows;
 }

@@ -95,7 +95,7 @@ static const struct {
 	/* test: each_workload_needs_a_success */
 	{.rule = "No write, no read or no request of some workload succeeded, or a check had no operations."},
 	/* test: a_workload_that_ends_while_failing */
-	{.rule = "A workload ended while its requests were failing, and no other one shows that the service recovered. Or only HTTP and gRPC workloads observe the run, and all ended before the last heal."},
+	{.rule = "A workload ended while its requests were failing, and no other one shows that the service recovered. Or only workloads without final reads, such as HTTP, observe the run, and all ended before the last heal."},
 	/* test: a_limit_needs_requests_during_a_fault */
 	{.rule = "An expectation limits the errors, the latency or the gaps of the whole run, but no request was sent during some fault of a second or more."},
 	/* test: staleness_needs_writes_during_a_fault */

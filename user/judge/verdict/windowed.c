@@ -355,6 +355,7 @@ static void analyze(const struct analysis *whole, const struct windows *s, struc
 	set_stale(&whole->writes, p, &a->writes);
 	a->claims = p->claims;
 	split__compute(&p->h, &a->timing, a->claims, &a->writes, false, &a->split);
+	split__add_checks(&p->h, whole->checks, &a->split);
 	/* Whether a server was a replica shows only in the whole run. */
 	outcomes__slice(&whole->outcomes, &p->h, &a->outcomes);
 	analysis__finish(a);

@@ -594,10 +594,86 @@ static void a_default_that_was_not_listed_can_regress(void **state)
 	assert_string_at(c, "regressed.0", "writes");
 }
 
+#define WEB(name, more) \
+	"{\"name\":\"" name "\",\"system\":\"http\",\"check\":\"none\",\"nodes\":[\"n1\"]" more "}"
+
+static void request(struct ev_record *e, const char *workload, long long ms, int took_ms,
+		    bool fails)
+{
+	ev__line(e,
+		 "{\"t_ns\":%1$lld,\"type\":\"op\",\"workload\":\"%4$s\",\"client\":0,"
+		 "\"node\":\"n1\",\"op\":\"request\",\"intended_ns\":%2$lld,"
+		 "\"invoke_ns\":%2$lld,\"return_ns\":%1$lld,\"outcome\":\"%3$s\"}",
+		 (ms + took_ms) * 1000000, ms * 1000000,
+		 fails ? "fail\",\"cause\":\"error_response" : "ok", workload);
+}
+
+static void add_record(struct compared_runs *r, struct ev_record *e, const char *fault)
+{
+	ev__armed(e, fault, 10000);
+	ev__cleared(e, fault, 20000, 5);
+	ev__end(e, 30000, "complete", 0);
+	r->h[r->n] = ev__history(e);
+	r->s[r->n] = judge__summary_with_phases(r->h[r->n]);
+	r->n++;
+}
+
+/* The fault hits another leader afterwards. Workload a gets slower in it, and b no longer fails. */
+static void a_phase_is_compared_by_its_own_requests(void **state)
+{
+	_cleanup_(cleanup_runs) struct compared_runs a = {0}, b = {0};
+	_cleanup_json_ json_t *c = NULL;
+
+	(void)state;
+	for (int after = 0; after < 2; after++) {
+		struct ev_record e;
+
+		ev__run(&e, (struct ev_run){
+				    .faults = CUT_AS("cut-n1", "cut") "," CUT_AS("cut-n2", "cut"),
+				    .resources = "",
+				    .workloads = WEB("a", "") "," WEB("b", "")});
+		for (int ms = 1; ms < 29900; ms += 100) {
+			const bool hit = ms > 10000 && ms < 20000;
+
+			request(&e, "b", ms, 5, hit && !after);
+			request(&e, "a", ms, hit && after ? 90 : 10, false);
+		}
+		add_record(after ? &b : &a, &e, after ? "cut-n2" : "cut-n1");
+	}
+	c = compare(&a, &b);
+	assert_outcome(c, "latency.intended_ms.p50 in fault cut: a", "regression", NULL);
+}
+
+/* Half of the requests of a closed loop fail during the fault. */
+static void a_faster_service_is_no_regression(void **state)
+{
+	_cleanup_(cleanup_runs) struct compared_runs slow = {0}, fast = {0};
+	_cleanup_json_ json_t *c = NULL;
+
+	(void)state;
+	for (int run = 0; run < 8; run++) {
+		const int took_ms = run % 2 ? 50 : 100;
+		struct ev_record e;
+
+		ev__run(&e, (struct ev_run){
+				    .resources = "",
+				    .workloads = WEB("a", ",\"clients\":1,\"mode\":\"closed\"")});
+		for (int ms = 0; ms < 30000; ms += took_ms)
+			request(&e, "a", ms, took_ms, ms > 10000 && ms < 20000 && ms / took_ms % 2);
+		add_record(run % 2 ? &fast : &slow, &e, "cut");
+	}
+	c = compare(&slow, &fast);
+	assert_outcome(c, "requests.failed", "changed", NULL);
+	assert_outcome(c, "herd.metrics[attempts@a].fault_per_s", "changed", NULL);
+	assert_number(c, "regressions", 0);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(rank_test),
+		cmocka_unit_test(a_phase_is_compared_by_its_own_requests),
+		cmocka_unit_test(a_faster_service_is_no_regression),
 		cmocka_unit_test(one_run_each),
 		cmocka_unit_test(rise_in_one_phase),
 		cmocka_unit_test(errors_in_one_phase),

@@ -25,6 +25,7 @@
 #include "lib/memory.h"
 
 #include <stdlib.h>
+#include <sys/param.h>
 
 static int64_t max_ns(int64_t a, int64_t b)
 {
@@ -47,6 +48,7 @@ void gap__add(struct gap *longest, struct gap x)
 	longest->workload = x.ns > longest->ns ? x.workload : longest->workload;
 	longest->ns = max_ns(longest->ns, x.ns);
 	longest->min_ns = max_ns(longest->min_ns, x.min_ns);
+	longest->open |= x.open;
 }
 
 static void end_gap(struct success_series *x, int64_t to_ns)
@@ -65,6 +67,18 @@ static void end_gap(struct success_series *x, int64_t to_ns)
 	if (ns)
 		gap__add(&x->longest,
 			 (struct gap){ns, window__length(u.certain), x->longest.workload});
+}
+
+/* Returns whether the requests of @x had been failing for a second or more when the last one was due. */
+static bool ends_in_gap(const struct success_series *x)
+{
+	struct unserved u;
+
+	if (x->last_ns == HISTORY_NONE || !history__clients_stopped(x->demand->h))
+		return false;
+	u = demand__unserved(x->demand,
+			     (struct window){x->last_ns, MIN(x->until_ns, HISTORY_T_MAX)});
+	return u.failures > 1 && window__length(u.certain) >= NS_PER_S;
 }
 
 static void find_start(struct success_series *x, const struct history_op *o,
@@ -148,6 +162,7 @@ static void add_gaps(const struct history *h, const struct timing *t, const stru
 	}
 	visit_results(h, t, x, d, w, v, add_result, c);
 	for (size_t i = 0; i < t->n_sides * n; i++) {
+		v[i].longest.open = w.end_ns == HISTORY_T_MAX && ends_in_gap(&v[i]);
 		end_gap(&v[i], w.end_ns);
 		if (v[i].served)
 			v[i].longest.ns = max_ns(v[i].longest.ns, 0);

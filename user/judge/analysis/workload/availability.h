@@ -16,6 +16,7 @@ struct gap {
 	int64_t ns;	/* HISTORY_NONE for a side without demand */
 	int64_t min_ns; /* without the idle time in which the service may have been up */
 	int workload;	/* whose gap it is; ALL_WORKLOADS if none had a success in it */
+	bool open;	/* requests were still failing at the end, so only @min_ns is known */
 };
 
 /* Makes @longest cover @x too. */

@@ -1497,9 +1497,17 @@ static void check_command_rate(const struct history *h, const struct timing *t,
 	record_recovery(r, i, (struct recovery_time){0, true}, after.start_ns, RECOVERY_OBSERVED);
 }
 
+static bool has_final_reads(const struct history_workload *w)
+{
+	const char *check = w->check ?: "none";
+
+	return strcmp(check, "none") != 0 && strcmp(check, "session") != 0 &&
+	       strcmp(check, "lock") != 0;
+}
+
 /*
  * Plain requests that all stop before the last heal say nothing about it, whatever earlier heals have
- * shown. With a check, a command or a probe, the user has chosen other evidence.
+ * shown. With final reads, a command or a probe, the user has chosen other evidence.
  */
 static void check_last_heal(const struct history *h, const struct timing *t, struct recovery *r)
 {
@@ -1513,8 +1521,7 @@ static void check_last_heal(const struct history *h, const struct timing *t, str
 	for (size_t i = 0; i < h->n_workloads; i++) {
 		const struct history_workload *w = &h->workloads[i];
 
-		if (w->command.exists || strcmp(w->check ?: "none", "none") != 0 ||
-		    w->active.end_ns > last.end_ns)
+		if (w->command.exists || has_final_reads(w) || w->active.end_ns > last.end_ns)
 			return;
 		latest = w->active.end_ns > h->workloads[latest].active.end_ns ? i : latest;
 	}
