@@ -357,10 +357,10 @@ static void queues(void **state)
 	queue("[2,2]", "fail", 1,
 	      "3 was lost: client 1 on node n1 pushed 3 at 3.001 s, it was never popped, and the final "
 	      "read "
-	      "popped nothing at 4.001 s");
+	      "popped nothing at 25.000 s");
 	queue("[1,3]", "fail", 1,
 	      "1 was popped twice: client 2 on node n2 popped 1 at 4.001 s, the final read popped 1 at "
-	      "4.001 s");
+	      "25.000 s");
 	queue(NULL, "unknown", -1, "there was no final read");
 }
 

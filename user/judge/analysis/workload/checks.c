@@ -383,6 +383,15 @@ static struct check_op final_op(const struct checks *c, int node, enum check_kin
 	};
 }
 
+/* A message gives the time of the final reads, and the workload may have ended long before them. */
+static void advance_to_final_reads(struct checks *c)
+{
+	c->after_ns++;
+	for (size_t i = 0; i < c->h->nodes.n; i++)
+		if (c->finals->last[i] && c->finals->last[i]->t_ns > c->after_ns)
+			c->after_ns = c->finals->last[i]->t_ns;
+}
+
 /* Pops the @n ranges @v, but no more values than there are operations. */
 static void pop_all(struct checks *c, const struct history_range *v, size_t n)
 {
@@ -419,7 +428,7 @@ static void add_final_queue(struct checks *c)
 
 	if (!primary && f->differ && !f->overlapped)
 		primary = last_writer(c);
-	c->after_ns++;
+	advance_to_final_reads(c);
 	pop_all(c, primary ? primary->ranges : f->all.v, primary ? primary->n_ranges : f->all.n);
 	pop_all(c, f->duplicates.v, f->duplicates.n);
 	empty = final_op(c, -1, CHECK_POP, CHECK_NIL);
@@ -505,15 +514,6 @@ static void read_keys(struct checks *c, const struct history_final *f, struct ke
 		op.key = h->keys[k];
 		append_op(c, -1, op);
 	}
-}
-
-/* A message gives the time of the final reads, and the workload may have ended long before them. */
-static void advance_to_final_reads(struct checks *c)
-{
-	c->after_ns++;
-	for (size_t i = 0; i < c->h->nodes.n; i++)
-		if (c->finals->last[i] && c->finals->last[i]->t_ns > c->after_ns)
-			c->after_ns = c->finals->last[i]->t_ns;
 }
 
 static void add_final_registers(struct checks *c)
