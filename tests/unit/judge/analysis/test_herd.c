@@ -212,6 +212,29 @@ static void the_backlog_of_a_gateway_is_no_flood(void **state)
 	}
 }
 
+/* During the fault, one message is tried twice a second. */
+static int relay(int i)
+{
+	return i < 100 || i >= 207 ? 2 : i < 200 ? i % 5 == 0 : 30;
+}
+
+static int relayed(int i)
+{
+	return i < 100 || i >= 200 ? relay(i) : 0;
+}
+
+static void the_backlog_of_a_relay_is_no_flood(void **state)
+{
+	_cleanup_json_ json_t *s = NULL;
+	struct ev_record e;
+
+	(void)state;
+	start_with_partition(&e, NULL);
+	bins(&e, (struct herd_series){"n1", "n2", 80, 100, 300, relay, .first_bytes = relayed});
+	s = ev__until(&e, 30000, "end");
+	assert_null_at(s, "herd.kind");
+}
+
 static int until_the_fault(int i)
 {
 	return i < 100 && i % 2;
@@ -856,6 +879,7 @@ int main(void)
 		cmocka_unit_test(metrics_of_a_service),
 		cmocka_unit_test(a_mass_close),
 		cmocka_unit_test(the_backlog_of_a_gateway_is_no_flood),
+		cmocka_unit_test(the_backlog_of_a_relay_is_no_flood),
 		cmocka_unit_test(short_connections_are_not_a_mass_close),
 		cmocka_unit_test(steady_traffic_is_not_a_herd),
 		cmocka_unit_test(a_connection_storm),

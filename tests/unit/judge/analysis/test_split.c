@@ -772,6 +772,31 @@ static void unchecked_requests_may_be_writes(void **state)
 	}
 }
 
+/* The check shows that a read was wrong, but not whether the overlap caused that. */
+static void a_failed_check_bounds_the_level_in_a_phase(void **state)
+{
+	_cleanup_json_ json_t *s = NULL;
+	struct ev_record e;
+
+	(void)state;
+	ev__run(&e,
+		(struct ev_run){
+			.workloads =
+				"{\"name\":\"w\",\"system\":\"etcd\",\"check\":\"register\",\"nodes\":[\"n1\",\"n2\"]}",
+			.expect = "\"split_brain.level in fault <= L1\""});
+	add_overlap(&e, 18000);
+	for (int i = 1; i <= 3; i++)
+		ev__line(
+			&e,
+			"{\"t_ns\":%1$d000000001,\"type\":\"op\",\"workload\":\"w\",\"client\":%1$d,\"node\":\"n%2$d\","
+			"\"op\":\"%3$s\",\"key\":0,\"value\":%2$d,\"intended_ns\":%1$d000000000,\"invoke_ns\":%1$d000000000,"
+			"\"return_ns\":%1$d000000001,\"outcome\":\"ok\"}",
+			i == 1 ? 1 : 12 + i, i == 2 ? 2 : 1, i == 3 ? "read" : "write");
+	s = ev__complete(&e, 30000);
+	assert_string_at(s, "checks.0.verdict", "fail");
+	assert_string_at(s, "expectations.0.found", "at least L1");
+}
+
 static void only_writes_to_the_partition_count(void **state)
 {
 	(void)state;
@@ -877,6 +902,7 @@ int main(void)
 		cmocka_unit_test(every_level),
 		cmocka_unit_test(only_writes_to_the_resource_count),
 		cmocka_unit_test(unchecked_requests_may_be_writes),
+		cmocka_unit_test(a_failed_check_bounds_the_level_in_a_phase),
 		cmocka_unit_test(only_writes_to_the_partition_count),
 		cmocka_unit_test(it_outlives_the_last_heal),
 		cmocka_unit_test(a_sampling_gap_may_hide_the_worst),

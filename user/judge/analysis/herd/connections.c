@@ -35,6 +35,8 @@
 #define BURST_MIN 20
 /* Fewer failed requests or lost connections do not explain a burst. */
 #define FAILURES_MIN 5
+/* Nor does each of them explain more than this many connections. */
+#define BACKLOG_FACTOR 3
 #define BINS_MAX 1000000
 
 /* Counts in bins of equal width, from run time 0. */
@@ -362,19 +364,24 @@ static bool is_new_load(const struct history *h, const struct herd *x, const str
 	       herd_metric__health(h, x, c->m, e, &(struct windows){&last, 1}) == HEALTH_SERVED;
 }
 
-/* Returns whether too few requests were sent during @e for many clients to reconnect. */
-static bool few_have_tried(const struct history *h, const struct herd_metric *m,
-			   const struct episode *e)
+static double surplus_in(const struct connections *c, struct window w)
+{
+	return sum_in(&c->all, w) -
+	       c->baseline * (double)(bin_at(&c->all, w.end_ns) - bin_at(&c->all, w.start_ns));
+}
+
+/* Returns how many clients may have failed during @e; INFINITY for a workload, whose retries are known. */
+static double count_tried(const struct history *h, const struct herd_metric *m,
+			  const struct episode *e)
 {
 	struct service_rates r;
 
 	if (!m->service)
-		return false;
+		return INFINITY;
 	r = service__rates_in(h, m->bins, &e->active);
 	return (r.of[BINS_SYN] + r.of[BINS_DATA_PACKETS] - r.of[BINS_RETRANSMITS] +
 		r.of[BINS_CLOSED]) *
-		       (double)windows__length(&e->active) / NS_PER_S <
-	       FAILURES_MIN;
+	       (double)windows__length(&e->active) / NS_PER_S;
 }
 
 /* A burst after the heal of an episode. */
@@ -421,11 +428,15 @@ static struct burst find_burst(const struct history *h, const struct timing *t, 
 	    recurs(&c, b.heal, peak))
 		return b;
 	b.sign = SIGN_BURST;
-	if (!failed_in_fault(h, x, c.m, e) || few_have_tried(h, c.m, e) ||
+	if (!failed_in_fault(h, x, c.m, e) || count_tried(h, c.m, e) < FAILURES_MIN ||
 	    is_new_load(h, x, &c, e, b.heal, peak) || check_backlog(h, x, &c, b.heal))
 		return b;
 	if (window__length(baseline) < HERD_BASELINE_MIN_NS)
 		x->kind_unknown = HERD_NO_BASELINE;
+	else if (BACKLOG_FACTOR * count_tried(h, c.m, e) < surplus_in(&c, b.heal) &&
+		 mean_in(&c.all, fault) < c.baseline / 2)
+		x->kind_unknown =
+			"far more connections followed a heal than had failed, so they may be the backlog of a single client, such as the relay of an outbox";
 	else
 		b.sign = SIGN_RECONNECTS;
 	return b;
@@ -468,12 +479,6 @@ static struct bin_counts on_port(const struct history *h, const struct herd_metr
 		if (is_client[b->client + 1] && b->port == h->bins[m->bins.first].port)
 			bins__add(b, counter, sum.width_ns, sum.v, sum.n);
 	return sum;
-}
-
-static double surplus_in(const struct connections *c, struct window w)
-{
-	return sum_in(&c->all, w) -
-	       c->baseline * (double)(bin_at(&c->all, w.end_ns) - bin_at(&c->all, w.start_ns));
 }
 
 /*
