@@ -325,7 +325,9 @@ static void find_replicas(struct classifier *c)
 			s->refusing_ns =
 				s->refusing_ns == HISTORY_NONE ? o.return_ns : s->refusing_ns;
 		}
-		if (o.kind == OP_ADD && request__is_served(&o))
+		/* A replica also reports a conflict, if it compares before it tries to write. */
+		if (o.kind == OP_ADD && request__is_served(&o) &&
+		    (o.outcome == OP_OK || (s->acked && s->refusing_ns == HISTORY_NONE)))
 			next_ack_gap(&c->gaps[o.workload], o.return_ns, o.node);
 		if (o.kind != OP_ADD || o.outcome != OP_OK)
 			continue;
@@ -445,7 +447,8 @@ static enum request_result classify(struct classifier *c, const struct history_o
 		c->last_write_ns[o->workload] = o->return_ns;
 	if (is_stuck(c, o))
 		return REQUEST_FAILED;
-	if (o->kind == OP_ADD && request__is_served(o))
+	if (o->kind == OP_ADD && request__is_served(o) &&
+	    (o->outcome == OP_OK || !is_replica_at(s, o->return_ns)))
 		note_write(&c->writers[o->workload], o);
 	if (request__is_served(o))
 		return REQUEST_SUCCEEDED;
