@@ -849,6 +849,27 @@ static bool has_closed_loop(const struct history *h)
 	return false;
 }
 
+/* A closed loop that gets faster weighs more in the percentiles of all workloads together. */
+static void check_mix(const struct compare_rows *rows, struct comparison *c)
+{
+	const struct comparison due = comparison_of(rows, c, "requests.due");
+	bool has_workloads = false, regressed = false;
+
+	for (size_t i = 0; i < rows->n; i++)
+		if (rows->v[i].workload && rows->v[i].metric->quantile) {
+			has_workloads = true;
+			regressed |= !strcmp(c[i].call, "regression");
+		}
+	if (!has_workloads || regressed || due.after < (1 + EFFECT_SINGLE) * due.before)
+		return;
+	for (size_t i = 0; i < rows->n; i++)
+		if (rows->v[i].metric->quantile && rows->v[i].metric->samples &&
+		    !strcmp(c[i].call, "regression"))
+			withdraw(
+				&c[i],
+				"the mix of the workloads changed, and none of them has a higher p50 or p95");
+}
+
 /* Means over the runs of one side. */
 struct failures {
 	double requests, failed;
@@ -1215,6 +1236,7 @@ json_t *compare__runs(const struct compare_side *before, const struct compare_si
 	check_failing_fast(&rows, before, after, c);
 	check_omission(&rows, before, after, c);
 	check_counts(&rows, c);
+	check_mix(&rows, c);
 	add_expectations(worse, before, after, true);
 	add_expectations(better, after, before, false);
 	for (size_t i = 0; i < rows.n; i++) {

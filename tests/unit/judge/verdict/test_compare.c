@@ -644,6 +644,32 @@ static void a_phase_is_compared_by_its_own_requests(void **state)
 	assert_outcome(c, "latency.intended_ms.p50 in fault cut: a", "regression", NULL);
 }
 
+static void another_mix_is_no_regression(void **state)
+{
+	_cleanup_(cleanup_runs) struct compared_runs slow = {0}, fast = {0};
+	_cleanup_json_ json_t *c = NULL;
+
+	(void)state;
+	for (int after = 0; after < 2; after++) {
+		const int took_ms = after ? 20 : 100;
+		struct ev_record e;
+
+		ev__run(&e,
+			(struct ev_run){
+				.resources = "",
+				.workloads = WEB("a", ",\"clients\":1,\"mode\":\"closed\"") "," WEB(
+					"b", "")});
+		for (int ms = 0; ms < 30000; ms += took_ms)
+			request(&e, "a", ms, took_ms, false);
+		for (int ms = 0; ms < 30000; ms += 50)
+			request(&e, "b", ms, 1, false);
+		add_record(after ? &fast : &slow, &e, "cut");
+	}
+	c = compare(&slow, &fast);
+	assert_outcome(c, "latency.intended_ms.p50 in baseline", "unknown", "the mix");
+	assert_number(c, "regressions", 0);
+}
+
 /* Half of the requests of a closed loop fail during the fault. */
 static void a_faster_service_is_no_regression(void **state)
 {
@@ -672,6 +698,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(rank_test),
+		cmocka_unit_test(another_mix_is_no_regression),
 		cmocka_unit_test(a_phase_is_compared_by_its_own_requests),
 		cmocka_unit_test(a_faster_service_is_no_regression),
 		cmocka_unit_test(one_run_each),
