@@ -308,7 +308,7 @@ def ends_in_gap(t, side, most):
     series = [[o for o in own if o[0].workload == w['name']] for w in t.workloads()] + [own] * most
     for ops in series + [[o for o in ops if o[0].op != 'read'] for ops in series]:
         clients, since = Clients(t, ops, most), max([0] + [o[-1].ended for o in ops if served(o)])
-        if len(clients.failed(since, math.inf)) > 1 and (clients.unserved(since, t.end) or [0])[0] >= (0.9 - margin(t) if most else 1.1):
+        if clients.failed(since, math.inf) and (clients.unserved(since, t.end) or [0])[0] >= (0.9 - margin(t) if most else 1.1):
             return True
     return False
 

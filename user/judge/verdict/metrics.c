@@ -1079,7 +1079,7 @@ const struct metric metric_table[] = {
 	 .at_least = OF(replication.staleness.at_least),
 	 .at_most = OF(replication.staleness.at_most),
 	 .help = "Highest age of the oldest acknowledged write to a set that a replica still lacked, sampled every 100 ms until the clients stop; lost writes do not count. The replicas are the servers that the clients use, so with a `target` there is one. " SAMPLED_WRITES,
-	 .if_at_least = "a replica did not respond or catch up, lacked a lost write, was not sampled or only for some writes, or the `target` is several servers, which `endpoints` can list instead",
+	 .if_at_least = "a replica did not respond or catch up, lacked a lost write, was not sampled or only for some writes, or the `target` is several servers, which `endpoints` can list instead; for a replica that refuses reads while it lags, expect `reads.stale == 0`",
 	 .finite = true,
 	 .needs = {&need_workloads, &need_sets, &need_replica_samples},
 	 .if_absent = "no write was acknowledged, or no replica was read",

@@ -78,7 +78,7 @@ static bool ends_in_gap(const struct success_series *x)
 		return false;
 	u = demand__unserved(x->demand,
 			     (struct window){x->last_ns, MIN(x->until_ns, HISTORY_T_MAX)});
-	return u.failures > 1 && window__length(u.certain) >= NS_PER_S;
+	return u.failures && window__length(u.certain) >= NS_PER_S;
 }
 
 static void find_start(struct success_series *x, const struct history_op *o,

@@ -709,6 +709,23 @@ static struct recovery_time until_next_demand(const struct demand *d, int64_t he
 				      .idle_ns = idle_ns};
 }
 
+/* Returns within what time from the start of @w goodput was last below half, which the mean of all of @w can hide. */
+static int64_t slow_start_bound(const struct history *h, const struct goodput_bins *b, size_t i,
+				struct window w)
+{
+	int64_t bound_ns = 0;
+
+	for (int64_t ns = INTERVAL_MIN_NS;
+	     ns < window__length(w) && (ns < FINAL_NS || ns == bound_ns); ns *= 2) {
+		const struct sparse_series s =
+			sum_up(h, b, i, (struct window){w.start_ns, w.start_ns + ns}, true);
+
+		if (s.after.n > LIMIT_REQUESTS && s.after.sum > 2 * s.after.n)
+			bound_ns = 2 * ns;
+	}
+	return MIN(bound_ns, window__length(w));
+}
+
 /*
  * Rechecks @x, which says that the service did not recover after a heal. If nothing failed
  * in the second half of @w, the service has recovered if it is as fast as before, and has not if it
@@ -736,7 +753,8 @@ static struct recovery_time review_sparse(const struct history *h, const struct 
 		return x;
 	if (s.after.n && RECOVERED_CLOSED * s.after.sum <= s.after.n) {
 		x = until_next_demand(b->v[i].demand, w.start_ns, s.in_flight_ns);
-		keep_longest(&x, upper_bound(s.outlier_ns - w.start_ns));
+		keep_longest(&x, upper_bound(MAX(s.outlier_ns - w.start_ns,
+						 slow_start_bound(h, b, i, w))));
 		return x;
 	}
 	if (s.after.n ? is_slower(&s.before, &s.after) : x.ns != HISTORY_NEVER)
