@@ -317,7 +317,9 @@ static void analyze_workload(const struct history *h, const struct timing *t,
 
 	finals__compute(h, i, claims, &x->finals);
 	x->diverged = finals__diverged(&x->finals);
-	if (x->diverged > 0 || h->workloads[i].is_set || !strcmp(h->workloads[i].check, "queue") ||
+	/* A single server with stale reads of a register also alternates between states. */
+	if ((x->diverged > 0 && h->workloads[i].target < 0 && h->workloads[i].nodes.n > 1) ||
+	    h->workloads[i].is_set || !strcmp(h->workloads[i].check, "queue") ||
 	    (!strcmp(h->workloads[i].check, "bank") && !x->finals.only_total))
 		w->n_replicated += finals__are_several(&x->finals);
 	if (!strcmp(h->workloads[i].check, "queue") && x->finals.responded)

@@ -35,7 +35,7 @@ struct writes {
 	int64_t set_acked;			   /* acknowledged adds to sets */
 	struct workload_writes *workloads;
 	size_t n_workloads;
-	/* Sets, queues and banks that were read through several nodes, and all that has diverged. */
+	/* Sets, queues and banks that were read through several nodes, and others whose nodes differ. */
 	size_t n_replicated;
 	struct workload_writes all; /* totals */
 	bool lost_is_lower_bound,
