@@ -862,9 +862,10 @@ static void check_mix(const struct compare_rows *rows, struct comparison *c)
 		}
 	if (!has_workloads || regressed || due.after < (1 + EFFECT_SINGLE) * due.before)
 		return;
+	/* The rows of the workloads say nothing about higher percentiles. */
 	for (size_t i = 0; i < rows->n; i++)
-		if (rows->v[i].metric->quantile && rows->v[i].metric->samples &&
-		    !strcmp(c[i].call, "regression"))
+		if (rows->v[i].metric->quantile && rows->v[i].metric->quantile <= 0.95 &&
+		    rows->v[i].metric->samples && !strcmp(c[i].call, "regression"))
 			withdraw(
 				&c[i],
 				"the mix of the workloads changed, and none of them has a higher p50 or p95");

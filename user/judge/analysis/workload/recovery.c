@@ -710,8 +710,8 @@ static struct recovery_time until_next_demand(const struct demand *d, int64_t he
 }
 
 /* Returns within what time from the start of @w goodput was last below half, which the mean of all of @w can hide. */
-static int64_t slow_start_bound(const struct history *h, const struct goodput_bins *b, size_t i,
-				struct window w)
+static int64_t low_goodput_bound(const struct history *h, const struct goodput_bins *b, size_t i,
+				 struct window w)
 {
 	int64_t bound_ns = 0;
 
@@ -754,7 +754,7 @@ static struct recovery_time review_sparse(const struct history *h, const struct 
 	if (s.after.n && RECOVERED_CLOSED * s.after.sum <= s.after.n) {
 		x = until_next_demand(b->v[i].demand, w.start_ns, s.in_flight_ns);
 		keep_longest(&x, upper_bound(MAX(s.outlier_ns - w.start_ns,
-						 slow_start_bound(h, b, i, w))));
+						 low_goodput_bound(h, b, i, w))));
 		return x;
 	}
 	if (s.after.n ? is_slower(&s.before, &s.after) : x.ns != HISTORY_NEVER)
