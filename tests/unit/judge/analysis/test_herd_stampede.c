@@ -474,6 +474,46 @@ static void fragments_of_pages_prove_no_stampede(void **state)
 	assert_true(json_is_null(at(s, "herd.kind")));
 }
 
+static bool coalesced;
+
+/* After the first twelve fetches, four of each key follow as soon as the last have ended, or a steady stream. */
+static int lasting(int i)
+{
+	if (i <= 150 || i > 220)
+		return i == 150 ? 12 : 0;
+	return i < 153 ? 0 : coalesced ? 4 * (i % 4 != 0) : 2;
+}
+
+static int lasting_end(int i)
+{
+	return i < 155 ? 4 * (i >= 152) : lasting(i - 3);
+}
+
+/* The first fetches may be the most by chance, and too few to show that they grow with the requests. */
+static void a_lasting_stampede_may_begin_with_its_peak(void **state)
+{
+	(void)state;
+	for (int k = 0; k < 2; k++) {
+		_cleanup_json_ json_t *s = NULL;
+		struct ev_record e;
+		char key[32];
+
+		coalesced = k;
+		ev__run(&e, (struct ev_run){.faults = "", .workloads = HTTP});
+		bins(&e, (struct herd_series){"n1", "n2", 80, 100, 300, downstream, downstream,
+					      downstream});
+		bins(&e, (struct herd_series){"n2", "n3", 8080, 100, 300, lasting, lasting,
+					      lasting_end});
+		for (int i = 0; i < 16; i++) {
+			snprintf(key, sizeof(key), ",\"key\":%d", i % 3);
+			request(&e, i, 0, 14950, 14950, 15250, "ok", key);
+		}
+		s = ev__until(&e, 30000, "end");
+		assert_int_equal(any_contains(at(s, "herd.evidence"), "words", "open at once"),
+				 !coalesced);
+	}
+}
+
 static void a_pool_may_hide_a_stampede(void **state)
 {
 	_cleanup_json_ json_t *s = NULL;
@@ -511,6 +551,7 @@ int main(void)
 		cmocka_unit_test(repeated_stampedes),
 		cmocka_unit_test(a_stampede_behind_persistent_connections),
 		cmocka_unit_test(fragments_of_pages_prove_no_stampede),
+		cmocka_unit_test(a_lasting_stampede_may_begin_with_its_peak),
 		cmocka_unit_test(a_pool_may_hide_a_stampede),
 	};
 

@@ -471,6 +471,24 @@ static bool may_be_sequential(const struct conn_series *up, const struct open_pe
 }
 
 /*
+ * Returns whether many more fetches followed the peak without a pause, and were seldom near it. If each
+ * key of the origin has one fetch at a time, a steady load keeps them at their limit instead.
+ */
+static bool continues_without_limit(const struct conn_series *up, const struct open_peak *c)
+{
+	const int64_t peak = c->open - c->min;
+	int64_t open = peak - up->closed[c->bin], later = 0, bins = 0, near_peak = 0;
+
+	for (size_t i = c->bin + 1; i < up->n && open > 0; i++) {
+		later += up->opened[i];
+		near_peak += open + up->opened[i] >= peak - 1;
+		open += up->opened[i] - up->closed[i];
+		bins++;
+	}
+	return later >= 3 * peak && 4 * near_peak < bins;
+}
+
+/*
  * In a stampede, each request causes a fetch until the first one has its response. Returns whether the
  * fetches died down well before that, as they do once all keys of the origin are being fetched,
  * or were too brief to tell.
@@ -482,6 +500,8 @@ static bool may_be_fan_out(const struct history *h, const struct conn_series *up
 	double requests[2] = {0};
 	struct history_op a;
 
+	if (continues_without_limit(up, c))
+		return false;
 	while (end < up->n && !up->closed[end])
 		end++;
 	/* Connections that stay open do not show when their fetches ended. */
@@ -584,6 +604,21 @@ static bool has_hits(const struct history *h, int cache, const struct conn_serie
 					  count_in_flight(h, cache, w);
 }
 
+static struct window peak_window(const struct conn_series *up, const struct open_peak *c)
+{
+	return (struct window){(int64_t)c->bin * up->width_ns,
+			       (int64_t)(c->bin + 1) * up->width_ns};
+}
+
+static bool is_peak_of_backlog(const struct history *h, int cache, const struct conn_series *up,
+			       const struct open_peak *c)
+{
+	const int64_t fetches = c->open - c->min;
+
+	return fetches - own_backlog(h, cache, peak_window(up, c)) <
+	       fmax(FETCHES_MIN, (double)fetches / 2);
+}
+
 static void evaluate(const struct history *h, const struct timing *t, const struct herd *x,
 		     const struct herd_metric *down, const struct history_bins *edge,
 		     const char *up_name, struct stampede *best)
@@ -599,6 +634,9 @@ static void evaluate(const struct history *h, const struct timing *t, const stru
 	conn_series__collect(h, t, edge, edge->client, &up);
 	conn_series__collect(h, t, service, ALL_CLIENTS, &in);
 	find_peak(&up, MIN(baseline.start_ns, x->run.fault.start_ns), &c);
+	/* A stall of the clients must not hide a stampede that outlasts their backlog. */
+	if (continues_without_limit(&up, &c) && is_peak_of_backlog(h, edge->client, &up, &c))
+		find_peak(&up, peak_window(&up, &c).end_ns + NS_PER_S, &c);
 	fetches = c.open - c.min;
 	if (has_hits(h, edge->client, &up, baseline) &&
 	    may_hide_stampede(h, t, edge->client, &up, baseline, fetches))
@@ -610,8 +648,8 @@ static void evaluate(const struct history *h, const struct timing *t, const stru
 	if (sum(up.opened, c.rise_bin, c.bin + 1, up.n) * NS_PER_S <
 	    FETCHES_PER_S_MIN * (int64_t)(c.bin - c.rise_bin) * up.width_ns)
 		return;
-	peak = (struct window){(int64_t)c.bin * up.width_ns, (int64_t)(c.bin + 1) * up.width_ns};
-	if (fetches - own_backlog(h, edge->client, peak) < fmax(FETCHES_MIN, (double)fetches / 2))
+	peak = peak_window(&up, &c);
+	if (is_peak_of_backlog(h, edge->client, &up, &c))
 		return;
 	rise = (struct window){(int64_t)c.rise_bin * up.width_ns, peak.end_ns};
 	keys = distinct_keys(h, edge->client, rise);
