@@ -407,7 +407,7 @@ static void client_findings(void **state)
 	s = ev__summary(&e);
 	assert_true(ev__has_finding(
 		s, "Clients at n1 went without an acknowledgement for 12.0 s, those at "
-		   "n2 for 8.5 s."));
+		   "n2 for at least 8.5 s."));
 	assert_true(ev__has_finding(
 		s, "No acknowledged write was lost: all 4 are in the final reads."));
 	assert_true(ev__has_finding(s, "1 write took effect without having been acknowledged."));
@@ -419,7 +419,7 @@ static void client_findings(void **state)
 	t = ev__until(&e, 21000, "final");
 	assert_true(ev__has_finding(
 		t, "Clients at n1 never had an acknowledgement, those at n2 went without an "
-		   "acknowledgement for 11.5 s."));
+		   "acknowledgement for at least 11.5 s."));
 	assert_true(ev__has_finding(
 		t, "Whether any of 1 acknowledged write was lost is unknown: there was no "
 		   "final read."));

@@ -81,6 +81,27 @@ static void a_matrix_has_the_window_of_its_cells(void **state)
 	assert_string_at(s, "expectations.0.verdict", "pass");
 }
 
+/* Writes fail from 5 s before the end of the run. */
+static void a_gap_at_the_end_is_a_bound_in_the_last_phase(void **state)
+{
+	_cleanup_json_ json_t *s = NULL;
+	struct ev_record e;
+
+	(void)state;
+	ev__run(&e, (struct ev_run){.expect = "\"availability.gap in recovery <= 8s\","
+					      "\"availability.gap in recovery <= 3s\","
+					      "\"availability.gap in fault <= 1s\""});
+	ev__armed(&e, "cut", 10000);
+	ev__cleared(&e, "cut", 20000, 5);
+	for (int ms = 0; ms < 30000; ms += 100)
+		ev__add(&e, "n1", ms, ms, ms + 10, ms < 25000 ? "ok" : "fail");
+	ev__phase(&e, 30000, "final");
+	s = ev__complete(&e, 31000);
+	assert_string_at(s, "expectations.0.verdict", "unknown");
+	assert_string_at(s, "expectations.1.verdict", "fail");
+	assert_string_at(s, "expectations.2.verdict", "pass");
+}
+
 static void each_phase_has_its_own_metrics(void **state)
 {
 	static const char *const holds[] = {
@@ -522,6 +543,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(a_fault_keeps_its_slow_requests),
 		cmocka_unit_test(a_fault_is_not_blamed_for_its_neighbour),
+		cmocka_unit_test(a_gap_at_the_end_is_a_bound_in_the_last_phase),
 		cmocka_unit_test(each_phase_has_its_own_metrics),
 		cmocka_unit_test(a_matrix_has_the_window_of_its_cells),
 		cmocka_unit_test(a_guard_takes_never_for_not_yet),

@@ -162,7 +162,7 @@ static void add_gaps(const struct history *h, const struct timing *t, const stru
 	}
 	visit_results(h, t, x, d, w, v, add_result, c);
 	for (size_t i = 0; i < t->n_sides * n; i++) {
-		v[i].longest.open = w.end_ns == HISTORY_T_MAX && ends_in_gap(&v[i]);
+		v[i].longest.open = w.end_ns >= t->end_ns && ends_in_gap(&v[i]);
 		end_gap(&v[i], w.end_ns);
 		if (v[i].served)
 			v[i].longest.ns = max_ns(v[i].longest.ns, 0);
