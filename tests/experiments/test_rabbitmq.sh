@@ -27,7 +27,7 @@ holds "ignore: L5, the split outlives the heal" '.split_brain.level == "L5"' .sp
 holds "ignore: until the end of the run" "$r.outlived_heal_s > 10" "$r"
 holds "ignore: two leaders for more than 10 s" "$r.must_overlap_s > 10" "$r.must_overlap_s"
 # Which violation is reported first depends on the exact time of the partition.
-holds "ignore: messages are delivered twice, or are missing on one side" "$c | .violations > 50 and (.words | test(\"twice|was in the queue\"))" .checks
+holds "ignore: messages are delivered twice or out of order, or are missing on one side" "$c | .violations > 50 and (.words | test(\"twice|was in the queue|out of order\"))" .checks
 check "ignore: the minority accepts messages" test "$(acked push 15 23)" -gt 20
 check "ignore: and delivers messages" test "$(acked pop 15 23)" -gt 0
 ignored=$(jq "[$c][0].violations" "$run/summary.json")
