@@ -97,3 +97,5 @@ spec:
     # The old primary may need more than 10 s for pg_rewind and its restart. Since the standby refuses
     # its client, which does not count, that is about half of the requests.
     - requests.failed_excess <= 60%
+  # A commit that waits for a standby is in the WAL already. So the demoted primary may show it until pg_rewind.
+  allow: {if: cure, then: [writes.vanished]}
