@@ -208,6 +208,12 @@ static void add_latency(struct blocks *b, size_t at, size_t c)
 	b->hi = c > b->hi ? c : b->hi;
 }
 
+static int64_t latency_of(const struct statistic *w, const struct history_op *o)
+{
+	return w->stat == STAT_RESPONSE ? o->return_ns - o->scheduled_ns
+					: history_op__service_time(o);
+}
+
 static bool is_sample(const struct statistic *w, const struct history_op *o,
 		      enum request_result result)
 {
@@ -300,10 +306,7 @@ static bool fill_blocks(const struct history *h, const struct statistic *w, stru
 		b->count[at]++;
 		b->counted++;
 		if (b->buckets)
-			add_latency(b, at,
-				    bucket_of(w->stat == STAT_RESPONSE
-						      ? o->return_ns - o->scheduled_ns
-						      : history_op__service_time(o)));
+			add_latency(b, at, bucket_of(latency_of(w, o)));
 	}
 	return !is_latency(w) || (1 - w->quantile) * (double)b->counted >= TAIL_MIN;
 }
@@ -849,26 +852,72 @@ static bool has_closed_loop(const struct history *h)
 	return false;
 }
 
-/* A closed loop that gets faster weighs more in the percentiles of all workloads together. */
-static void check_mix(const struct compare_rows *rows, struct comparison *c)
-{
-	const struct comparison due = comparison_of(rows, c, "requests.due");
-	bool has_workloads = false, regressed = false;
+/* The latencies of one workload, in the runs before and after. */
+struct workload_latencies {
+	double n[2], buckets[2][BUCKETS];
+};
 
-	for (size_t i = 0; i < rows->n; i++)
-		if (rows->v[i].workload && rows->v[i].metric->quantile) {
-			has_workloads = true;
-			regressed |= !strcmp(c[i].call, "regression");
+static void add_latencies(const struct compare_side *s, const struct statistic *w, bool after,
+			  struct workload_latencies *x)
+{
+	for (size_t run = 0; run < s->n; run++)
+		for (size_t i = 0; i < s->h[run]->n_ops; i++) {
+			const struct history_op o = history__op(s->h[run], i);
+
+			if (latency_of(w, &o) == HISTORY_NONE || !is_in_scope(s->h[run], w, &o))
+				continue;
+			x->n[after]++;
+			x->buckets[after][bucket_of(latency_of(w, &o))]++;
 		}
-	if (!has_workloads || regressed || due.after < (1 + EFFECT_SINGLE) * due.before)
+}
+
+/* Returns the quantile @q of one @side in ms, if its @n workloads had the shares that they have on side @mix. */
+static double standardized_quantile(const struct workload_latencies *v, size_t n, double q,
+				    bool side, bool mix)
+{
+	double missing = 0;
+	size_t c;
+
+	for (size_t i = 0; i < n; i++)
+		missing += q * v[i].n[mix];
+	for (c = 0; c < BUCKETS && missing > 0; c++)
+		for (size_t i = 0; i < n; i++)
+			missing -= v[i].buckets[side][c] * v[i].n[mix] / fmax(1, v[i].n[side]);
+	return pow(BUCKET_WIDTH, (double)c - 0.5) * NS_PER_US / NS_PER_MS;
+}
+
+/*
+ * A closed loop that gets faster weighs more in the percentiles of all workloads together (Simpson's
+ * paradox). So half of a change must remain if both sides have the same mix, that of either.
+ */
+static void check_mix(const struct compare_row *row, const struct compare_side *before,
+		      const struct compare_side *after, struct comparison *c)
+{
+	const size_t n = before->h[0]->n_workloads;
+	_cleanup_free_ struct workload_latencies *v = NULL;
+	struct statistic w;
+
+	if (n < 2 || has_given_rate(before->h[0]) || row->workload || !is_directed(c) ||
+	    !find_statistic(row->metric, &w) || !is_latency(&w))
 		return;
-	/* The rows of the workloads say nothing about higher percentiles. */
-	for (size_t i = 0; i < rows->n; i++)
-		if (rows->v[i].metric->quantile && rows->v[i].metric->quantile <= 0.95 &&
-		    rows->v[i].metric->samples && !strcmp(c[i].call, "regression"))
-			withdraw(
-				&c[i],
-				"the mix of the workloads changed, and none of them has a higher p50 or p95");
+	v = xcalloc(n, sizeof(*v));
+	for (size_t i = 0; i < n; i++) {
+		w.workload = before->h[0]->workloads[i].name;
+		for (int side = 0; side < 2; side++) {
+			w.phase = row->phases[side];
+			add_latencies(side ? after : before, &w, side, &v[i]);
+		}
+		if (!v[i].n[0] != !v[i].n[1])
+			return;
+	}
+	for (int mix = 0; mix < 2; mix++) {
+		const double change = standardized_quantile(v, n, w.quantile, true, mix) -
+				      standardized_quantile(v, n, w.quantile, false, mix);
+
+		if (change / (c->after - c->before) >= 0.5)
+			return;
+	}
+	withdraw(c, "the mix of the workloads changed, which explains most of it");
 }
 
 /* Means over the runs of one side. */
@@ -1237,7 +1286,8 @@ json_t *compare__runs(const struct compare_side *before, const struct compare_si
 	check_failing_fast(&rows, before, after, c);
 	check_omission(&rows, before, after, c);
 	check_counts(&rows, c);
-	check_mix(&rows, c);
+	for (size_t i = 0; i < rows.n; i++)
+		check_mix(&rows.v[i], before, after, &c[i]);
 	add_expectations(worse, before, after, true);
 	add_expectations(better, after, before, false);
 	for (size_t i = 0; i < rows.n; i++) {
