@@ -74,6 +74,36 @@ static void conflicts_without_a_winner(void **state)
 	}
 }
 
+/* The primary n1 is down from 10 s to 28 s. Meanwhile, the replica n2 still compares values. */
+static void conflicts_at_a_replica_end_no_outage(void **state)
+{
+	_cleanup_json_ json_t *s = NULL;
+	struct ev_record e;
+
+	(void)state;
+	ev__run(&e,
+		(struct ev_run){
+			.resources = "",
+			.workloads =
+				"{\"name\":\"set\",\"system\":\"redis\",\"check\":\"cas\",\"nodes\":[\"n1\",\"n2\"]}"});
+	ev__armed(&e, "cut", 10000);
+	ev__cleared(&e, "cut", 20000, 5);
+	for (long long i = 0, ns = 0; i < 400; i++, ns += 100000000) {
+		const char *at_primary =
+			i < 100 || i >= 280 ? "\"ok\"" : "\"fail\",\"cause\":\"connection\"";
+		const char *at_replica = i % 4 == 1 ? "\"fail\",\"cause\":\"read_only\""
+						    : "\"fail\",\"cause\":\"conflict\"";
+
+		ev__line(
+			&e,
+			"{\"t_ns\":%lld,\"type\":\"op\",\"workload\":\"set\",\"client\":%lld,\"node\":\"n%lld\",\"op\":\"cas\",\"key\":0,\"expect\":0,\"value\":%lld,\"intended_ns\":%lld,\"invoke_ns\":%lld,\"return_ns\":%lld,\"outcome\":%s}",
+			ns, i % 2, 1 + i % 2, i, ns, ns, ns, i % 2 ? at_replica : at_primary);
+	}
+	s = ev__complete(&e, 40000);
+	assert_number(s, "availability.outage_s", 8);
+	assert_number(s, "requests.failed", 180);
+}
+
 static void an_outage_without_a_fault(void **state)
 {
 	_cleanup_json_ json_t *s = outage("", 12000, 24600);
@@ -232,8 +262,9 @@ static void responses_that_become_slow(void **state)
 		assert_default(s, "availability.slow <= 10s", cases[i].verdict);
 		assert_int_equal(
 			cases[i].reported,
-			ev__has_finding(s,
-					"The median service time of set rose from 5 ms to 0.40 s"));
+			ev__has_finding(
+				s,
+				"The median service time of set rose from 5 ms to as much as 0.40 s"));
 	}
 }
 
@@ -908,6 +939,7 @@ int main(void)
 		cmocka_unit_test(a_fault_at_the_start_leaves_a_closed_loop_its_baseline),
 		cmocka_unit_test(a_slow_request_of_a_closed_loop_meets_the_fault),
 		cmocka_unit_test(conflicts_without_a_winner),
+		cmocka_unit_test(conflicts_at_a_replica_end_no_outage),
 		cmocka_unit_test(an_outage_without_a_fault),
 		cmocka_unit_test(short_faults_do_not_explain_all_failures),
 		cmocka_unit_test(a_client_that_hangs_is_no_recovery),

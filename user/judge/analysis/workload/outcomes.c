@@ -363,6 +363,15 @@ static bool is_refused_by_replica(const struct classifier *c, const struct histo
 	       (o->cause == CAUSE_READ_ONLY || may_be_replica(c, o));
 }
 
+/* A replica compares before it tries to write, so its conflict is only another form of its refusal. */
+static bool is_conflict_at_replica(const struct classifier *c, const struct history_op *o)
+{
+	const struct site *s = site_of(c, o);
+
+	return o->cause == CAUSE_CONFLICT && o->verb == VERB_CAS &&
+	       (c->typed[o->workload] || !s->acked) && is_replica_at(s, o->return_ns);
+}
+
 /* Returns whether a write was acknowledged by a server that may be another than that of @o. */
 static bool has_acks_elsewhere(const struct classifier *c, const struct history_op *o)
 {
@@ -447,6 +456,8 @@ static enum request_result classify(struct classifier *c, const struct history_o
 		c->last_write_ns[o->workload] = o->return_ns;
 	if (is_stuck(c, o))
 		return REQUEST_FAILED;
+	if (is_conflict_at_replica(c, o))
+		return has_primary(c, o) ? REQUEST_REPLICA_REFUSED : REQUEST_FAILED;
 	if (o->kind == OP_ADD && request__is_served(o) &&
 	    (o->outcome == OP_OK || !is_replica_at(s, o->return_ns)))
 		note_write(&c->writers[o->workload], o);
