@@ -424,6 +424,8 @@ def time_until_equal(t):
         return UNKNOWN
     if not classes(t) or unread(t) or any_final(t, 'unclear') or t.s['impairments']:
         return ANY
+    if diverged(t) is True:
+        return NEVER
     low, high, slack = convergence(t, -t.slack), convergence(t, 0.05 + t.slack), t.slack + 0.001
     waited = min(f.until for f in finals(t)) - max(heals(t))
     if high > waited:

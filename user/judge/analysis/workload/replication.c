@@ -7,7 +7,7 @@
  *                clients stop; a lower bound if that replica was stuck then. A lost
  *                write does not count, since no replica is ahead in it
  *   convergence  from a heal until every replica has all writes that were acknowledged before it.
- *                The metric is the maximum over all heals
+ *                The metric is the maximum over all heals, and "never" if the replicas have diverged
  *
  * The evidence for a set is the samples of each replica (observe/workload/replica.c), the stale
  * reads of the clients, and the final reads. It gives a lower and an upper bound. If they are within
@@ -397,8 +397,6 @@ static void final_convergence(const struct history *h, int workload, const struc
 		raise_to(&converged, since[i]);
 	/* What it lacked until then may have been written after the heal, so this is only a bound. */
 	add_convergence(e, heal, HISTORY_NONE, finals__diverged(x) ? HISTORY_NEVER : converged);
-	if (finals__diverged(x) > 0)
-		e->lower = HISTORY_NEVER;
 }
 
 /* ---- the run ---- */
@@ -586,6 +584,8 @@ void replication__compute(const struct history *h, const struct timing *t, const
 		else if (heals.n)
 			final_convergence(h, (int)i, &w->workloads[i].finals, heals.v[0],
 					  &e.convergence);
+		if (heals.n && finals__diverged(&w->workloads[i].finals) > 0)
+			e.convergence.lower = HISTORY_NEVER;
 		/* One server may lack a write for good, but cannot show that others have it. */
 		if (h->workloads[i].target >= 0 && !h->workloads[i].routes &&
 		    e.convergence.lower != HISTORY_NEVER)
