@@ -697,6 +697,34 @@ def the_shape_of_the_load_decides_no_verdict(t, _):
 
 
 @prop
+def a_relapse_that_ends_is_not_never(t, _):
+    """The service fails once more after the heal at 8 s, and then serves every request for 8 s."""
+    if t.real or t.s['family'] != 'sparse':
+        return
+    pick, s = random.Random(t.s['seed']).choice, one_server(t, 25)
+    w = add_workload(s, 'http', ['c1'], 'n1', mode='open', rate=pick([1, 2, 5]), arrival='even', clients=4, timeout=0.5)
+    add_fault(s, 'delay', 6, 2, source='c1', target='n1', latency=0.002)
+    add_episode(s, 'errors', ['n1'], pick([11, 13.5]), 17)
+    seconds = chaos.run_virtual(s)[1].summary['recovery']['time_s']
+    if not isinstance(seconds, float) or not 7.9 < seconds < 10.1:
+        yield f"{seconds} instead of 9 s at {w['rate']}/s, {s['script']}"
+
+
+@prop
+def a_closed_loop_that_slows_down_late_does_not_pass(t, _):
+    """From 11 s after the heal on, responses take up to five times as long, which is below the limit of a slowdown."""
+    if t.real or t.s['family'] != 'stragglers':
+        return
+    s, seconds = one_server(t, 25), (0.04, 0.08, 0.2)[t.s['seed'] % 3]
+    add_workload(s, 'http', ['c1'], 'n1', mode='closed', think=0.001, clients=1, timeout=2)
+    add_fault(s, 'delay', 4, 2, source='c1', target='n1', latency=0.002)
+    add_episode(s, 'slow', ['n1'], 0, 17, seconds=0.04)
+    add_episode(s, 'slow', ['n1'], 17, seconds=seconds)
+    if (verdict := chaos.run_virtual(s)[1].summary['verdict']) != ('pass' if seconds == 0.04 else 'unknown'):
+        yield f'{verdict} for {seconds} s'
+
+
+@prop
 def the_tail_of_a_closed_loop_is_no_late_recovery(t, _):
     """With these seeds, chance makes the responses after the heal slower than before, or so fast that their mean hides a stall."""
     if t.real or t.s['family'] != 'stragglers':

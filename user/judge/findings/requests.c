@@ -188,6 +188,11 @@ static void recovered(struct finding *f)
 			f,
 			"Workload %s ended before its goodput had recovered; another workload showed the recovery",
 			f->h->workloads[r->workload].name);
+	if (ns >= IMMEDIATE_NS && f->a->writes.all.lost > 0 &&
+	    f->a->writes.lost.end_ns > r->heal_ns && !f->a->requests.all.failed)
+		return finding__add(
+			f, "Goodput, which excludes lost writes, recovered %s after the heal",
+			finding__seconds(f, "recovery.time_s").v);
 	/* A node that refused writes as a replica may fail them as a leader, at the same goodput. */
 	if (has_command_results(f->h) || baseline_has_losses(f->a) ||
 	    (f->a->requests.all.declined && ns >= IMMEDIATE_NS))
@@ -298,9 +303,8 @@ static void recovery_unfinished(struct finding *f)
 			f,
 			"Requests were still failing under fault %s, which lasted until the end of the run, so the recovery from it was not measured",
 			r->unhealed->name);
-	else if (r->turned_away)
-		finding__add(f, "After the last heal, %s, unlike before the faults",
-			     r->turned_away);
+	else if (r->degraded)
+		finding__add(f, "After the last heal, %s, unlike before the faults", r->degraded);
 	else if (r->before_heal)
 		finding__add(f, "Workload %s ended at %s, before the last heal",
 			     f->h->workloads[r->unfinished].name,
@@ -493,10 +497,11 @@ static void slowdown(struct finding *f)
 	    timing__knows_faults(f->h, s->slow_from_ns + s->slow_ns))
 		finding__add(
 			f,
-			"The median service time of %s rose from %s to %s%s for %s from %s, although no fault of this run was active",
+			"The median service time of %s rose from %s to %s %s, and was high for %s from %s, although no fault of this run was active",
 			f->h->workloads[s->slow_workload].name, as_seconds(s->baseline_ns).v,
-			as_seconds(s->slowest_ns).v, s->slowest_at_least ? " or more" : "",
-			finding__seconds(f, "availability.slow_s").v, as_time(s->slow_from_ns).v);
+			s->slowest_at_least ? "at least" : "as much as",
+			as_seconds(s->slowest_ns).v, finding__seconds(f, "availability.slow_s").v,
+			as_time(s->slow_from_ns).v);
 }
 
 /* The metrics of availability leave out the reads of a store, which may well have succeeded. */

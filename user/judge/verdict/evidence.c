@@ -612,18 +612,18 @@ const struct evidence need_probe_verdict = {
 static bool recovery_was_seen(const struct metric_at *at)
 {
 	return at->a->recovery.unfinished < 0 && !at->a->recovery.masked_to_end &&
-	       !at->a->recovery.turned_away;
+	       !at->a->recovery.degraded;
 }
 
 static void explain_recovery(const struct metric_at *at, struct text *t)
 {
 	const struct history_workload *w;
 
-	if (at->a->recovery.turned_away)
+	if (at->a->recovery.degraded)
 		return text__add(
 			t,
 			"%s after the last heal; set a longer `duration`, or `allow: [recovery.time]`. If that also happens without a fault, start the first one later, so that the baseline shows it",
-			at->a->recovery.turned_away);
+			at->a->recovery.degraded);
 	if (at->a->recovery.unfinished < 0)
 		return text__add(
 			t,

@@ -389,13 +389,14 @@ struct cusum {
 	int64_t outage_ns;	      /* when the current series of outages began */
 	int64_t up_ns;		      /* the first success since it was down, or HISTORY_NONE */
 	int64_t longest_up_ns;	      /* of the recoveries that did not last */
-	double surplus;		      /* successes in excess of @need since it was down */
-	double pause;		      /* by how much a pause may exceed the limit */
-	int64_t within_ns;	      /* when the deficit was last within the limit */
-	double peak;		      /* of the deficit, in CATCH_UP_NS from then */
-	bool doubtful;		      /* the recovery rests on writes that were lost */
-	bool failed;		      /* a request has failed since the heal */
-	bool healthy;		      /* it has recovered, and no request has failed since */
+	double relapsed;   /* the successes of the longest of these, if it took INTERVAL_MIN_NS */
+	double surplus;	   /* successes in excess of @need since it was down */
+	double pause;	   /* by how much a pause may exceed the limit */
+	int64_t within_ns; /* when the deficit was last within the limit */
+	double peak;	   /* of the deficit, in CATCH_UP_NS from then */
+	bool doubtful;	   /* the recovery rests on writes that were lost */
+	bool failed;	   /* a request has failed since the heal */
+	bool healthy;	   /* it has recovered, and no request has failed since */
 };
 
 static bool is_saturated(const struct goodput_series *s)
@@ -441,8 +442,11 @@ static void cusum__add(struct cusum *c, const struct goodput_bin *b, int64_t at)
 			c->up_ns = at;
 		return;
 	}
-	if (c->up_ns != HISTORY_NONE && at - c->up_ns > c->longest_up_ns)
+	if (c->up_ns != HISTORY_NONE && at - c->up_ns > c->longest_up_ns) {
 		c->longest_up_ns = at - c->up_ns;
+		if (c->longest_up_ns >= INTERVAL_MIN_NS)
+			c->relapsed = fmin(c->served - c->down_served, c->due - c->down_due);
+	}
 	c->deficit = c->limit;
 	c->down_ns = at;
 	c->up_ns = HISTORY_NONE;
@@ -456,7 +460,9 @@ static void cusum__add(struct cusum *c, const struct goodput_bin *b, int64_t at)
 static double p_value_if_down(const struct cusum *c)
 {
 	const double successes = fmin(c->surplus / (1 - c->need), c->served - c->down_served);
-	const double ratio = fmin((c->down_served + 1) / (c->down_due + 2), c->need);
+	/* What it served before a relapse says nothing about how it does while it is down. */
+	const double ratio =
+		fmin((c->down_served - c->relapsed + 1) / (c->down_due - c->relapsed + 2), c->need);
 
 	if (c->down_ns == HISTORY_NONE || successes >= PROOF_MAX)
 		return 0;
@@ -525,6 +531,9 @@ static bool is_recovered(struct recovery_time x)
 
 static bool is_still_down(const struct cusum *c, struct window w)
 {
+	/* Rare successes may be too few to prove a recovery, but they rule out "never". */
+	if (c->up_ns != HISTORY_NONE && w.end_ns - RECOVERY_NEVER_NS >= c->down_ns)
+		return false;
 	return w.end_ns - w.start_ns >= RECOVERY_NEVER_NS && p_value_if_down(c) >= P_VALUE_DOWN &&
 	       c->down_due - c->down_served > LIMIT_REQUESTS &&
 	       c->down_ns - c->outage_ns >= DOWN_MIN_NS;
@@ -1551,14 +1560,45 @@ static void check_last_heal(const struct history *h, const struct timing *t, str
 			RECOVERY_OBSERVED);
 }
 
+/* A busy host adds less than this to the mean response time. */
+#define SLOWDOWN_MIN_NS (20 * NS_PER_MS)
+
+/*
+ * A closed loop can lose most of its goodput without a failure, after its recovery has become final.
+ * That may be a late effect of the fault, or one of the load, so the recovery is only unknown.
+ */
+static void check_late_slowdown(const struct history *h, const struct timing *t,
+				const struct goodput_bins *b, size_t i, struct recovery *r)
+{
+	const int64_t end_ns = MIN(b->v[i].load_end_ns, t->end_ns);
+	const int64_t heal_ns = t->faults.v[t->faults.n - 1].end_ns;
+	const struct request_series *series = &b->outcomes->series[i];
+	const struct window last = {end_ns - RECOVERY_NEVER_NS, end_ns};
+
+	if (!h->workloads[i / 2].closed || !is_recovered(r->time) || series->censored ||
+	    b->v[i].rejections.bins || end_ns - FINAL_NS < heal_ns ||
+	    mean_latency_ns(h, i / 2, last) < series->response_ns + SLOWDOWN_MIN_NS)
+		return;
+	/* Each half must show it, so that one pause does not. */
+	for (int64_t ns = last.start_ns; ns < end_ns; ns += RECOVERY_NEVER_NS / 2) {
+		const struct sparse_series s =
+			sum_up(h, b, i, (struct window){ns, ns + RECOVERY_NEVER_NS / 2}, true);
+
+		if (!s.after.n || !is_slower(&s.before, &s.after))
+			return;
+	}
+	r->degraded = "a closed loop ended with slow responses and a low goodput";
+	record_recovery(r, i, (struct recovery_time){0, true}, heal_ns, RECOVERY_OBSERVED);
+}
+
 /* ---- requests that are rejected without an error ---- */
 
 /* The service may be right to reject them, as when a quota is used up, so this is not "never". */
 static void record_rejecting(struct recovery *r, const struct rejections *x, size_t series,
 			     int64_t heal_ns, int64_t ns)
 {
-	r->turned_away = x->shed ? "the service still shed many requests of a workload"
-				 : "many writes of a workload still got a conflict";
+	r->degraded = x->shed ? "the service still shed many requests of a workload"
+			      : "many writes of a workload still got a conflict";
 	record_recovery(r, series, (struct recovery_time){ns, true}, heal_ns, RECOVERY_OBSERVED);
 }
 
@@ -1665,6 +1705,7 @@ void recovery__compute(const struct history *h, const struct timing *t, const st
 		ret->censored_baseline |= x->series[i].censored;
 		check_adjacent_fault(h, t, &b, i, ret);
 		check_unhealed(h, t, &b, i, ret);
+		check_late_slowdown(h, t, &b, i, ret);
 	}
 	check_last_heal(h, t, ret);
 }

@@ -54,8 +54,8 @@ struct recovery {
 	/* A heal after which goodput stayed low under a background fault, or HISTORY_NONE. */
 	int64_t masked_ns;
 	bool masked_to_end; /* it was still low at the end of the run */
-	/* How requests are refused without an error since the faults, or NULL. */
-	const char *turned_away;
+	/* How goodput is low at the end although no request fails, or NULL. */
+	const char *degraded;
 	bool may_reject; /* more were rejected after a heal, but that may be normal */
 	/* A series is censored (struct request_series); that has left its recovery undecided. */
 	bool censored_baseline, censored;
