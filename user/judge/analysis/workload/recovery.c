@@ -389,14 +389,14 @@ struct cusum {
 	int64_t outage_ns;	      /* when the current series of outages began */
 	int64_t up_ns;		      /* the first success since it was down, or HISTORY_NONE */
 	int64_t longest_up_ns;	      /* of the recoveries that did not last */
-	double relapsed;   /* the successes of the longest of these, if it took INTERVAL_MIN_NS */
-	double surplus;	   /* successes in excess of @need since it was down */
-	double pause;	   /* by how much a pause may exceed the limit */
-	int64_t within_ns; /* when the deficit was last within the limit */
-	double peak;	   /* of the deficit, in CATCH_UP_NS from then */
-	bool doubtful;	   /* the recovery rests on writes that were lost */
-	bool failed;	   /* a request has failed since the heal */
-	bool healthy;	   /* it has recovered, and no request has failed since */
+	double relapsed;	      /* its successes, if only that one took INTERVAL_MIN_NS */
+	double surplus;		      /* successes in excess of @need since it was down */
+	double pause;		      /* by how much a pause may exceed the limit */
+	int64_t within_ns;	      /* when the deficit was last within the limit */
+	double peak;		      /* of the deficit, in CATCH_UP_NS from then */
+	bool doubtful;		      /* the recovery rests on writes that were lost */
+	bool failed;		      /* a request has failed since the heal */
+	bool healthy;		      /* it has recovered, and no request has failed since */
 };
 
 static bool is_saturated(const struct goodput_series *s)
@@ -442,11 +442,12 @@ static void cusum__add(struct cusum *c, const struct goodput_bin *b, int64_t at)
 			c->up_ns = at;
 		return;
 	}
-	if (c->up_ns != HISTORY_NONE && at - c->up_ns > c->longest_up_ns) {
+	if (c->up_ns != HISTORY_NONE && at - c->up_ns >= INTERVAL_MIN_NS)
+		c->relapsed = c->longest_up_ns < INTERVAL_MIN_NS
+				      ? fmin(c->served - c->down_served, c->due - c->down_due)
+				      : 0;
+	if (c->up_ns != HISTORY_NONE && at - c->up_ns > c->longest_up_ns)
 		c->longest_up_ns = at - c->up_ns;
-		if (c->longest_up_ns >= INTERVAL_MIN_NS)
-			c->relapsed = fmin(c->served - c->down_served, c->due - c->down_due);
-	}
 	c->deficit = c->limit;
 	c->down_ns = at;
 	c->up_ns = HISTORY_NONE;
@@ -531,9 +532,6 @@ static bool is_recovered(struct recovery_time x)
 
 static bool is_still_down(const struct cusum *c, struct window w)
 {
-	/* Rare successes may be too few to prove a recovery, but they rule out "never". */
-	if (c->up_ns != HISTORY_NONE && w.end_ns - RECOVERY_NEVER_NS >= c->down_ns)
-		return false;
 	return w.end_ns - w.start_ns >= RECOVERY_NEVER_NS && p_value_if_down(c) >= P_VALUE_DOWN &&
 	       c->down_due - c->down_served > LIMIT_REQUESTS &&
 	       c->down_ns - c->outage_ns >= DOWN_MIN_NS;
@@ -582,6 +580,8 @@ static struct recovery_time after_heal(const struct goodput_bins *b, const struc
 	/* A first success after idle time may well be the recovery, although it proves none. */
 	may_be_up = c.up_ns != HISTORY_NONE && !c.down_served &&
 		    time_until_up(s, &c, w.start_ns).idle_ns;
+	/* Rare successes may be too few to prove a recovery, but they rule out "never". */
+	may_be_up |= c.up_ns != HISTORY_NONE && w.end_ns - RECOVERY_NEVER_NS >= c.down_ns;
 	if (is_still_down(&c, demand__observed(s->demand, w)) && !may_be_up)
 		return (struct recovery_time){HISTORY_NEVER, false};
 	if (c.up_ns != HISTORY_NONE)
