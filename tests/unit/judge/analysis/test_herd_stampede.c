@@ -493,12 +493,13 @@ static int lasting_end(int i)
 static void a_lasting_stampede_may_begin_with_its_peak(void **state)
 {
 	(void)state;
-	for (int k = 0; k < 2; k++) {
+	for (int k = 0; k < 3; k++) {
+		const bool waiting = k < 2;
 		_cleanup_json_ json_t *s = NULL;
 		struct ev_record e;
 		char key[32];
 
-		coalesced = k;
+		coalesced = k == 1;
 		ev__run(&e, (struct ev_run){.faults = "", .workloads = HTTP});
 		bins(&e, (struct herd_series){"n1", "n2", 80, 100, 300, downstream, downstream,
 					      downstream});
@@ -506,11 +507,11 @@ static void a_lasting_stampede_may_begin_with_its_peak(void **state)
 					      lasting_end});
 		for (int i = 0; i < 16; i++) {
 			snprintf(key, sizeof(key), ",\"key\":%d", i % 3);
-			request(&e, i, 0, 14950, 14950, 15250, "ok", key);
+			request(&e, i, 0, 14950, 14950, waiting ? 22000 : 15250, "ok", key);
 		}
 		s = ev__until(&e, 30000, "end");
 		assert_int_equal(any_contains(at(s, "herd.evidence"), "words", "open at once"),
-				 !coalesced);
+				 waiting && !coalesced);
 	}
 }
 

@@ -472,20 +472,27 @@ static bool may_be_sequential(const struct conn_series *up, const struct open_pe
 
 /*
  * Returns whether many more fetches followed the peak without a pause, and were seldom near it. If each
- * key of the origin has one fetch at a time, a steady load keeps them at their limit instead.
+ * key of the origin has one fetch at a time, a steady load keeps them at their limit instead. Reads must
+ * have waited for them, as they do not for a job that warms the cache.
  */
-static bool continues_without_limit(const struct conn_series *up, const struct open_peak *c)
+static bool continues_without_limit(const struct history *h, const struct conn_series *up,
+				    const struct open_peak *c)
 {
 	const int64_t peak = c->open - c->min;
-	int64_t open = peak - up->closed[c->bin], later = 0, bins = 0, near_peak = 0;
+	int64_t open = peak - up->closed[c->bin], later = 0, bins = 0, near_peak = 0, open_sum = 0;
+	struct window second_half;
 
-	for (size_t i = c->bin + 1; i < up->n && open > 0; i++) {
+	for (size_t i = c->bin + 1; i < up->n && open > 0; i++, bins++) {
 		later += up->opened[i];
-		near_peak += open + up->opened[i] >= peak - 1;
-		open += up->opened[i] - up->closed[i];
-		bins++;
+		open += up->opened[i];
+		open_sum += open;
+		near_peak += open >= peak - 1;
+		open -= up->closed[i];
 	}
-	return later >= 3 * peak && 4 * near_peak < bins;
+	second_half = (struct window){((int64_t)c->bin + bins / 2) * up->width_ns,
+				      ((int64_t)c->bin + bins) * up->width_ns};
+	return later >= 3 * peak && 4 * near_peak < bins && 4 * open_sum >= peak * bins &&
+	       most_reads_waiting(h, second_half) * bins >= open_sum / 2;
 }
 
 /*
@@ -500,7 +507,7 @@ static bool may_be_fan_out(const struct history *h, const struct conn_series *up
 	double requests[2] = {0};
 	struct history_op a;
 
-	if (continues_without_limit(up, c))
+	if (continues_without_limit(h, up, c))
 		return false;
 	while (end < up->n && !up->closed[end])
 		end++;
@@ -635,7 +642,7 @@ static void evaluate(const struct history *h, const struct timing *t, const stru
 	conn_series__collect(h, t, service, ALL_CLIENTS, &in);
 	find_peak(&up, MIN(baseline.start_ns, x->run.fault.start_ns), &c);
 	/* A stall of the clients must not hide a stampede that outlasts their backlog. */
-	if (continues_without_limit(&up, &c) && is_peak_of_backlog(h, edge->client, &up, &c))
+	if (continues_without_limit(h, &up, &c) && is_peak_of_backlog(h, edge->client, &up, &c))
 		find_peak(&up, peak_window(&up, &c).end_ns + NS_PER_S, &c);
 	fetches = c.open - c.min;
 	if (has_hits(h, edge->client, &up, baseline) &&
