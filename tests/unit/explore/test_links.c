@@ -48,7 +48,8 @@ struct scenario {
 	bool cancels;  /* the further segments in the fault have a tenth of the size of a request */
 	bool stops;    /* web makes no call after the fault */
 	bool cut_short; /* the heal spares the last requests three calls in all */
-	bool control;	/* the fault has no effect */
+	int fallback; /* the calls per request from web to disk, which has none without the fault */
+	bool control; /* the fault has no effect */
 };
 
 static void write_request(FILE *f, const struct scenario *x, int at_ms, int i)
@@ -147,6 +148,11 @@ static struct history *record(const struct scenario *x)
 		fprintf(f, "],\"bytes\":[900,1000,%1$d,%1$d,%1$d,1000,1000,1000,1000",
 			x->control ? 1000 : 900 + 100 * x->calls);
 	fputs("]}\n", f);
+	if (x->fallback && !x->control)
+		fprintf(f,
+			"{\"t_ns\":9000000000,\"type\":\"bins\",\"client\":\"web\",\"server\":\"disk\",\"proto\":\"tcp\","
+			"\"port\":1,\"start_ns\":0,\"bin_ns\":1000000000,\"n\":5,\"syn\":[0,0,%1$d,%1$d,%1$d]}\n",
+			10 * x->fallback);
 	fclose(f);
 	f = fmemopen(text, len, "r");
 	if (history__read(f, "record", &h, &err))
@@ -215,6 +221,8 @@ static void impact_is_classified(void **state)
 		 .spaced = true, .retries_at_most = 4},
 		{"three attempts, until the heal", 300, "fail", 3, false, "errors", 2.9,
 		 .cut_short = true, .retries_at_most = 3.2},
+		{"a standby", 20, "ok", 1, false, "unaffected", 1, .fallback = 1},
+		{"a costly fallback", 20, "ok", 1, false, "unaffected", 8, .fallback = 8},
 		{"a periodic job", 20, "ok", 5, false, "unaffected", 1, .periodic = true},
 		{"retries of slow requests", 1200, "fail", 6, false, "errors", 6, .work_ms = 1200},
 		{"no timeout beside a slow route", 0, "ok", 1, false, "unknown", 1, .route = true,

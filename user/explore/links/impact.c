@@ -586,6 +586,16 @@ static bool is_faulted(const struct history *h, const struct history_bins *link)
 	return false;
 }
 
+/* Returns the link with the fault if @link has the same caller, which may use it as a fallback; or else @link. */
+static const struct history_bins *replaced_link(const struct history *h,
+						const struct history_bins *link)
+{
+	for (const struct history_bins *b = h->bins; b < h->bins + h->n_bins; b++)
+		if (b->client == link->client && is_faulted(h, b))
+			return b;
+	return link;
+}
+
 /*
  * Returns the lowest share of the requests that may cause the calls on @link. Those may be the retries
  * of the few that have failed, or the cache misses of all, which the traffic does not tell apart.
@@ -644,11 +654,15 @@ struct amplification {
  * as a range. A call that gets an error response needs no new connection, so segments are compared too.
  * That needs few handshakes among them, and gives only an upper bound unless the baseline shows how
  * many a request takes. A datagram counts as a segment.
+ * A link without usual calls is compared with the one that it replaces, which may have another protocol.
  */
 static struct amplification amplification(const struct link_episode *x,
 					  const struct history_bins *link, struct window w)
 {
-	struct link_load l = {usual_calls(x, link), count_calls(x, link, x->h, w)};
+	const struct link_calls own = usual_calls(x, link);
+	const bool is_fallback = !own.connections && !own.segments;
+	struct link_load l = {is_fallback ? usual_calls(x, replaced_link(x->h, link)) : own,
+			      count_calls(x, link, x->h, w)};
 	const struct link_calls *u = &l.usual, *f = &l.fault;
 	const double exchanges = u->responses > 0 ? fmin(u->segments, u->responses) : u->segments;
 	const bool keepalive = exchanges > SEGMENTS_PER_CONNECTION * u->connections;
@@ -670,7 +684,7 @@ static struct amplification amplification(const struct link_episode *x,
 		if (!is_faulted(x->h, link))
 			a.most = fmax(a.most, calls_per_request(&l, u->segments, f->segments,
 								least_share(x, link)));
-		if (u->segments >= 0.9 * u->requests)
+		if (!is_fallback && u->segments >= 0.9 * u->requests)
 			a.least = fmax(a.least, by_segments * full_size_fraction(&l));
 	}
 	a.most = fmax(a.most, a.least);
