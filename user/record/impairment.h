@@ -9,6 +9,8 @@
 #include "lib/clock.h"
 #include "lib/compare.h"
 
+#include <stdbool.h>
+
 #define IMPAIRMENTS(X)                                                                           \
 	/* A fault was off, because nothing renewed its lease. */                                \
 	X(LEASE_LAPSED, "lease_lapsed")                                                          \
@@ -47,6 +49,14 @@ enum impairment_kind {
 };
 
 extern const char *const impairment_names[IMPAIRMENT_KINDS];
+
+/* Returns whether a fault may have hit more servers or packets than the experiment says, or for longer. */
+static inline bool impairment__may_add_harm(enum impairment_kind k)
+{
+	return k == IMPAIRMENT_WINDOW_OVERRUN || k == IMPAIRMENT_QUEUE_FULL ||
+	       k == IMPAIRMENT_PACKETS_LATE || k == IMPAIRMENT_RATE_NOT_REACHED ||
+	       k == IMPAIRMENT_NOT_RESTARTED || k == IMPAIRMENT_NODES_DISAGREED;
+}
 
 #define TOLERANCE_MIN_NS (250 * NS_PER_MS)
 #define TOLERANCE_MAX_NS NS_PER_S

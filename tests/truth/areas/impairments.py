@@ -1,9 +1,12 @@
 # SPDX-License-Identifier: GPL-2.0-only
 """Faults that were not in effect for part of their windows. tests/netns/impairments.sh causes real impairments."""
+import json
+
 from compare import defect, prop
 from scenario import add_fault, add_impairment, add_nodes, add_workload, family, isolate, uniform
 
-KINDS = ('lease_lapsed', 'window_missed', 'unfaulted_packets', 'not_attached', 'member_missed', 'nodes_disagreed', 'not_restarted')
+STRONGER = ('nodes_disagreed', 'not_restarted', 'window_overrun', 'queue_full', 'packets_late', 'rate_not_reached')
+KINDS = ('lease_lapsed', 'window_missed', 'unfaulted_packets', 'not_attached', 'member_missed') + STRONGER
 
 
 @family(weight=0.5, real=False)
@@ -43,11 +46,28 @@ def only_a_stronger_fault_excuses_an_outage(t, run):
     """The other kinds make a fault weaker, so requests that failed in spite of them still fail the run."""
     if t.s['family'] != 'impaired' or not t.s['impairments'] or not run.summary['requests']['failed']:
         return
-    expected = 'unknown' if t.s['impairments'][0]['kind'] in ('nodes_disagreed', 'not_restarted') else 'fail'
+    expected = 'unknown' if t.s['impairments'][0]['kind'] in STRONGER else 'fail'
     if (found := run.judge(expect=['requests.failed == 0'])['expectations'][0]['verdict']) != expected:
         yield f'expected {expected}, found {found}'
 
 
+@prop
+def a_stalled_probe_does_not_pass(t, run):
+    """The results of 3 s are removed from the record, as if chaos had been stopped."""
+    continuous = {p['name'] for p in run.header.get('probes', [])
+                  if p.get('purpose') != 'end' and not p['successes'] and 0 < p.get('every_ns', 0) * p['failures'] < 2e9}
+    if t.real or not continuous or t.s['duration'] < 9:
+        return
+    body = ''.join(line for line in run.body.splitlines(True)
+                   if '"type":"probe"' not in line or not 5e9 < json.loads(line)['t_ns'] < 8e9)
+    summary = type(run)(run.header, body, None).judge()
+    for x in summary.get('probes', []) + summary.get('invariants', []):
+        if x['name'] in continuous and x['verdict'] == 'pass':
+            yield f"{x['name']} passes"
+
+
+defect('impairments: a probe that could not run passes', 'user/judge/analysis/probes.c', 'late_ns >= STALL_MIN_NS', 'late_ns >= 9 * STALL_MIN_NS',
+       family='health', caught_by='a_stalled_probe_does_not_pass')
 defect('impairments: the verdict ignores them', 'user/judge/verdict/verdict.c', 'i < h->n_impairments; i++) {',
        'i < h->n_impairments && !h; i++) {', family='impaired', caught_by='impaired_run_never_passes')
 defect('impairments: a stopped controller misses pulses, and does not say so', 'user/inject/selection/plan.c',

@@ -10,6 +10,7 @@ import re
 
 import chaos
 from areas.availability import gaps_in, time_without_success
+from areas.impairments import STRONGER
 from compare import agrees, defect, elements, prop, steps
 from scenario import add_fault, add_impairment, add_nodes, add_workload, family, isolate, uniform
 from truth import fault_windows, operations
@@ -178,7 +179,7 @@ def expectations_follow_the_rules(t, run):
         if missed := re.match('no request was sent during fault `(.*?)`', result['reason'] or ''):
             if not any(start + t.slack < o[0].due < end - t.slack for o in operations(t) for start, end in t.faults[missed[1]].windows):
                 continue
-        if result['verdict'] not in e.verdicts(result, weak, uncertain, any(i['kind'] in ('nodes_disagreed', 'not_restarted') for i in t.s['impairments'])):
+        if result['verdict'] not in e.verdicts(result, weak, uncertain, any(i['kind'] in STRONGER for i in t.s['impairments'])):
             yield f"`{e.text}` is {result['verdict']}: found {result['found']}, reason {result['reason']}"
         if result['verdict'] == 'unknown' and not result['reason']:
             yield f'`{e.text}` is unknown without a reason'

@@ -405,7 +405,12 @@ static void judge_node(const struct history *h, const struct timing *t, struct i
 {
 	const struct history_probe_result *last = &e.v[e.n - 1];
 	const bool final = is_final(h, t, last);
+	const struct window stall = probes__stall(inv->probe, e.v, e.n, t->end_ns);
 
+	if (stall.end_ns && inv->probe->purpose != PURPOSE_END)
+		set_unknown(inv, xasprintf("invariant `%s` could not be evaluated from %s to %s",
+					   inv->probe->name, as_time(stall.start_ns).v,
+					   as_time(stall.end_ns).v));
 	if (!final)
 		set_unknown(
 			inv,

@@ -4,7 +4,7 @@
  * probe with `successes` also fails if it does not get that many in time, and cannot fail once it
  * has. Any other probe passes only if its last result is a success. A request that hangs delays the
  * next ones, so a probe does not pass either if the requests that were due meanwhile would have
- * reached the threshold.
+ * reached the threshold. The same goes for a time in which the probe itself could not run.
  *
  * A wrong response shows that the probed condition is false. A missing response shows that only if
  * the probe got a response earlier and no fault explains it, which makes it an outage. A failure is
@@ -26,6 +26,9 @@
 
 /* A probe with an interval of a second may miss a shorter fault. */
 #define BRIEF_FAULT_NS (1500 * NS_PER_MS)
+
+/* A busy host delays a probe by less than this. */
+#define STALL_MIN_NS (2 * NS_PER_S)
 
 static bool near_fault(const struct history *h, const struct history_probe_result *a)
 {
@@ -82,6 +85,20 @@ const struct history_fault *probes__missed_fault(const struct history *h,
 	return NULL;
 }
 
+struct window probes__stall(const struct history_probe *p, const struct history_probe_result *v,
+			    size_t n, int64_t end_ns)
+{
+	for (size_t i = 1; i < n && p->every_ns > 0; i++) {
+		const struct window idle = {v[i - 1].t_ns, MIN(v[i].send_ns, end_ns)};
+		const int64_t late_ns = window__length(idle) - p->every_ns;
+
+		if (!v[i].after_gap && late_ns >= STALL_MIN_NS &&
+		    late_ns / p->every_ns >= p->failures - 1)
+			return idle;
+	}
+	return (struct window){0, 0};
+}
+
 /* Counts the results of one node, starting at index @i. Returns the index after them. */
 static size_t count_node(const struct history *h, const struct history_probe *p, size_t i,
 			 bool ended, struct probe_totals *t)
@@ -132,7 +149,10 @@ static size_t count_node(const struct history *h, const struct history_probe *p,
 		failed = t->conclusive = true;
 	t->failed |= failed;
 	t->ends_failing |= failures && !p->successes;
-	t->pending |= (!passed && !failed) || t->ends_failing || t->due;
+	if (!p->successes && !t->stall.end_ns)
+		t->stall = probes__stall(p, first, (size_t)(&h->probe_results[i] - first),
+					 p->until_ns);
+	t->pending |= (!passed && !failed) || t->ends_failing || t->due || t->stall.end_ns;
 	return i;
 }
 

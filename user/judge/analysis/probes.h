@@ -14,6 +14,7 @@ struct probe_totals {
 	int64_t samples, failures;
 	int64_t consecutive; /* the most consecutive failures at one node */
 	int64_t due; /* the most requests that were due during such failures, if at least `failures` */
+	struct window stall; /* probes__stall() */
 	bool failed;
 	bool conclusive;	 /* it has failed, and not merely for lack of a response */
 	bool pending;		 /* some node has neither passed nor failed */
@@ -39,6 +40,12 @@ struct probe_location probes__location(const struct history *h, const struct his
 const struct history_fault *probes__missed_fault(const struct history *h,
 						 const struct history_probe *p,
 						 const struct history_probe_result *v, size_t n);
+/*
+ * Returns the first time before @end_ns in which @p skipped enough requests to miss a failure, or {0, 0}.
+ * @v has its @n results at one node.
+ */
+struct window probes__stall(const struct history_probe *p, const struct history_probe_result *v,
+			    size_t n, int64_t end_ns);
 struct probe_totals probes__totals(const struct history *h, size_t probe);
 /* Returns the member "probes" of summary.json (new reference). */
 json_t *probes__json(const struct history *h);

@@ -595,6 +595,9 @@ static void describe_pending_probe(const struct metric_at *at, struct text *t)
 			t,
 			": it failed for the time of %lld requests, but could not send enough of them to reach `failures`; use a `timeout` no longer than `every`",
 			(long long)totals.due);
+	else if (totals.stall.end_ns)
+		text__add(t, ": it could not run from %s to %s", as_time(totals.stall.start_ns).v,
+			  as_time(totals.stall.end_ns).v);
 	else if (totals.missed_faults)
 		text__add(t, ": it has no result during a fault; use a shorter `every`");
 	else if (totals.ends_failing)

@@ -654,12 +654,10 @@ static void check_vacuous(const struct judgement *x, struct evaluation *j)
 	}
 }
 
-/* A fault may have hit more servers than the experiment says, or lasted longer. */
 static bool was_too_strong(const struct judgement *x)
 {
 	for (size_t i = 0; x->a && i < x->a->h->n_impairments; i++)
-		if (x->a->h->impairments[i].kind == IMPAIRMENT_NODES_DISAGREED ||
-		    x->a->h->impairments[i].kind == IMPAIRMENT_NOT_RESTARTED)
+		if (impairment__may_add_harm(x->a->h->impairments[i].kind))
 			return true;
 	return false;
 }
