@@ -339,8 +339,12 @@ def _(t):
 def _(t):
     if not partition_windows(t):
         return UNKNOWN
-    return unless_ongoing(t, between(*(max((overlap_time(t, margin, *w) for w in healed(t, margin)), default=0)
-                                       for margin in (-sampling_error(t), t.slack))))
+
+    def longest(margin):
+        on_return = [(start, min([end] + [a for a, _ in fault_windows(t) if a > heal]))
+                     for start, end, _ in overlaps(t, margin) for _, heal in fault_windows(t) if heal <= start <= heal + 1]
+        return max((overlap_time(t, margin, *w) for w in [*healed(t, margin), *on_return]), default=0)
+    return unless_ongoing(t, between(longest(-sampling_error(t)), longest(t.slack)))
 
 
 @resource_metric('unattributed_writes')

@@ -251,6 +251,24 @@ static void add_late_overlaps(const struct windows *faults, const struct windows
 	}
 }
 
+/* Returns the longest overlap of @must that began directly after a heal, up to the next fault; or HISTORY_NONE. */
+static int64_t overlap_on_return(const struct windows *faults, const struct windows *must)
+{
+	int64_t longest = HISTORY_NONE;
+
+	for (size_t i = 0; i < must->n; i++) {
+		struct window w = must->v[i];
+		const size_t next = windows__after(faults, w.start_ns);
+
+		if (next < faults->n)
+			w.end_ns = MIN(w.end_ns, faults->v[next].start_ns);
+		if (next && window__exists(w) &&
+		    w.start_ns - faults->v[next - 1].end_ns <= NS_PER_S)
+			longest = MAX(longest, window__length(w));
+	}
+	return longest;
+}
+
 /* Removes the time from each of @healed that the old leader needs to learn of the new one. */
 static void skip_grace(struct windows *healed)
 {
@@ -870,6 +888,7 @@ static void add_certain(struct split_builder *g, const struct clock_view *view,
 		if (outlived && outlived > s->outlived_ns)
 			s->outlived_ns = outlived;
 	}
+	s->outlived_ns = MAX(s->outlived_ns, overlap_on_return(&g->t->foreground, &w));
 	add_late_overlaps(&g->t->foreground, &w, error, &healed);
 	skip_grace(&healed);
 	find_served(g, view, &w, &healed, &p);
