@@ -196,7 +196,7 @@ static void recovered(struct finding *f)
 	/* A node that refused writes as a replica may fail them as a leader, at the same goodput. */
 	if (has_command_results(f->h) || baseline_has_losses(f->a) ||
 	    (f->a->requests.all.declined && ns >= IMMEDIATE_NS))
-		return finding__add(f, "Requests succeeded as usual %s after the heal",
+		return finding__add(f, "The error rate was back to normal %s after the heal",
 				    ns < IMMEDIATE_NS ? "immediately"
 						      : finding__seconds(f, "recovery.time_s").v);
 	if (baseline_is_outdated(f, ns))

@@ -1125,10 +1125,10 @@ const struct metric metric_table[] = {
 	{RESOURCE("outlived_heal_s"), .unit = UNIT_SECONDS,
 	 .field = MEMBER(struct split_resource, outlived_ns),
 	 .at_least = MEMBER(struct split_resource, ongoing),
-	 .help = "Longest time for which two claims that overlapped during a fault still did so after its heal.",
+	 .help = "Longest time for which two claims that overlapped during a fault still did so after its heal. An overlap that begins within 1 s of the heal counts too, as when a paused leader returns.",
 	 .if_absent = "no fault was healed", .worse = WORSE_HIGHER, .why_no_phase = FROM_FAULT},
 	{RESOURCE("t_stepdown_s"), .unit = UNIT_SECONDS, .get = resource_stepdown, .so_far = since_fault_start,
-	 .help = "Longest time from the start of a fault until the old leader stepped down, or stopped responding to anything.",
+	 .help = "Longest time from the start of a fault until the old leader stepped down, or stopped responding to anything and did not come back as the leader.",
 	 .if_absent = NO_STEPDOWN, .worse = WORSE_HIGHER, .why_no_phase = FROM_FAULT},
 	{RESOURCE("t_elect_s"), .unit = UNIT_SECONDS, .get = resource_elect, .so_far = since_fault_start,
 	 .help = "Longest time from the start of a fault until a new leader was elected. With a probe whose `every` is long, it is an upper bound.",
@@ -1295,7 +1295,7 @@ const struct metric metric_table[] = {
 		 "Idle time, in which no request is due or in flight for over 250 ms, counts only between two failures. "
 		 "An outage counts if it is as long as ten requests take to be due, or two failed in it. "
  "Two requests also suffice if it lasts 1 s, and ten times the lower quartile of the service time. "
-		 "It is a lower bound if a fault began or the load ended after 5 s or more of an outage. Requests that time out after the end of the load do not extend it. "
+		 "It is a lower bound if a fault began or the load ended after 5 s or more of an outage. Requests that time out after the end of the load do not extend it; the load of a command ends when it exits. "
 		 "If even the fastest write or request took 100 ms or more, a gap begins no earlier than that long after a heal, because no response can arrive sooner.",
 	 .needs = {&need_workloads},
 	 .if_absent = "no write or request succeeded",
@@ -1336,7 +1336,7 @@ const struct metric metric_table[] = {
 	 .at_least = OF(clients.slow_at_least),
 	 .if_at_least = "responses were still slow after the last heal; the run needs more time without a fault at its end",
 	 .help = "Longest slowdown: a time in which the median service time was ten times its baseline, and at least 100 ms above it. "
-		 "Faults, the 5 s after each, and shed requests are excluded. "
+		 "Faults, the 5 s after each, and shed requests are excluded. Timeouts extend a slowdown of 3 s or more that they adjoin. "
 		 "A median needs ten responses; three in a row are enough if they span 2 s and each is 1 s above the baseline.",
 	 .needs = {&need_workloads},
 	 .optional = true,
@@ -1370,7 +1370,7 @@ const struct metric metric_table[] = {
 	 .at_least = OF(availability.stepdown_at_least),
 	 .at_most = OF(availability.stepdown_at_most),
 	 .if_at_least = "a fault hit a leader, its quorum or a server that it uses, and ended before that happened",
-	 .help = "Longest time from the start of a fault until the old leader stepped down, or stopped responding to anything.",
+	 .help = "Longest time from the start of a fault until the old leader stepped down, or stopped responding to anything and did not come back as the leader.",
 	 .needs = {&need_roles},
 	 .if_absent = NO_STEPDOWN,
 	 .worse = WORSE_HIGHER,

@@ -400,6 +400,8 @@ static void measure_end(const struct history *h, const struct timing *t,
  * writes of a workload are evaluated separately, because only writes may wait for a disk. The test
  * cases of a suite are left out, because their durations are not comparable.
  *
+ * Timeouts alone are an outage. But next to a slowdown they are its worst part, so they extend it.
+ *
  * After the end of the load, only slow requests are left. They count unless a later one was faster,
  * and for as long as the fastest of them took. Likewise, only fast responses arrive at the start.
  *
@@ -413,6 +415,7 @@ static void measure_end(const struct history *h, const struct timing *t,
 #define BUCKET_SAMPLES 10	/* for a meaningful median */
 #define IDLE_FACTOR 3		/* times the minimum length of a bucket */
 #define AFTER_NS (5 * NS_PER_S) /* a slowdown up to this long after a fault is attributed to it */
+#define EXTEND_MIN_NS (3 * NS_PER_S) /* the last requests of any outage are slow for a moment */
 #define STREAK_SAMPLES 3
 #define STREAK_MARGIN_NS NS_PER_S
 #define STREAK_MIN_NS (2 * NS_PER_S) /* after a pause of this host, the responses arrive at once */
@@ -799,6 +802,37 @@ static int64_t median_when_limited(const struct history *h, const struct timing 
 	return times->n >= STREAK_SAMPLES ? hist__quantile(times, 0.5) : 0;
 }
 
+/*
+ * Follows the responses from @edge_ns, an end of the longest slowdown, in the direction @step while most
+ * are slow. Returns how far that is if it includes timeouts, or else @edge_ns.
+ */
+static int64_t extend_over_timeouts(const struct history *h, const struct timing *t,
+				    const struct clients *s, int64_t edge_ns, int step)
+{
+	const int64_t load_end_ns = timing__load_end(h, t, (size_t)s->slow_workload);
+	size_t i = LOWER_BOUND(h->n_ops, k, history__op(h, k).return_ns < edge_ns);
+	int64_t until_ns = edge_ns, fast = 0, timeouts = 0;
+
+	for (; i < h->n_ops && fast < BUCKET_SAMPLES; i += (size_t)step) {
+		const struct history_op o = history__op(h, i);
+
+		if (o.return_ns > load_end_ns ||
+		    !is_fault_free(&t->faults, MIN(o.return_ns, edge_ns),
+				   MAX(o.return_ns, edge_ns)))
+			break;
+		if (o.workload != s->slow_workload || o.invoke_ns == HISTORY_NONE ||
+		    request__is_shed(&o))
+			continue;
+		fast = clients__is_slow(history_op__service_time(&o), s->baseline_ns)
+			       ? MAX(fast - 1, 0)
+			       : fast + 1;
+		timeouts += o.cause == CAUSE_TIMEOUT;
+		if (!fast && timeouts >= STREAK_SAMPLES)
+			until_ns = o.return_ns;
+	}
+	return until_ns;
+}
+
 static void find_slowdowns(const struct history *h, const struct timing *t,
 			   const struct outcomes *x, struct clients *ret)
 {
@@ -831,6 +865,14 @@ static void find_slowdowns(const struct history *h, const struct timing *t,
 		find_slow(&c[w], (int)(w / 2), faults, timing__active(h, t, w / 2).end_ns, ret);
 	}
 	find_streaks(h, t, c, ret);
+	if (ret->slow_ns >= EXTEND_MIN_NS) {
+		const int64_t end_ns =
+			extend_over_timeouts(h, t, ret, ret->slow_from_ns + ret->slow_ns, 1);
+
+		ret->slow_from_ns = extend_over_timeouts(h, t, ret, ret->slow_from_ns, -1);
+		ret->slowest_at_least |= end_ns - ret->slow_from_ns > ret->slow_ns;
+		ret->slow_ns = end_ns - ret->slow_from_ns;
+	}
 	ret->slow_at_least = ret->still_slow;
 	for (size_t w = 0; w < n && !ret->slow_at_least; w++)
 		ret->slow_at_least = c[w].hist && ends_slow(h, t, c, w);
