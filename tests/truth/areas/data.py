@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0-only
 """Writes, reads and replicas."""
+import json
 import math
 import random
 from collections import Counter, defaultdict
@@ -456,6 +457,28 @@ def a_silent_replica_has_not_converged(t, _):
     summary = chaos.run_virtual(s)[1].summary
     if summary['bounds'].get('availability.replicas_equal_s') != 'at most':
         yield f"replicas_equal is exactly {summary['availability']['replicas_equal_s']} s"
+
+
+@prop
+def a_restart_changes_no_earlier_result(t, _):
+    """n2 converges after the heal at 3 s. Its first sample after a kill at 8 s is rewritten to lack the oldest write."""
+    if t.real or t.s['family'] != 'replication' or t.s['seed'] % 8 != 2:
+        return
+    s = emptied(t.s, duration=12, roles=None)
+    add_nodes(s, 2)
+    add_workload(s, 'kv', s['servers'], rate=20)
+    add_fault(s, 'partition', 2, 1, sides=isolate(s, 'n2'))
+    before = add_fault(s, 'delay', 6, 2, source='n1', target='n2', latency=0.002)
+    add_fault(s, 'kill', 8, 1, target='n2')
+    run = chaos.run_virtual(s)[1]
+    events = [json.loads(line) for line in run.body.splitlines()]
+    oldest = next(e for e in events if e.get('op') == 'add' and e['outcome'] == 'ok')
+    sample = next(e for e in events if e['type'] == 'replica' and e['node'] == 'n2' and e['t_ns'] > 9e9)
+    sample.update(has_until_ns=oldest['t_ns'], lacks_from_ns=oldest['t_ns'], lacks=oldest['value'], lacked_ns=sample['t_ns'])
+    run.body = ''.join(json.dumps(e) + '\n' for e in events)
+    for result in run.judge(expect=['availability.replicas_equal <= 2s', 'reads.max_staleness in fault ' + before['name'] + ' <= 1s'])['expectations']:
+        if result['verdict'] != 'pass':
+            yield str(result)
 
 
 @prop

@@ -22,6 +22,7 @@
  */
 #include "judge/analysis/workload/replication.h"
 #include "judge/analysis/intervals.h"
+#include "lib/algo/binary_search.h"
 #include "lib/algo/stable_sort.h"
 #include "lib/array.h"
 #include "lib/cleanup.h"
@@ -252,13 +253,16 @@ static void replica_staleness(const struct observation *v, size_t n, int64_t fir
 	int64_t since = first_ns, has = first_ns;
 
 	for (const struct observation *o = v; o < v + n; o++) {
-		/* It is taken to have lacked the write since the last sample that it had. */
-		raise_within(&e->lower, w, since < o->lacked_ns ? since : o->lacked_ns,
+		/* It lacked the write since the last sample, unless that had it: a restart may empty a replica. */
+		const bool forgot = o->source != SEEN_BY_FINAL_READ && o->stale_from_ns < has;
+
+		raise_within(&e->lower, w, forgot ? o->lacked_ns : MIN(since, o->lacked_ns),
 			     o->lacked_ns, o->stale_from_ns);
 		if (o->has_until_ns == HISTORY_NONE)
 			continue;
-		raise_within(&e->upper, w, since, o->t_ns,
-			     has < o->has_until_ns ? has : o->has_until_ns);
+		raise_within(&e->upper, w, since, o->t_ns, has);
+		raise_within(&e->upper, w, forgot ? MIN(since + SILENCE_NS, o->t_ns) : since,
+			     o->t_ns, o->has_until_ns);
 		if (last_within(w, since, o->t_ns) != HISTORY_NONE)
 			raise_to(&e->relay_ns, o->relay_ns);
 		since = o->t_ns;
@@ -342,23 +346,51 @@ static int64_t blocked_from(const struct history *h, int64_t heal, int64_t conve
 	return from_ns;
 }
 
+/*
+ * Returns how many of the @n observations @v count for @heal. A later restart or action may empty a replica
+ * that had converged, which counts for the end of that fault.
+ */
+static size_t before_next_restart(const struct history *h, const struct observation *v, size_t n,
+				  int64_t heal)
+{
+	int64_t next_ns = INT64_MAX;
+	size_t m;
+
+	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++) {
+		const size_t k = LOWER_BOUND(f->actual.n, i, f->actual.v[i].start_ns <= heal);
+
+		if (k < f->actual.n && (f->command || f->processes_of.n))
+			next_ns = MIN(next_ns, f->actual.v[k].start_ns);
+	}
+	m = LOWER_BOUND(n, i, v[i].t_ns < next_ns);
+	for (size_t i = m; i-- && v[i].lacks_from_ns >= heal;)
+		if (v[i].source == SEEN_BY_SAMPLE)
+			return v[i].has_until_ns >= heal ? m : n;
+	return n;
+}
+
 /* @v has the @n observations of one replica. @settled: what it lacks at the end will not arrive. */
 static void replica_convergence(const struct history *h, const struct observation *v, size_t n,
 				const struct heals *heals, bool settled, struct estimate *e)
 {
-	/* From each observation on: the oldest write that the replica lacks at any later time. */
+	/* From each observation on: the oldest write that the replica lacks at any later time before @end. */
 	_cleanup_free_ int64_t *oldest = xcalloc(n + 1, sizeof(*oldest));
-	size_t after = 0, has = 0;
+	size_t after = 0, has = 0, end = SIZE_MAX;
 
-	oldest[n] = HISTORY_NEVER;
-	for (size_t i = n; i-- > 0;)
-		oldest[i] = v[i].lacks_from_ns < oldest[i + 1] ? v[i].lacks_from_ns : oldest[i + 1];
 	for (size_t i = 0; i < n; i++)
 		raise_to(&e->relay_ns, v[i].relay_ns);
 	for (size_t k = 0; k < heals->n; k++) {
 		const int64_t heal = heals->v[k];
+		const size_t m = before_next_restart(h, v, n, heal);
 		int64_t converged;
 
+		if (m != end) {
+			end = m;
+			after = has = 0;
+			oldest[end] = HISTORY_NEVER;
+			for (size_t i = end; i-- > 0;)
+				oldest[i] = MIN(v[i].lacks_from_ns, oldest[i + 1]);
+		}
 		while (oldest[after] < heal)
 			after++;
 		has = has > after ? has : after;
