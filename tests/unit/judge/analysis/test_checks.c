@@ -364,6 +364,22 @@ static void queues(void **state)
 	queue(NULL, "unknown", -1, "there was no final read");
 }
 
+static void a_duplicate_needs_no_final_read(void **state)
+{
+	_cleanup_json_ json_t *s = NULL;
+	struct ev_record e;
+
+	(void)state;
+	start(&e, WORKLOAD("queue"), NULL);
+	op(&e, 1, 1000, 1001, "push", "1", "ok", "");
+	op(&e, 1, 2000, 2001, "pop", "1", "ok", "");
+	op(&e, 2, 4000, 4001, "pop", "1", "ok", "");
+	s = finish(&e);
+	assert_check(
+		s, 0, "w", "fail", 1,
+		"1 was popped twice: client 1 on node n1 popped 1 at 2.001 s, client 2 on node n2 popped 1 at 4.001 s");
+}
+
 /* The pop at 3 s finds nothing, and value 1 is delivered at 9 s. */
 static void a_message_may_be_redelivered(void **state)
 {
@@ -817,6 +833,7 @@ int main(void)
 		cmocka_unit_test(stale_fencing_token),
 		cmocka_unit_test(lease_expired),
 		cmocka_unit_test(queues),
+		cmocka_unit_test(a_duplicate_needs_no_final_read),
 		cmocka_unit_test(a_message_may_be_redelivered),
 		cmocka_unit_test(lost_messages_are_counted),
 		cmocka_unit_test(fifo_order_is_optional),

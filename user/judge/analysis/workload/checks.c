@@ -29,6 +29,7 @@
 #include "lib/algo/hash.h"
 #include "lib/cleanup.h"
 #include "lib/compare.h"
+#include "lib/json.h"
 #include "lib/memory.h"
 #include "lib/text.h"
 #include "systems/system.h"
@@ -766,17 +767,16 @@ static struct windows find_hidden(const struct checks *c)
 }
 
 /* Removes the pops of clients that found nothing while a value may have been hidden. */
-static void drop_empty_pops(struct checks *c)
+static void drop_empty_pops(struct checks *c, const struct windows *hidden)
 {
-	_cleanup_(cleanup_windows) struct windows hidden = find_hidden(c);
 	size_t m = 0;
 
 	for (size_t i = 0; i < c->n; i++) {
 		const struct check_op *o = &c->ops[i];
-		const size_t k = windows__after(&hidden, o->invoke_ns);
+		const size_t k = windows__after(hidden, o->invoke_ns);
 
 		if (o->kind == CHECK_POP && o->outcome == CHECK_OK && o->value == CHECK_NIL &&
-		    c->from[i] >= 0 && k < hidden.n && hidden.v[k].start_ns <= o->complete_ns)
+		    c->from[i] >= 0 && k < hidden->n && hidden->v[k].start_ns <= o->complete_ns)
 			continue;
 		c->ops[m] = *o;
 		c->from[m++] = c->from[i];
@@ -1329,8 +1329,11 @@ static void collect(struct checks *c, enum checker checker)
 	else if (checker == CHECKER_COUNTER)
 		add_final_counter(c);
 	else if (checker == CHECKER_QUEUE || checker == CHECKER_FIFO) {
+		_cleanup_(cleanup_windows) struct windows hidden = {0};
+
 		add_final_queue(c);
-		drop_empty_pops(c);
+		hidden = find_hidden(c);
+		drop_empty_pops(c, &hidden);
 	}
 }
 
@@ -1562,6 +1565,30 @@ static bool fails_if_complete(const struct checks *c, const struct finals *f, bo
 	return any_failed(results);
 }
 
+/*
+ * A message that was popped twice needs no final read, so a guard can act on it. Returns whether the
+ * queue of workload @w has one, and then adds that result to @out.
+ */
+static bool add_duplicate_pops(const struct history *h, size_t w, json_t *out)
+{
+	_cleanup_(cleanup_checks) struct checks c = checks__init(h, w, NULL);
+	json_auto_t *results = json_array();
+	json_t *result;
+
+	if (c.n_attempts > WHOLE_MAX)
+		return false;
+	collect(&c, CHECKER_QUEUE);
+	drop_empty_pops(&c, &(struct windows){&(struct window){-HISTORY_T_MAX, HISTORY_T_MAX}, 1});
+	run_checker(&c, CHECKER_QUEUE, "", h->workloads[w].check, results);
+	result = json_array_get(results, 0);
+	if (!any_failed(results) || strcmp(json__text(result, "anomaly", ""), "duplicate") != 0)
+		return false;
+	/* The final read may show more. */
+	json_object_set_new(result, "stopped_early", json_true());
+	json_array_append(out, result);
+	return true;
+}
+
 static void check_workload(const struct history *h, size_t w, const struct claims *claims,
 			   json_t *out)
 {
@@ -1599,6 +1626,8 @@ static void check_workload(const struct history *h, size_t w, const struct claim
 	if (untested == too_long)
 		return add_result(&c, "", h->workloads[w].check, "unknown", NULL, too_long, out);
 	finals__compute(h, w, claims, &f);
+	if (lists && !f.responded && checker != CHECKER_SET && add_duplicate_pops(h, w, out))
+		return;
 	if (lists && !f.responded)
 		return add_result(&c, "", h->workloads[w].check, "unknown", NULL, no_final, out);
 	run_checks_on_each_clock(h, w, &f, true, results);
