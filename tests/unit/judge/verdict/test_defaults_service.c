@@ -74,6 +74,30 @@ static void conflicts_without_a_winner(void **state)
 	}
 }
 
+/* For 12 s, each write at n1 is a conflict, while those at n2 succeed. n1 is cut off for that time, or for half of it. */
+static void a_winner_behind_a_partition_excuses_no_conflict(void **state)
+{
+	(void)state;
+	for (int heal_ms = 16000; heal_ms <= 22000; heal_ms += 6000) {
+		_cleanup_json_ json_t *s = NULL;
+		struct ev_record e;
+
+		ev__run(&e, (struct ev_run){.resources = ""});
+		ev__armed(&e, "cut", 10000);
+		ev__cleared(&e, "cut", heal_ms, 5);
+		for (long long i = 0, ns = 0; i < 300; i++, ns += 100000000)
+			ev__line(
+				&e,
+				"{\"t_ns\":%lld,\"type\":\"op\",\"workload\":\"set\",\"client\":%lld,\"node\":\"n%lld\",\"op\":\"add\",\"value\":%lld,\"intended_ns\":%lld,\"invoke_ns\":%lld,\"return_ns\":%lld,\"outcome\":%s}",
+				ns + 1000, i % 2, 1 + i % 2, i, ns, ns, ns + 1000,
+				i % 2 == 0 && i >= 100 && i < 220
+					? "\"fail\",\"cause\":\"conflict\""
+					: "\"ok\"");
+		s = ev__complete(&e, 30000);
+		assert_number(s, "requests.failed", heal_ms == 22000 ? 60 : 0);
+	}
+}
+
 /* The primary n1 is down from 10 s to 28 s. Meanwhile, the replica n2 still compares values. */
 static void conflicts_at_a_replica_end_no_outage(void **state)
 {
@@ -940,6 +964,7 @@ int main(void)
 		cmocka_unit_test(a_slow_request_of_a_closed_loop_meets_the_fault),
 		cmocka_unit_test(conflicts_without_a_winner),
 		cmocka_unit_test(conflicts_at_a_replica_end_no_outage),
+		cmocka_unit_test(a_winner_behind_a_partition_excuses_no_conflict),
 		cmocka_unit_test(an_outage_without_a_fault),
 		cmocka_unit_test(short_faults_do_not_explain_all_failures),
 		cmocka_unit_test(a_client_that_hangs_is_no_recovery),

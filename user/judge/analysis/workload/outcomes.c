@@ -20,6 +20,7 @@
  * a fault, or for three leases of a lock: servers let a lease run for up to twice its time, and start
  * it anew after a failover. If all writes of a workload are conflicts for that long, with or without
  * a fault, each of them is a failure. For transactions, 30 in a row over a second are enough.
+ * A winner behind a partition does not count for that.
  */
 #include "judge/analysis/workload/outcomes.h"
 #include "judge/analysis/connectivity.h"
@@ -483,6 +484,7 @@ struct conflict_run {
 	bool open;
 	size_t unmarked; /* the index of its first operation that is not yet marked as failed */
 	int64_t start_ns, n;
+	int node; /* of its first operation */
 };
 
 static bool is_transaction(const struct history_op *o)
@@ -499,7 +501,18 @@ static bool is_too_long(const struct conflict_run *run, const struct history_op 
 	       (is_transaction(o) && run->n >= STUCK_TRANSACTIONS && ns > NS_PER_S);
 }
 
-static void fail_conflict_runs(const struct history *h, struct outcomes *x)
+/* Returns whether @o went to a server that a partition separates from that of the open @run. */
+static bool is_behind_partition(const struct history *h, const struct conflict_run *run,
+				const struct history_op *o)
+{
+	return h->workloads[o->workload].target < 0 &&
+	       connectivity__separated(h, o->node, run->node,
+				       (struct window){o->scheduled_ns, o->return_ns});
+}
+
+/* Marks the long runs of conflicts on @side during a partition, or on all sides together if that is negative. */
+static void fail_conflict_runs(const struct history *h, const struct timing *t, int side,
+			       struct outcomes *x)
 {
 	_cleanup_free_ struct conflict_run *runs = xcalloc(h->n_workloads + 1, sizeof(*runs));
 
@@ -509,9 +522,18 @@ static void fail_conflict_runs(const struct history *h, struct outcomes *x)
 
 		if (o.kind == OP_READ || (is_transaction(&o) && !request__is_served(&o)))
 			continue;
+		if (side >= 0 &&
+		    !windows__overlap(&t->cut, (struct window){o.return_ns, o.return_ns + 1})) {
+			run->open = false;
+			continue;
+		}
+		if (side >= 0 && t->side_of[o.node] != side) {
+			run->open = run->open && is_behind_partition(h, run, &o);
+			continue;
+		}
 		if (!run->open || conflict_limit(&o) == INT64_MAX)
-			*run = (struct conflict_run){conflict_limit(&o) < INT64_MAX, i,
-						     o.return_ns};
+			*run = (struct conflict_run){conflict_limit(&o) < INT64_MAX, i, o.return_ns,
+						     .node = o.node};
 		run->n++;
 		if (!run->open || !is_too_long(run, &o))
 			continue;
@@ -519,7 +541,9 @@ static void fail_conflict_runs(const struct history *h, struct outcomes *x)
 			const struct history_op earlier = history__op(h, run->unmarked);
 
 			if (earlier.workload == o.workload && earlier.kind != OP_READ &&
-			    earlier.cause == CAUSE_CONFLICT)
+			    earlier.cause == CAUSE_CONFLICT &&
+			    x->result[run->unmarked] == REQUEST_SUCCEEDED &&
+			    (side < 0 || t->side_of[earlier.node] == side))
 				x->result[run->unmarked] = REQUEST_FAILED;
 		}
 	}
@@ -876,6 +900,7 @@ static void measure_failures(const struct history *h, const struct timing *t, st
 void outcomes__compute(const struct history *h, const struct timing *t, struct outcomes *ret)
 {
 	_cleanup_(cleanup_classifier) struct classifier c = {.h = h, .t = t};
+	bool has_conflicts = false;
 
 	c.sites = xcalloc(h->n_workloads * h->nodes.n + 1, sizeof(*c.sites));
 	c.writers = xcalloc(h->n_workloads + 1, sizeof(*c.writers));
@@ -895,9 +920,11 @@ void outcomes__compute(const struct history *h, const struct timing *t, struct o
 		const struct history_op o = history__op(h, i);
 
 		ret->result[i] = (uint8_t)classify(&c, &o);
+		has_conflicts |= o.cause == CAUSE_CONFLICT;
 		ret->at_primary[i] = request__is_served(&o) || o.node == c.writers[o.workload].node;
 	}
-	fail_conflict_runs(h, ret);
+	for (int side = -1; has_conflicts && side < (t->partitioned ? (int)t->n_sides : 0); side++)
+		fail_conflict_runs(h, t, side, ret);
 	measure_series(h, t, ret);
 	ret->n_owned = 2 * h->n_workloads;
 	for (size_t k = 0; k < ret->n_owned; k++)
