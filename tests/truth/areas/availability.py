@@ -726,13 +726,13 @@ def a_closed_loop_that_slows_down_late_does_not_pass(t, _):
 
 @prop
 def a_timeout_does_not_shorten_a_slowdown(t, _):
-    """Responses are slow for 14 s. For 6 s of that, they take longer than the timeout."""
+    """Writes are slow for 14 s, and reads are not. For 6 s of that, they take longer than the timeout."""
     if t.real or t.s['family'] != 'stragglers':
         return
     s, worst = one_server(t, 24), (5, 9, 13)[t.s['seed'] % 3]
-    add_workload(s, 'http', ['c1'], 'n1', rate=20, arrival='even', clients=20, timeout=0.5)
+    add_workload(s, 'kv', ['c1'], 'n1', rate=80, reads=0.7, arrival='even', clients=40, timeout=0.5)
     for start, end, seconds in (5, worst, 0.3), (worst, worst + 6, 1), (worst + 6, 19, 0.3):
-        add_episode(s, 'slow', ['n1'], start, end, seconds=seconds)
+        add_episode(s, 'slow', ['n1'], start, end, seconds=seconds, op='add')
     if abs((found := chaos.run_virtual(s)[1].summary['availability']['slow_s']) - 14) > 1.5:
         yield f'{found} s with timeouts from {worst} s on'
 

@@ -498,7 +498,7 @@ static void slowdown(struct finding *f)
 		finding__add(
 			f,
 			"The median service time of %s rose from %s to %s %s, and was high for %s from %s, although no fault of this run was active",
-			f->h->workloads[s->slow_workload].name, as_seconds(s->baseline_ns).v,
+			f->h->workloads[s->slow_series / 2].name, as_seconds(s->baseline_ns).v,
 			s->slowest_at_least ? "at least" : "as much as",
 			as_seconds(s->slowest_ns).v, finding__seconds(f, "availability.slow_s").v,
 			as_time(s->slow_from_ns).v);

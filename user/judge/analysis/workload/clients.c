@@ -532,7 +532,7 @@ static bool is_fault_free(const struct windows *faults, int64_t from, int64_t to
 	return i == faults->n || faults->v[i].start_ns >= to;
 }
 
-static void keep_slowdown(struct clients *s, int workload, struct window w, int64_t slowest_ns,
+static void keep_slowdown(struct clients *s, size_t series, struct window w, int64_t slowest_ns,
 			  bool at_least, int64_t baseline_ns)
 {
 	if (w.end_ns - w.start_ns <= s->slow_ns)
@@ -540,7 +540,7 @@ static void keep_slowdown(struct clients *s, int workload, struct window w, int6
 	s->slowest_at_least = at_least;
 	s->slow_ns = w.end_ns - w.start_ns;
 	s->slow_from_ns = w.start_ns;
-	s->slow_workload = workload;
+	s->slow_series = series;
 	s->slowest_ns = slowest_ns;
 	s->baseline_ns = baseline_ns;
 }
@@ -578,7 +578,7 @@ static void find_baseline(struct slow_series *c, const struct windows *faults)
 	c->baseline_ns = baseline;
 }
 
-static void find_slow(struct slow_series *c, int workload, const struct windows *faults,
+static void find_slow(struct slow_series *c, size_t series, const struct windows *faults,
 		      int64_t end_ns, struct clients *s)
 {
 	int64_t from = HISTORY_NONE, slowest = 0;
@@ -607,8 +607,7 @@ static void find_slow(struct slow_series *c, int workload, const struct windows 
 		/* One slow bucket at the end may be a pause of this host. */
 		s->still_slow |=
 			i + 1 == c->n && from < p->from_ns && end_ns - p->to_ns < 2 * c->width_ns;
-		keep_slowdown(s, workload, (struct window){from, p->to_ns}, slowest, false,
-			      baseline);
+		keep_slowdown(s, series, (struct window){from, p->to_ns}, slowest, false, baseline);
 	}
 }
 
@@ -648,7 +647,7 @@ static void add_to_streak(struct slow_series *c, const struct windows *faults,
 		w.start_ns = faults->v[k - 1].end_ns + AFTER_NS;
 	x->is_slowdown = x->n >= STREAK_SAMPLES && w.end_ns - w.start_ns >= STREAK_MIN_NS;
 	if (x->is_slowdown)
-		keep_slowdown(s, o->workload, w, x->fastest_ns, true, c->baseline_ns);
+		keep_slowdown(s, request__series(o), w, x->fastest_ns, true, c->baseline_ns);
 }
 
 /* The buckets are closed by now, so their histograms are free to collect the small baselines. */
@@ -809,7 +808,7 @@ static int64_t median_when_limited(const struct history *h, const struct timing 
 static int64_t extend_over_timeouts(const struct history *h, const struct timing *t,
 				    const struct clients *s, int64_t edge_ns, int step)
 {
-	const int64_t load_end_ns = timing__load_end(h, t, (size_t)s->slow_workload);
+	const int64_t load_end_ns = timing__load_end(h, t, s->slow_series / 2);
 	size_t i = LOWER_BOUND(h->n_ops, k, history__op(h, k).return_ns < edge_ns);
 	int64_t until_ns = edge_ns, fast = 0, timeouts = 0;
 
@@ -820,7 +819,7 @@ static int64_t extend_over_timeouts(const struct history *h, const struct timing
 		    !is_fault_free(&t->faults, MIN(o.return_ns, edge_ns),
 				   MAX(o.return_ns, edge_ns)))
 			break;
-		if (o.workload != s->slow_workload || o.invoke_ns == HISTORY_NONE ||
+		if (request__series(&o) != s->slow_series || o.invoke_ns == HISTORY_NONE ||
 		    request__is_shed(&o))
 			continue;
 		fast = clients__is_slow(history_op__service_time(&o), s->baseline_ns)
@@ -862,7 +861,7 @@ static void find_slowdowns(const struct history *h, const struct timing *t,
 		c[w].start_ns = h->workloads[w / 2].active.start_ns;
 		c[w].steady_ns = c[w].start_ns + start_up_time(h, &c[w], w);
 		c[w].limited_ns = median_when_limited(h, t, w);
-		find_slow(&c[w], (int)(w / 2), faults, timing__active(h, t, w / 2).end_ns, ret);
+		find_slow(&c[w], w, faults, timing__active(h, t, w / 2).end_ns, ret);
 	}
 	find_streaks(h, t, c, ret);
 	if (ret->slow_ns >= EXTEND_MIN_NS) {

@@ -27,10 +27,10 @@ struct clients {
 	int64_t slow_ns; /* longest slowdown while no fault was active */
 	int64_t slow_from_ns, slowest_ns, baseline_ns;
 	bool slowest_at_least; /* it is the fastest of the slow responses, not their median */
-	int slow_workload;
-	bool still_slow;    /* a slowdown lasted until the end */
-	bool slow_at_least; /* that, or the run ended before one would have counted */
-	bool stalled;	    /* clients could not run, so times without a success are upper bounds */
+	size_t slow_series;    /* request__series() */
+	bool still_slow;       /* a slowdown lasted until the end */
+	bool slow_at_least;    /* that, or the run ended before one would have counted */
+	bool stalled; /* clients could not run, so times without a success are upper bounds */
 };
 
 void clients__compute(const struct history *h, const struct timing *t,
