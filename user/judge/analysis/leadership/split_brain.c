@@ -251,19 +251,20 @@ static void add_late_overlaps(const struct windows *faults, const struct windows
 	}
 }
 
-/* Returns the longest overlap of @must that began directly after a heal, up to the next fault; or HISTORY_NONE. */
-static int64_t overlap_on_return(const struct windows *faults, const struct windows *must)
+/* Returns the longest overlap of @must that began directly after a heal, up to the next partition; or HISTORY_NONE. */
+static int64_t overlap_on_return(const struct timing *t, const struct windows *must)
 {
 	int64_t longest = HISTORY_NONE;
 
 	for (size_t i = 0; i < must->n; i++) {
 		struct window w = must->v[i];
-		const size_t next = windows__after(faults, w.start_ns);
+		const size_t healed = windows__after(&t->foreground, w.start_ns),
+			     next = windows__after(&t->cut, w.start_ns);
 
-		if (next < faults->n)
-			w.end_ns = MIN(w.end_ns, faults->v[next].start_ns);
-		if (next && window__exists(w) &&
-		    w.start_ns - faults->v[next - 1].end_ns <= NS_PER_S)
+		if (t->partitioned && next < t->cut.n)
+			w.end_ns = MIN(w.end_ns, t->cut.v[next].start_ns);
+		if (healed && window__exists(w) &&
+		    w.start_ns - t->foreground.v[healed - 1].end_ns <= NS_PER_S)
 			longest = MAX(longest, window__length(w));
 	}
 	return longest;
@@ -888,7 +889,7 @@ static void add_certain(struct split_builder *g, const struct clock_view *view,
 		if (outlived && outlived > s->outlived_ns)
 			s->outlived_ns = outlived;
 	}
-	s->outlived_ns = MAX(s->outlived_ns, overlap_on_return(&g->t->foreground, &w));
+	s->outlived_ns = MAX(s->outlived_ns, overlap_on_return(g->t, &w));
 	add_late_overlaps(&g->t->foreground, &w, error, &healed);
 	skip_grace(&healed);
 	find_served(g, view, &w, &healed, &p);
