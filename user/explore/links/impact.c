@@ -586,12 +586,12 @@ static bool is_faulted(const struct history *h, const struct history_bins *link)
 	return false;
 }
 
-/* Returns the link with the fault if @link has the same caller, which may use it as a fallback; or else @link. */
+/* Returns the link with the fault, for which @link may be a fallback; or @link if that had no traffic. */
 static const struct history_bins *replaced_link(const struct history *h,
 						const struct history_bins *link)
 {
 	for (const struct history_bins *b = h->bins; b < h->bins + h->n_bins; b++)
-		if (b->client == link->client && is_faulted(h, b))
+		if (is_faulted(h, b))
 			return b;
 	return link;
 }
