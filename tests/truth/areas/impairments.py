@@ -53,13 +53,14 @@ def only_a_stronger_fault_excuses_an_outage(t, run):
 
 @prop
 def a_stalled_probe_does_not_pass(t, run):
-    """The results of 3 s are removed from the record, as if chaos had been stopped."""
+    """The results of 3 s, or all after 5 s, are removed from the record, as if chaos had been stopped."""
     continuous = {p['name'] for p in run.header.get('probes', [])
                   if p.get('purpose') != 'end' and not p['successes'] and 0 < p.get('every_ns', 0) * p['failures'] < 2e9}
     if t.real or not continuous or t.s['duration'] < 9:
         return
+    until_ns = 8e9 if t.s['seed'] % 2 else 1e15
     body = ''.join(line for line in run.body.splitlines(True)
-                   if '"type":"probe"' not in line or not 5e9 < json.loads(line)['t_ns'] < 8e9)
+                   if '"type":"probe"' not in line or not 5e9 < json.loads(line)['t_ns'] < until_ns)
     summary = type(run)(run.header, body, None).judge()
     for x in summary.get('probes', []) + summary.get('invariants', []):
         if x['name'] in continuous and x['verdict'] == 'pass':

@@ -264,6 +264,7 @@ static void judge_heal(const struct history *h, const struct timing *t, struct i
 	}
 	check_relapses(h, t, inv, (struct evaluations){e.v + first, *at - first}, w.start_ns);
 	if (true_ns == HISTORY_NONE && false_ns != HISTORY_NONE) {
+		inv->false_ns = MAX(inv->false_ns, false_ns);
 		inv->time_at_least |= !last;
 		inv->time_ns = last			 ? HISTORY_NEVER
 			       : false_ns > inv->time_ns ? false_ns
@@ -405,7 +406,7 @@ static void judge_node(const struct history *h, const struct timing *t, struct i
 {
 	const struct history_probe_result *last = &e.v[e.n - 1];
 	const bool final = is_final(h, t, last);
-	const struct window stall = probes__stall(inv->probe, e.v, e.n, t->end_ns);
+	const struct window stall = probes__stall(h, inv->probe, e.v, e.n);
 
 	if (stall.end_ns && inv->probe->purpose != PURPOSE_END)
 		set_unknown(inv, xasprintf("invariant `%s` could not be evaluated from %s to %s",
@@ -453,8 +454,10 @@ static void judge_invariant(const struct history *h, const struct timing *t, str
 	inv->verdict = inv->violations ? "fail" : inv->why ? NULL : "pass";
 	if (!inv->verdict)
 		inv->violations = HISTORY_NONE;
-	if (!inv->verdict && inv->time_ns == HISTORY_NEVER)
-		inv->time_ns = HISTORY_NONE;
+	if (!inv->verdict && inv->time_ns == HISTORY_NEVER) {
+		inv->time_ns = inv->false_ns;
+		inv->time_at_least = true;
+	}
 	inv->time_at_least &= inv->time_ns != HISTORY_NEVER;
 }
 

@@ -15,6 +15,7 @@
  */
 #include "judge/analysis/probes.h"
 #include "judge/analysis/intervals.h"
+#include "judge/analysis/timing.h"
 #include "lib/clock.h"
 
 #include <stdio.h>
@@ -85,14 +86,21 @@ const struct history_fault *probes__missed_fault(const struct history *h,
 	return NULL;
 }
 
-struct window probes__stall(const struct history_probe *p, const struct history_probe_result *v,
-			    size_t n, int64_t end_ns)
+struct window probes__stall(const struct history *h, const struct history_probe *p,
+			    const struct history_probe_result *v, size_t n)
 {
-	for (size_t i = 1; i < n && p->every_ns > 0; i++) {
-		const struct window idle = {v[i - 1].t_ns, MIN(v[i].send_ns, end_ns)};
-		const int64_t late_ns = window__length(idle) - p->every_ns;
+	/* The last request may still be in flight, and the probe of a pod ends with it. */
+	const int64_t end_ns = MIN(p->until_ns, history__clients_stopped(h) && !h->n_hosts
+							? timing__end(h)
+							: MIN(timing__end(h), v[n - 1].t_ns));
 
-		if (!v[i].after_gap && late_ns >= STALL_MIN_NS &&
+	for (size_t i = 1; i <= n && p->every_ns > 0; i++) {
+		const struct window idle = {v[i - 1].t_ns,
+					    i < n ? MIN(v[i].send_ns, end_ns) : end_ns};
+		const int64_t late_ns = window__length(idle) - p->every_ns;
+		const bool outside_phase = i < n ? v[i].after_gap : v[i - 1].has_later;
+
+		if (!outside_phase && late_ns >= STALL_MIN_NS &&
 		    late_ns / p->every_ns >= p->failures - 1)
 			return idle;
 	}
@@ -150,8 +158,7 @@ static size_t count_node(const struct history *h, const struct history_probe *p,
 	t->failed |= failed;
 	t->ends_failing |= failures && !p->successes;
 	if (!p->successes && !t->stall.end_ns)
-		t->stall = probes__stall(p, first, (size_t)(&h->probe_results[i] - first),
-					 p->until_ns);
+		t->stall = probes__stall(h, p, first, (size_t)(&h->probe_results[i] - first));
 	t->pending |= (!passed && !failed) || t->ends_failing || t->due || t->stall.end_ns;
 	return i;
 }

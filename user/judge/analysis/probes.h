@@ -41,11 +41,11 @@ const struct history_fault *probes__missed_fault(const struct history *h,
 						 const struct history_probe *p,
 						 const struct history_probe_result *v, size_t n);
 /*
- * Returns the first time before @end_ns in which @p skipped enough requests to miss a failure, or {0, 0}.
+ * Returns the first time in which @p skipped enough requests to miss a failure, or {0, 0}.
  * @v has its @n results at one node.
  */
-struct window probes__stall(const struct history_probe *p, const struct history_probe_result *v,
-			    size_t n, int64_t end_ns);
+struct window probes__stall(const struct history *h, const struct history_probe *p,
+			    const struct history_probe_result *v, size_t n);
 struct probe_totals probes__totals(const struct history *h, size_t probe);
 /* Returns the member "probes" of summary.json (new reference). */
 json_t *probes__json(const struct history *h);

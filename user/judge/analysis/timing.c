@@ -14,7 +14,7 @@
 #include <string.h>
 
 /* The timeline ends when the final reads start, or else with the run or the record. */
-static int64_t timeline_end(const struct history *h)
+int64_t timing__end(const struct history *h)
 {
 	static const char *const phases[] = {"final", "end"};
 
@@ -255,7 +255,7 @@ static void find_recorded(const struct history *h, struct timing *t)
 
 void timing__compute(const struct history *h, struct timing *ret)
 {
-	ret->end_ns = timeline_end(h);
+	ret->end_ns = timing__end(h);
 	for (size_t i = 0; i < h->n_faults; i++)
 		ret->partitioned |= h->faults[i].partition && h->faults[i].actual.n;
 	/* By the clock of a client, a fault on another host may have begun earlier or ended later. */

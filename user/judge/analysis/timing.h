@@ -56,6 +56,8 @@ static inline int64_t timing__record_end(const struct timing *t, size_t workload
 	return t->recorded_ns ? t->recorded_ns[workload] : INT64_MAX;
 }
 
+/* Returns timing.end_ns. */
+int64_t timing__end(const struct history *h);
 void timing__compute(const struct history *h, struct timing *ret);
 /* Returns when the record of @host breaks off, or INT64_MAX if it is complete. */
 int64_t timing__host_end(const struct history *h, int host);

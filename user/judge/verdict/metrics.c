@@ -1453,7 +1453,7 @@ const struct metric metric_table[] = {
 	 .samples = SAMPLES_FAILED_REQUESTS,
 	 .help = "Requests that were due and had no successful response. "
 		 "Writes that a replica refused do not count. "
-		 "Conflicts count only if no write succeeds for 9 s or three leases of a lock, or 30 transfers or increments in a row conflict for over 1 s.",
+		 "Conflicts count only if no write succeeds on their side of a partition for 9 s or three leases of a lock, or 30 transfers or increments in a row conflict for over 1 s.",
 	 .needs = NEEDS_REQUESTS,
 	 .worse = WORSE_HIGHER,
 	 .scope = SCOPE_SCHEDULED},
@@ -1670,7 +1670,7 @@ const struct metric metric_table[] = {
 	 .field = MEMBER(struct invariant, time_ns),
 	 .at_least = MEMBER(struct invariant, time_at_least),
 	 .help = "With `within`: longest time until the invariant was seen to be true, from a heal or from when it turned false again under load. "
-		 "It is `never` if the invariant was still false at the end, and a lower bound if the next fault came first.",
+		 "It is `never` if the invariant was still false at the end, and a lower bound if the next fault came first, or `within` had not passed by the end.",
 	 .needs = {&need_invariants},
 	 .if_absent = "the invariant has no `within`, or no result after a heal",
 	 .worse = WORSE_HIGHER,
@@ -1911,7 +1911,7 @@ const struct metric metric_table[] = {
 	{LINK("recovers"), .unit = UNIT_BOOL, .help = "Users were served again after each fault.",
 	 .worse = WORSE_LOWER, .by_default = "== true"},
 	{LINK("retries"), .unit = UNIT_RATIO,
-	 .help = "Calls to a service per request, relative to the run without faults, or to one call if that has fewer.",
+	 .help = "Calls to a service per request, relative to the run without faults, or to one call if that has fewer. A link that is otherwise unused is compared with the one that has the fault.",
 	 .if_at_least = "the traffic rose, but does not show whether by retries, reconnects or cache misses",
 	 .worse = WORSE_HIGHER, .by_default = "< 3"},
 	{LINK("killed"), .help = "Servers that exited after a fault on the link had begun.",

@@ -267,6 +267,9 @@ static void slice_probe_results(const struct analysis *a, const struct windows *
 			continue;
 		x.after_gap = i != next;
 		next = i + 1;
+		x.has_later = next < a->h->n_probe_results &&
+			      a->h->probe_results[next].probe == x.probe &&
+			      a->h->probe_results[next].node == x.node;
 		p->probe_results[p->h.n_probe_results++] = x;
 	}
 }

@@ -227,6 +227,7 @@ struct history_probe_result {
 	int status;	   /* of HTTP; 0: none */
 	const char *error; /* human-readable; NULL: success */
 	bool abandoned;	   /* the probe was stopped before this request had timed out */
+	bool has_later;	   /* in a phase: the run has a later result at this node */
 	bool after_gap;	   /* in a phase: the previous result was outside of it */
 };
 
