@@ -522,13 +522,15 @@ static void fail_conflict_runs(const struct history *h, const struct timing *t, 
 
 		if (o.kind == OP_READ || (is_transaction(&o) && !request__is_served(&o)))
 			continue;
-		if (side >= 0 &&
-		    !windows__overlap(&t->cut, (struct window){o.return_ns, o.return_ns + 1})) {
+		if (side >= 0 && !windows__overlap(&t->cut, (struct window){o.scheduled_ns,
+									    o.scheduled_ns + 1})) {
 			run->open = false;
 			continue;
 		}
 		if (side >= 0 && t->side_of[o.node] != side) {
-			run->open = run->open && is_behind_partition(h, run, &o);
+			/* A lock whose holder renews it is rightly refused everywhere. */
+			run->open = run->open && !(o.verb == VERB_RENEW && o.outcome == OP_OK) &&
+				    is_behind_partition(h, run, &o);
 			continue;
 		}
 		if (!run->open || conflict_limit(&o) == INT64_MAX)
