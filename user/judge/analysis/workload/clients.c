@@ -441,7 +441,14 @@ struct slow_bucket {
 	int64_t fastest_ns; /* the 2nd percentile */
 };
 
+struct slowdown {
+	struct window w;
+	int64_t slowest_ns, baseline_ns;
+	bool at_least; /* applies to @slowest_ns */
+};
+
 struct slow_series {
+	struct slowdown longest;
 	int64_t width_ns;	  /* minimum length of a bucket */
 	int64_t from_ns, last_ns; /* the start and the last response of the current bucket */
 	struct hist *hist;	  /* of the current bucket; NULL if there are no operations */
@@ -532,17 +539,10 @@ static bool is_fault_free(const struct windows *faults, int64_t from, int64_t to
 	return i == faults->n || faults->v[i].start_ns >= to;
 }
 
-static void keep_slowdown(struct clients *s, size_t series, struct window w, int64_t slowest_ns,
-			  bool at_least, int64_t baseline_ns)
+static void keep_slowdown(struct slow_series *c, struct slowdown x)
 {
-	if (w.end_ns - w.start_ns <= s->slow_ns)
-		return;
-	s->slowest_at_least = at_least;
-	s->slow_ns = w.end_ns - w.start_ns;
-	s->slow_from_ns = w.start_ns;
-	s->slow_series = series;
-	s->slowest_ns = slowest_ns;
-	s->baseline_ns = baseline_ns;
+	if (window__length(x.w) > window__length(c->longest.w))
+		c->longest = x;
 }
 
 static void find_baseline(struct slow_series *c, const struct windows *faults)
@@ -578,8 +578,8 @@ static void find_baseline(struct slow_series *c, const struct windows *faults)
 	c->baseline_ns = baseline;
 }
 
-static void find_slow(struct slow_series *c, size_t series, const struct windows *faults,
-		      int64_t end_ns, struct clients *s)
+static void find_slow(struct slow_series *c, const struct windows *faults, int64_t end_ns,
+		      struct clients *s)
 {
 	int64_t from = HISTORY_NONE, slowest = 0;
 
@@ -607,7 +607,7 @@ static void find_slow(struct slow_series *c, size_t series, const struct windows
 		/* One slow bucket at the end may be a pause of this host. */
 		s->still_slow |=
 			i + 1 == c->n && from < p->from_ns && end_ns - p->to_ns < 2 * c->width_ns;
-		keep_slowdown(s, series, (struct window){from, p->to_ns}, slowest, false, baseline);
+		keep_slowdown(c, (struct slowdown){{from, p->to_ns}, slowest, baseline});
 	}
 }
 
@@ -622,7 +622,7 @@ static bool is_sample(const struct history *h, const struct timing *t, const str
 }
 
 static void add_to_streak(struct slow_series *c, const struct windows *faults,
-			  const struct history_op *o, struct clients *s)
+			  const struct history_op *o)
 {
 	struct slow_streak *x = &c->streak;
 	const int64_t sent = o->invoke_ns;
@@ -647,7 +647,7 @@ static void add_to_streak(struct slow_series *c, const struct windows *faults,
 		w.start_ns = faults->v[k - 1].end_ns + AFTER_NS;
 	x->is_slowdown = x->n >= STREAK_SAMPLES && w.end_ns - w.start_ns >= STREAK_MIN_NS;
 	if (x->is_slowdown)
-		keep_slowdown(s, request__series(o), w, x->fastest_ns, true, c->baseline_ns);
+		keep_slowdown(c, (struct slowdown){w, x->fastest_ns, c->baseline_ns, true});
 }
 
 /* The buckets are closed by now, so their histograms are free to collect the small baselines. */
@@ -673,7 +673,7 @@ static void find_streaks(const struct history *h, const struct timing *t, struct
 		const struct history_op o = history__op(h, i);
 
 		if (is_sample(h, t, c, &o))
-			add_to_streak(&c[request__series(&o)], &t->faults, &o, s);
+			add_to_streak(&c[request__series(&o)], &t->faults, &o);
 	}
 	for (size_t w = 0; !c[w].last; w++) {
 		const struct slow_streak *x = &c[w].streak;
@@ -802,13 +802,13 @@ static int64_t median_when_limited(const struct history *h, const struct timing 
 }
 
 /*
- * Follows the responses from @edge_ns, an end of the longest slowdown, in the direction @step while most
+ * Follows the responses from @edge_ns, an end of a slowdown of @series, in the direction @step while most
  * are slow. Returns how far that is if it includes timeouts, or else @edge_ns.
  */
-static int64_t extend_over_timeouts(const struct history *h, const struct timing *t,
-				    const struct clients *s, int64_t edge_ns, int step)
+static int64_t extend_over_timeouts(const struct history *h, const struct timing *t, size_t series,
+				    int64_t baseline_ns, int64_t edge_ns, int step)
 {
-	const int64_t load_end_ns = timing__load_end(h, t, s->slow_series / 2);
+	const int64_t load_end_ns = timing__load_end(h, t, series / 2);
 	size_t i = LOWER_BOUND(h->n_ops, k, history__op(h, k).return_ns < edge_ns);
 	int64_t until_ns = edge_ns, fast = 0, timeouts = 0;
 
@@ -819,10 +819,10 @@ static int64_t extend_over_timeouts(const struct history *h, const struct timing
 		    !is_fault_free(&t->faults, MIN(o.return_ns, edge_ns),
 				   MAX(o.return_ns, edge_ns)))
 			break;
-		if (request__series(&o) != s->slow_series || o.invoke_ns == HISTORY_NONE ||
+		if (request__series(&o) != series || o.invoke_ns == HISTORY_NONE ||
 		    request__is_shed(&o))
 			continue;
-		fast = clients__is_slow(history_op__service_time(&o), s->baseline_ns)
+		fast = clients__is_slow(history_op__service_time(&o), baseline_ns)
 			       ? MAX(fast - 1, 0)
 			       : fast + 1;
 		timeouts += o.cause == CAUSE_TIMEOUT;
@@ -830,6 +830,25 @@ static int64_t extend_over_timeouts(const struct history *h, const struct timing
 			until_ns = o.return_ns;
 	}
 	return until_ns;
+}
+
+static void add_slowdown(const struct history *h, const struct timing *t, size_t series,
+			 const struct slowdown *x, struct clients *s)
+{
+	struct window w = x->w;
+
+	if (window__length(w) >= EXTEND_MIN_NS)
+		w = (struct window){
+			extend_over_timeouts(h, t, series, x->baseline_ns, w.start_ns, -1),
+			extend_over_timeouts(h, t, series, x->baseline_ns, w.end_ns, 1)};
+	if (window__length(w) <= MAX(s->slow_ns, 0))
+		return;
+	s->slow_series = series;
+	s->slow_from_ns = w.start_ns;
+	s->slow_ns = window__length(w);
+	s->baseline_ns = x->baseline_ns;
+	s->slowest_ns = x->slowest_ns;
+	s->slowest_at_least = x->at_least || window__length(w) > window__length(x->w);
 }
 
 static void find_slowdowns(const struct history *h, const struct timing *t,
@@ -861,17 +880,11 @@ static void find_slowdowns(const struct history *h, const struct timing *t,
 		c[w].start_ns = h->workloads[w / 2].active.start_ns;
 		c[w].steady_ns = c[w].start_ns + start_up_time(h, &c[w], w);
 		c[w].limited_ns = median_when_limited(h, t, w);
-		find_slow(&c[w], w, faults, timing__active(h, t, w / 2).end_ns, ret);
+		find_slow(&c[w], faults, timing__active(h, t, w / 2).end_ns, ret);
 	}
 	find_streaks(h, t, c, ret);
-	if (ret->slow_ns >= EXTEND_MIN_NS) {
-		const int64_t end_ns =
-			extend_over_timeouts(h, t, ret, ret->slow_from_ns + ret->slow_ns, 1);
-
-		ret->slow_from_ns = extend_over_timeouts(h, t, ret, ret->slow_from_ns, -1);
-		ret->slowest_at_least |= end_ns - ret->slow_from_ns > ret->slow_ns;
-		ret->slow_ns = end_ns - ret->slow_from_ns;
-	}
+	for (size_t w = 0; w < n; w++)
+		add_slowdown(h, t, w, &c[w].longest, ret);
 	ret->slow_at_least = ret->still_slow;
 	for (size_t w = 0; w < n && !ret->slow_at_least; w++)
 		ret->slow_at_least = c[w].hist && ends_slow(h, t, c, w);
