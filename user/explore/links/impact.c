@@ -688,6 +688,9 @@ static struct amplification amplification(const struct link_episode *x,
 			a.least = fmax(a.least, by_segments * full_size_fraction(&l));
 	}
 	a.most = fmax(a.most, a.least);
+	/* A service that only the fallback uses may always make that many calls. */
+	if (is_fallback && replaced_link(x->h, link)->client != link->client)
+		a.least = 0;
 	/* chaos reads more while a replica lags, and this link may carry those reads. */
 	if (u->sampling && calls > u->sampling)
 		a.least /= by_sampling;
