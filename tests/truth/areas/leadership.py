@@ -340,10 +340,11 @@ def _(t):
     if not partition_windows(t):
         return UNKNOWN
     cuts = [a for f in t.faults.values() if f.spec['kind'] == 'partition' for a, _ in f.windows]
+    returns = [b for f in t.faults.values() if f.spec['kind'] in ('partition', 'pause', 'kill') for _, b in f.windows]
 
     def longest(margin):
         on_return = [(start, min([end] + [a for a in cuts if a > heal]))
-                     for start, end, _ in overlaps(t, margin) for _, heal in fault_windows(t) if heal <= start <= heal + 1]
+                     for start, end, _ in overlaps(t, margin) for heal in returns if heal <= start <= heal + 1]
         return max((overlap_time(t, margin, *w) for w in [*healed(t, margin), *on_return]), default=0)
     return unless_ongoing(t, between(longest(-sampling_error(t)), longest(t.slack)))
 

@@ -251,20 +251,32 @@ static void add_late_overlaps(const struct windows *faults, const struct windows
 	}
 }
 
-/* Returns the longest overlap of @must that began directly after a heal, up to the next partition; or HISTORY_NONE. */
-static int64_t overlap_on_return(const struct timing *t, const struct windows *must)
+/* Returns whether a fault that can hide a leader from the probes ended in the second before @at_ns. */
+static bool follows_outage(const struct history *h, int64_t at_ns)
+{
+	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++) {
+		const size_t k = windows__after(&f->actual, at_ns);
+
+		if (k && !f->command && history_fault__is_outage(f) &&
+		    at_ns - f->actual.v[k - 1].end_ns <= NS_PER_S)
+			return true;
+	}
+	return false;
+}
+
+/* Returns the longest overlap of @must that began directly after such a fault, up to the next partition; or HISTORY_NONE. */
+static int64_t overlap_on_return(const struct history *h, const struct timing *t,
+				 const struct windows *must)
 {
 	int64_t longest = HISTORY_NONE;
 
 	for (size_t i = 0; i < must->n; i++) {
 		struct window w = must->v[i];
-		const size_t healed = windows__after(&t->foreground, w.start_ns),
-			     next = windows__after(&t->cut, w.start_ns);
+		const size_t next = windows__after(&t->cut, w.start_ns);
 
 		if (t->partitioned && next < t->cut.n)
 			w.end_ns = MIN(w.end_ns, t->cut.v[next].start_ns);
-		if (healed && window__exists(w) &&
-		    w.start_ns - t->foreground.v[healed - 1].end_ns <= NS_PER_S)
+		if (window__exists(w) && follows_outage(h, w.start_ns))
 			longest = MAX(longest, window__length(w));
 	}
 	return longest;
@@ -889,7 +901,7 @@ static void add_certain(struct split_builder *g, const struct clock_view *view,
 		if (outlived && outlived > s->outlived_ns)
 			s->outlived_ns = outlived;
 	}
-	s->outlived_ns = MAX(s->outlived_ns, overlap_on_return(g->t, &w));
+	s->outlived_ns = MAX(s->outlived_ns, overlap_on_return(g->h, g->t, &w));
 	add_late_overlaps(&g->t->foreground, &w, error, &healed);
 	skip_grace(&healed);
 	find_served(g, view, &w, &healed, &p);
