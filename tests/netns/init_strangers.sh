@@ -50,9 +50,12 @@ def role(name, start):
         time.sleep(0.01)
 
 if sys.argv[2] == 'remote':
-    role('remote', lambda: http(8080, ip='0.0.0.0'))
+    def query():
+        socket.create_connection(('192.0.2.1', 7006), source_address=('198.51.100.9', 0)).close()
+    role('remote', lambda: http(8080, query, '0.0.0.0'))
     os.wait()
 role('x-redis', lambda: serve(6379, echo))
+role('x-backend', lambda: serve(7006, echo, '192.0.2.1'))
 role('x-samedb', lambda: serve(7000, echo, '127.0.0.2'))
 role('x-sameweb', lambda: http(8080, ip='127.0.0.2'))
 for name, port in ('db', 7000), ('cached', 7001), ('x-logs', 7002), ('x-once', 7003), ('x-site', 7004), ('upstream', 7005):
@@ -106,7 +109,7 @@ init http://127.0.0.1:8081/
 is "the other site of a shared proxy is left alone" "" "$(grep -E '\bx-' <<<"$out")"
 like "its own upstream is not" '^    - .*halves: \[\[nginx\], \[upstream\]\]' "$out"
 
-# No interface has this address, as if it were on another machine.
+# No interface has this address, as if it were on another machine. Each request makes it call a server of this one.
 ip -n "$B" route add local 198.51.100.0/24 dev lo
 ip -n "$A" route add 198.51.100.0/24 via 192.0.2.2
 init http://198.51.100.9:8080/

@@ -394,6 +394,18 @@ static const struct app_service *entry_service_of(const struct survey *v, const 
 	return found && !found->outside ? found : NULL;
 }
 
+/* Returns whether the response has come from an address of the namespace of chaos. */
+static bool is_served_here(const struct survey *v)
+{
+	const struct chaos_addr *peer = &v->response.peer;
+
+	for (uint32_t i = 0; i < v->snapshot.n_netns; i++)
+		if (v->snapshot.netns[i].self &&
+		    netns_scan__address(&v->snapshot.netns[i].scan, peer))
+			return true;
+	return addr__is_loopback(peer);
+}
+
 /* The service to which a proxy such as docker-proxy has passed the requests, or NULL. */
 static const struct app_service *proxied_entry(const struct survey *v, bool selected)
 {
@@ -776,7 +788,8 @@ int survey__run(const char *const *selectors, size_t n, const char *url, const c
 	if (url && n && !ret->entry)
 		ret->entry = proxied_entry(ret, true);
 	confirm_calls(ret, &before, selectors, n, url, start_ns);
-	if (url && !ret->entry)
+	/* Only timing links a service to the URL, which proves nothing if the proxy is elsewhere. */
+	if (url && !ret->entry && is_served_here(ret))
 		ret->entry = proxied_entry(ret, false);
 	mark_relevant(ret, n, url);
 	for (struct service_call *c = ret->calls; c < ret->calls + ret->n_calls; c++)
