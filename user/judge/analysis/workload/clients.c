@@ -392,7 +392,7 @@ static void measure_end(const struct history *h, const struct timing *t,
  * was active.
  *
  * The run is divided into buckets of at least one second and at least ten responses. A bucket also
- * ends when no response arrives for three times its minimum length, which is an outage. The
+ * ends at a fault, 5 s after it, and when no response arrives for three times its minimum length. The
  * baseline is the fastest bucket before the first fault or, with no three responses before it, of
  * those that no fault affects; just after one, a circuit breaker may respond faster. A bucket is
  * slow if it is ten times and at least 100 ms above the baseline; anything less is normal on a busy
@@ -400,14 +400,15 @@ static void measure_end(const struct history *h, const struct timing *t,
  * writes of a workload are evaluated separately, because only writes may wait for a disk. The test
  * cases of a suite are left out, because their durations are not comparable.
  *
+ * At a low rate a bucket is long, so the ends of a slowdown are taken from the responses themselves.
  * Timeouts alone are an outage. But next to a slowdown they are its worst part, so they extend it.
  *
  * After the end of the load, only slow requests are left. They count unless a later one was faster,
  * and for as long as the fastest of them took. Likewise, only fast responses arrive at the start.
  *
- * Too few responses for a bucket still show a slowdown if it is unambiguous: at least three in a
- * row, over at least 2 s, each ten times and a second above the baseline. For that purpose, three
- * responses are enough for a baseline.
+ * Responses that have no majority in a bucket still show a slowdown if it is unambiguous: ten slow
+ * ones in a row, or three that are also a second above the baseline, over at least 2 s. For that
+ * purpose, three responses are enough for a baseline.
  */
 
 #define SLOW_FACTOR 10
@@ -417,16 +418,21 @@ static void measure_end(const struct history *h, const struct timing *t,
 #define AFTER_NS (5 * NS_PER_S) /* a slowdown up to this long after a fault is attributed to it */
 #define EXTEND_MIN_NS (3 * NS_PER_S) /* the last requests of any outage are slow for a moment */
 #define STREAK_SAMPLES 3
-#define STREAK_MARGIN_NS NS_PER_S
 #define STREAK_MIN_NS (2 * NS_PER_S) /* after a pause of this host, the responses arrive at once */
 
 /* The initial burst of a rate limiter ends within the first time, and its queue is measured for the second. */
 #define BURST_MAX_NS (10 * NS_PER_S)
 #define LIMITED_NS (2 * NS_PER_S)
 
+/* This many responses in a row are a slowdown if each is slow, and this much above the baseline. */
+static const struct {
+	int64_t samples, margin_ns;
+} streak_rules[] = {{BUCKET_SAMPLES, SLOW_MARGIN_NS}, {STREAK_SAMPLES, NS_PER_S}};
+
 /* Consecutive responses that are all slow. */
 struct slow_streak {
-	int64_t n, from_ns, last_ns;
+	int64_t n;
+	struct window w;
 	int64_t fastest_ns;
 	bool is_slowdown;
 };
@@ -451,12 +457,14 @@ struct slow_series {
 	struct slowdown longest;
 	int64_t width_ns;	  /* minimum length of a bucket */
 	int64_t from_ns, last_ns; /* the start and the last response of the current bucket */
+	size_t period;		  /* period_of() the current bucket */
 	struct hist *hist;	  /* of the current bucket; NULL if there are no operations */
 	struct slow_bucket *v;
 	size_t n;
 	int64_t baseline_ns; /* INT64_MAX if there is none */
 	int64_t median_ns; /* of the fastest bucket; @baseline_ns is higher if many responses were slow */
 	int64_t n_before; /* the responses before the first fault */
+	int64_t slowest_before_ns;
 	int64_t load_end_ns;
 	int64_t last_due_ns; /* of the requests that succeeded by then */
 	int64_t drain_ns;    /* the shortest response time of the later ones, or 0 */
@@ -464,7 +472,7 @@ struct slow_series {
 	int64_t start_ns;    /* of the load */
 	int64_t steady_ns;   /* from when on slow responses arrive too */
 	int64_t limited_ns;  /* see median_when_limited() */
-	struct slow_streak streak;
+	struct slow_streak streaks[ARRAY_SIZE(streak_rules)];
 	bool last; /* marks the end of the array */
 };
 
@@ -487,15 +495,16 @@ static void close_bucket(struct slow_series *c, int64_t at)
 		*c->hist = (struct hist){0};
 }
 
-static void add_sample(struct slow_series *c, const struct history_op *o)
+static void add_sample(struct slow_series *c, const struct history_op *o, size_t period)
 {
-	if (c->hist->n && o->return_ns - c->last_ns > IDLE_FACTOR * c->width_ns)
+	if (period != c->period || o->return_ns - c->last_ns > IDLE_FACTOR * c->width_ns)
 		close_bucket(c, c->last_ns);
 	else if (c->hist->n >= BUCKET_SAMPLES && o->return_ns - c->from_ns >= c->width_ns)
 		close_bucket(c, o->return_ns);
 	if (!c->hist->n)
 		c->from_ns = o->return_ns;
 	c->last_ns = o->return_ns;
+	c->period = period;
 	hist__add(c->hist, history_op__service_time(o));
 }
 
@@ -512,7 +521,11 @@ static void init_series(const struct history *h, const struct timing *t, struct 
 			continue;
 		if (!n[x - c]++)
 			x->load_end_ns = timing__load_end(h, t, (size_t)o.workload);
-		x->n_before += request__is_accepted(&o) && o.return_ns < t->first_fault_ns;
+		if (request__is_accepted(&o) && o.return_ns < t->first_fault_ns) {
+			x->n_before++;
+			x->slowest_before_ns =
+				MAX(x->slowest_before_ns, history_op__service_time(&o));
+		}
 		if (request__is_accepted(&o) && o.return_ns <= x->load_end_ns &&
 		    o.scheduled_ns > x->last_due_ns)
 			x->last_due_ns = o.scheduled_ns;
@@ -539,10 +552,85 @@ static bool is_fault_free(const struct windows *faults, int64_t from, int64_t to
 	return i == faults->n || faults->v[i].start_ns >= to;
 }
 
-static void keep_slowdown(struct slow_series *c, struct slowdown x)
+/* Returns a number that changes whenever a fault begins, and when it no longer explains a slowdown. */
+static size_t period_of(const struct windows *faults, int64_t ns)
 {
-	if (window__length(x.w) > window__length(c->longest.w))
-		c->longest = x;
+	return 2 * windows__after(faults, ns - AFTER_NS) + !is_fault_free(faults, ns, ns + 1);
+}
+
+static bool is_sample(const struct history *h, const struct timing *t, const struct slow_series *c,
+		      const struct history_op *o)
+{
+	c += request__series(o);
+	return request__is_accepted(o) && o->return_ns >= 0 && o->return_ns <= t->end_ns &&
+	       (o->return_ns <= c->load_end_ns || o->scheduled_ns >= c->last_due_ns) &&
+	       o->return_ns - c->drain_ns <= c->load_end_ns &&
+	       !h->workloads[o->workload].command.tests;
+}
+
+/*
+ * Follows the responses of @series from @from_ns, which is in the slowdown @x, in the direction @step.
+ * Returns the time up to which the slow ones outnumber the others most, which is the maximum of their
+ * cumulative sum.
+ */
+static int64_t find_edge(const struct history *h, const struct timing *t,
+			 const struct slow_series *c, size_t series, struct slowdown *x,
+			 int64_t from_ns, int step)
+{
+	const bool with_timeouts = window__length(x->w) >= EXTEND_MIN_NS;
+	size_t i = LOWER_BOUND(h->n_ops, k, history__op(h, k).return_ns < from_ns + (step < 0));
+	int64_t edge_ns = from_ns, fast = 0, timeouts = 0;
+	struct window last = {from_ns - x->slowest_ns, from_ns};
+
+	for (i -= step < 0; i < h->n_ops; i += (size_t)step) {
+		const struct history_op o = history__op(h, i);
+
+		if (!is_fault_free(&t->faults, MIN(o.return_ns, from_ns),
+				   MAX(o.return_ns, from_ns)) ||
+		    (fast >= BUCKET_SAMPLES &&
+		     (o.return_ns < x->w.start_ns || o.return_ns > x->w.end_ns)))
+			break;
+		if (request__series(&o) != series || o.invoke_ns == HISTORY_NONE ||
+		    request__is_shed(&o) ||
+		    (o.return_ns > c[series].load_end_ns && !is_sample(h, t, c, &o)))
+			continue;
+		if (MAX(o.invoke_ns - last.end_ns, last.start_ns - o.return_ns) >
+		    IDLE_FACTOR * c[series].width_ns)
+			break;
+		last = (struct window){o.invoke_ns, o.return_ns};
+		if (!clients__is_slow(history_op__service_time(&o), x->baseline_ns) ||
+		    (!request__is_accepted(&o) && !with_timeouts)) {
+			fast++;
+			continue;
+		}
+		fast = MAX(fast - 1, 0);
+		timeouts += o.cause == CAUSE_TIMEOUT;
+		x->at_least |= !fast && timeouts >= STREAK_SAMPLES;
+		if (!fast && (request__is_accepted(&o) || timeouts >= STREAK_SAMPLES))
+			edge_ns = o.return_ns;
+	}
+	return edge_ns;
+}
+
+/* Each end of @x may be wrong by @error_ns inwards, and by any time outwards. */
+static void keep_slowdown(const struct history *h, const struct timing *t, struct slow_series *c,
+			  size_t series, struct slowdown x, int64_t error_ns)
+{
+	const int64_t inset_ns = MIN(error_ns, window__length(x.w) / 2);
+	struct slowdown *longest = &c[series].longest;
+	int64_t start_ns;
+
+	if (window__length(window__intersect(x.w, longest->w)) == window__length(x.w))
+		return;
+	start_ns = find_edge(h, t, c, series, &x, x.w.start_ns + inset_ns, -1);
+	x.w = (struct window){start_ns, find_edge(h, t, c, series, &x, x.w.end_ns - inset_ns, 1)};
+	if (window__length(window__intersect(x.w, longest->w)) > 0) {
+		longest->w = (struct window){MIN(x.w.start_ns, longest->w.start_ns),
+					     MAX(x.w.end_ns, longest->w.end_ns)};
+		longest->slowest_ns = MAX(longest->slowest_ns, x.slowest_ns);
+	} else if (window__length(x.w) > window__length(longest->w)) {
+		*longest = x;
+	}
 }
 
 static void find_baseline(struct slow_series *c, const struct windows *faults)
@@ -578,12 +666,14 @@ static void find_baseline(struct slow_series *c, const struct windows *faults)
 	c->baseline_ns = baseline;
 }
 
-static void find_slow(struct slow_series *c, const struct windows *faults, int64_t end_ns,
-		      struct clients *s)
+static void find_slow(const struct history *h, const struct timing *t, struct slow_series *all,
+		      size_t series, struct clients *s)
 {
-	int64_t from = HISTORY_NONE, slowest = 0;
+	const int64_t end_ns = timing__active(h, t, series / 2).end_ns;
+	struct slow_series *c = &all[series];
+	struct slowdown x = {0};
 
-	find_baseline(c, faults);
+	find_baseline(c, &t->faults);
 	if (c->baseline_ns == INT64_MAX)
 		return;
 	s->slow_ns = s->slow_ns < 0 ? 0 : s->slow_ns;
@@ -594,60 +684,59 @@ static void find_slow(struct slow_series *c, const struct windows *faults, int64
 						 ? c->median_ns
 						 : c->baseline_ns;
 		bool slow = clients__is_slow(p->median_ns, baseline) &&
-			    is_fault_free(faults, p->from_ns, p->to_ns);
+			    is_fault_free(&t->faults, p->from_ns, p->to_ns);
 
-		if (!slow || (i && p->from_ns != p[-1].to_ns)) {
-			from = HISTORY_NONE;
-			slowest = 0;
+		if (x.slowest_ns && (!slow || p->from_ns != x.w.end_ns)) {
+			keep_slowdown(h, t, all, series, x, c->width_ns);
+			x = (struct slowdown){0};
 		}
 		if (!slow)
 			continue;
-		from = from == HISTORY_NONE ? p->from_ns : from;
-		slowest = p->median_ns > slowest ? p->median_ns : slowest;
 		/* One slow bucket at the end may be a pause of this host. */
 		s->still_slow |=
-			i + 1 == c->n && from < p->from_ns && end_ns - p->to_ns < 2 * c->width_ns;
-		keep_slowdown(c, (struct slowdown){{from, p->to_ns}, slowest, baseline});
+			i + 1 == c->n && x.slowest_ns && end_ns - p->to_ns < 2 * c->width_ns;
+		x = (struct slowdown){{x.slowest_ns ? x.w.start_ns : p->from_ns, p->to_ns},
+				      MAX(x.slowest_ns, p->median_ns),
+				      baseline};
 	}
+	if (x.slowest_ns)
+		keep_slowdown(h, t, all, series, x, c->width_ns);
 }
 
-static bool is_sample(const struct history *h, const struct timing *t, const struct slow_series *c,
-		      const struct history_op *o)
+static void end_streak(const struct history *h, const struct timing *t, struct slow_series *c,
+		       size_t series, struct slow_streak *x)
 {
-	c += request__series(o);
-	return request__is_accepted(o) && o->return_ns >= 0 && o->return_ns <= t->end_ns &&
-	       (o->return_ns <= c->load_end_ns || o->scheduled_ns >= c->last_due_ns) &&
-	       o->return_ns - c->drain_ns <= c->load_end_ns &&
-	       !h->workloads[o->workload].command.tests;
-}
-
-static void add_to_streak(struct slow_series *c, const struct windows *faults,
-			  const struct history_op *o)
-{
-	struct slow_streak *x = &c->streak;
-	const int64_t sent = o->invoke_ns;
-	const size_t k = windows__after(faults, x->n && x->last_ns < sent ? x->last_ns : sent);
-	struct window w;
-
-	if (history_op__service_time(o) / SLOW_FACTOR < c->baseline_ns ||
-	    history_op__service_time(o) - STREAK_MARGIN_NS < c->baseline_ns ||
-	    (k < faults->n && faults->v[k].start_ns < o->return_ns)) {
-		*x = (struct slow_streak){0};
-		return;
-	}
-	if (!x->n || sent - x->last_ns > IDLE_FACTOR * c->width_ns)
-		*x = (struct slow_streak){.from_ns = o->return_ns,
-					  .fastest_ns = history_op__service_time(o)};
-	x->n++;
-	x->last_ns = o->return_ns;
-	x->fastest_ns = history_op__service_time(o) < x->fastest_ns ? history_op__service_time(o)
-								    : x->fastest_ns;
-	w = (struct window){x->from_ns, x->last_ns};
-	if (k && w.start_ns < faults->v[k - 1].end_ns + AFTER_NS)
-		w.start_ns = faults->v[k - 1].end_ns + AFTER_NS;
-	x->is_slowdown = x->n >= STREAK_SAMPLES && w.end_ns - w.start_ns >= STREAK_MIN_NS;
 	if (x->is_slowdown)
-		keep_slowdown(c, (struct slowdown){w, x->fastest_ns, c->baseline_ns, true});
+		keep_slowdown(h, t, c, series,
+			      (struct slowdown){x->w, x->fastest_ns, c[series].baseline_ns, true},
+			      0);
+	*x = (struct slow_streak){0};
+}
+
+/* Adds @o to the streak of its series for rule @k. */
+static void add_to_streak(const struct history *h, const struct timing *t, struct slow_series *all,
+			  const struct history_op *o, size_t k)
+{
+	const struct windows *faults = &t->faults;
+	const size_t series = request__series(o);
+	const struct slow_series *c = &all[series];
+	struct slow_streak *x = &all[series].streaks[k];
+	const int64_t sent = o->invoke_ns, ns = history_op__service_time(o);
+	const size_t next = windows__after(faults, x->n ? MIN(x->w.end_ns, sent) : sent);
+
+	if (ns / SLOW_FACTOR < c->baseline_ns || ns - streak_rules[k].margin_ns < c->baseline_ns ||
+	    (next < faults->n && faults->v[next].start_ns < o->return_ns))
+		return end_streak(h, t, all, series, x);
+	if (x->n && sent - x->w.end_ns > IDLE_FACTOR * c->width_ns)
+		end_streak(h, t, all, series, x);
+	if (!x->n++) {
+		x->w.start_ns = MAX(o->return_ns, next ? faults->v[next - 1].end_ns + AFTER_NS : 0);
+		x->fastest_ns = ns;
+	}
+	x->w.end_ns = o->return_ns;
+	x->fastest_ns = MIN(x->fastest_ns, ns);
+	x->is_slowdown =
+		x->n >= streak_rules[k].samples && x->w.end_ns - x->w.start_ns >= STREAK_MIN_NS;
 }
 
 /* The buckets are closed by now, so their histograms are free to collect the small baselines. */
@@ -672,15 +761,18 @@ static void find_streaks(const struct history *h, const struct timing *t, struct
 	for (size_t i = 0; i < h->n_ops; i++) {
 		const struct history_op o = history__op(h, i);
 
-		if (is_sample(h, t, c, &o))
-			add_to_streak(&c[request__series(&o)], &t->faults, &o);
+		for (size_t k = 0; k < ARRAY_SIZE(streak_rules) && is_sample(h, t, c, &o); k++)
+			add_to_streak(h, t, c, &o, k);
 	}
-	for (size_t w = 0; !c[w].last; w++) {
-		const struct slow_streak *x = &c[w].streak;
+	for (size_t w = 0; !c[w].last; w++)
+		for (size_t k = 0; k < ARRAY_SIZE(streak_rules); k++) {
+			struct slow_streak *x = &c[w].streaks[k];
 
-		s->still_slow |= x->is_slowdown && timing__active(h, t, w / 2).end_ns - x->last_ns <
-							   c[w].width_ns + x->fastest_ns;
-	}
+			s->still_slow |=
+				x->is_slowdown && timing__active(h, t, w / 2).end_ns - x->w.end_ns <
+							  c[w].width_ns + x->fastest_ns;
+			end_streak(h, t, c, w, x);
+		}
 }
 
 /* Returns an earlier time with all the background faults of @w and no others. It may be empty. */
@@ -736,6 +828,9 @@ static bool ends_slow(const struct history *h, const struct timing *t, const str
 
 	if (!masked)
 		baseline_ns = MIN(baseline_ns, c[series].baseline_ns);
+	/* With so few, the baseline is from after the faults, and may be slow itself. */
+	if (!masked && c[series].n_before && c[series].n_before < STREAK_SAMPLES)
+		baseline_ns = MIN(baseline_ns, c[series].slowest_before_ns);
 	if (baseline_ns == INT64_MAX)
 		return false;
 	for (size_t i = 0; i < h->n_ops; i++) {
@@ -801,76 +896,31 @@ static int64_t median_when_limited(const struct history *h, const struct timing 
 	return times->n >= STREAK_SAMPLES ? hist__quantile(times, 0.5) : 0;
 }
 
-/*
- * Follows the responses from @edge_ns, an end of a slowdown of @series, in the direction @step while most
- * are slow. Returns how far that is if it includes timeouts, or else @edge_ns.
- */
-static int64_t extend_over_timeouts(const struct history *h, const struct timing *t, size_t series,
-				    int64_t baseline_ns, int64_t edge_ns, int step)
+static void add_slowdown(size_t series, const struct slowdown *x, struct clients *s)
 {
-	const int64_t load_end_ns = timing__load_end(h, t, series / 2);
-	size_t i = LOWER_BOUND(h->n_ops, k, history__op(h, k).return_ns < edge_ns);
-	int64_t until_ns = edge_ns, fast = 0, timeouts = 0;
-
-	for (; i < h->n_ops && fast < BUCKET_SAMPLES; i += (size_t)step) {
-		const struct history_op o = history__op(h, i);
-
-		if (o.return_ns > load_end_ns ||
-		    !is_fault_free(&t->faults, MIN(o.return_ns, edge_ns),
-				   MAX(o.return_ns, edge_ns)))
-			break;
-		if (request__series(&o) != series || o.invoke_ns == HISTORY_NONE ||
-		    request__is_shed(&o))
-			continue;
-		fast = clients__is_slow(history_op__service_time(&o), baseline_ns)
-			       ? MAX(fast - 1, 0)
-			       : fast + 1;
-		timeouts += o.cause == CAUSE_TIMEOUT;
-		if (!fast && timeouts >= STREAK_SAMPLES)
-			until_ns = o.return_ns;
-	}
-	return until_ns;
-}
-
-static void add_slowdown(const struct history *h, const struct timing *t, size_t series,
-			 const struct slowdown *x, struct clients *s)
-{
-	struct window w = x->w;
-
-	if (window__length(w) >= EXTEND_MIN_NS)
-		w = (struct window){
-			extend_over_timeouts(h, t, series, x->baseline_ns, w.start_ns, -1),
-			extend_over_timeouts(h, t, series, x->baseline_ns, w.end_ns, 1)};
-	if (window__length(w) <= MAX(s->slow_ns, 0))
+	if (window__length(x->w) <= MAX(s->slow_ns, 0))
 		return;
 	s->slow_series = series;
-	s->slow_from_ns = w.start_ns;
-	s->slow_ns = window__length(w);
+	s->slow_from_ns = x->w.start_ns;
+	s->slow_ns = window__length(x->w);
 	s->baseline_ns = x->baseline_ns;
 	s->slowest_ns = x->slowest_ns;
-	s->slowest_at_least = x->at_least || window__length(w) > window__length(x->w);
+	s->slowest_at_least = x->at_least;
 }
 
 static void find_slowdowns(const struct history *h, const struct timing *t,
 			   const struct outcomes *x, struct clients *ret)
 {
-	const struct windows *faults = &t->faults;
 	const size_t n = 2 * h->n_workloads;
 	_cleanup_(cleanup_series) struct slow_series *c = xcalloc(n + 1, sizeof(*c));
-	int64_t first_fault = faults->n ? faults->v[0].start_ns : INT64_MAX;
 
 	c[n].last = true;
 	init_series(h, t, c, n);
 	for (size_t i = 0; i < h->n_ops; i++) {
 		const struct history_op o = history__op(h, i);
 
-		for (size_t w = 0; o.return_ns >= first_fault && w < n; w++)
-			if (c[w].hist)
-				close_bucket(&c[w], first_fault);
-		if (o.return_ns >= first_fault)
-			first_fault = INT64_MAX;
 		if (is_sample(h, t, c, &o))
-			add_sample(&c[request__series(&o)], &o);
+			add_sample(&c[request__series(&o)], &o, period_of(&t->faults, o.return_ns));
 	}
 	for (size_t w = 0; w < n; w++) {
 		if (!c[w].hist)
@@ -880,11 +930,11 @@ static void find_slowdowns(const struct history *h, const struct timing *t,
 		c[w].start_ns = h->workloads[w / 2].active.start_ns;
 		c[w].steady_ns = c[w].start_ns + start_up_time(h, &c[w], w);
 		c[w].limited_ns = median_when_limited(h, t, w);
-		find_slow(&c[w], faults, timing__active(h, t, w / 2).end_ns, ret);
+		find_slow(h, t, c, w, ret);
 	}
 	find_streaks(h, t, c, ret);
 	for (size_t w = 0; w < n; w++)
-		add_slowdown(h, t, w, &c[w].longest, ret);
+		add_slowdown(w, &c[w].longest, ret);
 	ret->slow_at_least = ret->still_slow;
 	for (size_t w = 0; w < n && !ret->slow_at_least; w++)
 		ret->slow_at_least = c[w].hist && ends_slow(h, t, c, w);
