@@ -9,11 +9,11 @@
  *                   (demand.h). A gap also ends when the side refuses a write as a replica of
  *                   another side, unless a partition keeps its clients from going there
  *   heal tail       the longer of two times after the worst heal: until the possible end of the
- *                   claim that existed at the cut, and until the first acknowledgement on the
- *                   slowest side, or of a workload that certainly took longer there. A side that
- *                   only has replicas counts until they refuse writes instead of failing. If the
- *                   requests of a side fail until the end, it is "never", or a lower bound
- *                   (recovery.h)
+ *                   claim that existed at the cut, and until the first acknowledgement of the
+ *                   slowest workload on the slowest side. The wait for a workload that starts
+ *                   after the heal does not count. A side that only has replicas counts until
+ *                   they refuse writes instead of failing. If the requests of a side fail until
+ *                   the end, it is "never", or a lower bound (recovery.h)
  */
 #include "judge/analysis/workload/availability.h"
 #include "judge/analysis/connectivity.h"
@@ -285,12 +285,12 @@ static void add_tails(const struct history *h, const struct timing *t, const str
 			add_unfinished(d, w, w.end_ns == HISTORY_T_MAX, tails);
 		} else if (tail.end_ns) {
 			const struct window own = after_outages(h, tail);
+			const bool starts_later =
+				workload != ALL_WORKLOADS &&
+				h->workloads[workload].active.start_ns > w.start_ns;
 
 			min_ns = window__length(own) - demand__last_idle(d, own);
-			/* A sparse workload would only make the result coarse. */
-			tails->ns =
-				max_ns(tails->ns,
-				       workload == ALL_WORKLOADS ? window__length(tail) : min_ns);
+			tails->ns = max_ns(tails->ns, starts_later ? min_ns : window__length(tail));
 			tails->min_ns = max_ns(tails->min_ns, min_ns);
 		}
 	}
