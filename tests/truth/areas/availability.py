@@ -359,6 +359,7 @@ def tails(t, most, shift):
     declined, cuts, found = set(map(id, refusals(t)[not most])), merge(partition_windows(t)), []
     for ops, pooled in [(ops, True) for ops in sides(t).values()] + [(ops, False) for ops in workloads_by_side(t)]:
         clients = Clients(t, ops, most)
+        start = next((w.get('at') or 0 for w in t.workloads() if ops and w['name'] == ops[0][0].workload), 0)
         for heal, until in zip((b + shift for _, b in cuts), [a for a, _ in cuts[1:]] + [math.inf]):
             after = sorted((o for o in ops if heal <= o[-1].ended < until), key=lambda o: o[-1].ended)
             back = [o[-1].ended for o in after if served(o)][:1]
@@ -367,7 +368,7 @@ def tails(t, most, shift):
             elif not back and until - heal >= 1 and (unserved := clients.unserved(heal, until)) and unserved[1]:
                 end = clients.waiting(heal, until)[-1][1]
                 found.append(NEVER if until == math.inf and unserved[0] >= 5 else (clients.earliest_return(heal, end), None))
-            found += [(low := clients.earliest_return(last_resumed(t, heal, x), x), x - heal if pooled else low) for x in back]
+            found += [(low := clients.earliest_return(last_resumed(t, heal, x), x), x - heal if pooled or start <= heal else low) for x in back]
     return found
 
 
@@ -580,6 +581,48 @@ def one_server(t, duration):
     s = emptied(t.s, duration=duration)
     add_nodes(s, 1, 1)
     return s
+
+
+@prop
+def a_slowdown_has_its_length_at_any_rate(t, _):
+    """It may begin in a fault, in the 5 s after it, or later."""
+    if t.s['family'] != 'degraded' or t.s['seed'] % 4:
+        return
+    rng = random.Random(t.s['seed'])
+    rate, start, heal = rng.choice([1, 1.5, 2, 5]), uniform(rng, 13, 28), uniform(rng, 13, 16)
+    end = round(max(start, heal + 5) + uniform(rng, 11 / rate + 2, 20), 3)
+    s = one_server(t, round(end + 25))
+    add_workload(s, 'http', ['c1'], 'n1', rate=rate, timeout=2, clients=8)
+    add_fault(s, 'delay', 12, round(heal - 12, 3), source='c1', target='n1', latency=0.002)
+    add_episode(s, 'slow', ['n1'], start, end, seconds=0.3)
+    length = end - max(start, heal + 5)
+    if abs((found := chaos.run_virtual(s)[1].summary['availability']['slow_s'] or 0) - length) > 2 / rate + 0.4:
+        yield f'the service was slow for {length:.1f} s at {rate}/s; found {found}'
+
+
+@prop
+def two_responses_before_the_fault_hide_no_slowdown(t, _):
+    if t.s['family'] != 'degraded' or t.s['seed'] % 16:
+        return
+    s = one_server(t, 30)
+    add_workload(s, 'http', ['c1'], 'n1', rate=1, timeout=2, clients=4)
+    add_fault(s, 'delay', 1.9, 2, source='c1', target='n1', latency=0.002)
+    add_episode(s, 'slow', ['n1'], 3, seconds=0.9)
+    if chaos.run_virtual(s)[1].summary['verdict'] == 'pass':
+        yield 'a service that stays slow has passed'
+
+
+@prop
+def one_error_among_slower_responses_is_no_relapse(t, _):
+    if t.s['family'] != 'degraded' or t.s['seed'] % 16:
+        return
+    s = one_server(t, 25)
+    add_workload(s, 'http', ['c1'], 'n1', rate=10, clients=8)
+    add_fault(s, 'delay', 4, 2, source='c1', target='n1', latency=0.002)
+    add_episode(s, 'errors', ['n1'], 13, 13.1)
+    add_episode(s, 'slow', ['n1'], 12, 14, seconds=0.35)
+    if (found := chaos.run_virtual(s)[1].summary['recovery']['time_s']) > 1:
+        yield f'1 request failed after the heal; found a recovery time of {found} s'
 
 
 @prop

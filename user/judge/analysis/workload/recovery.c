@@ -10,9 +10,9 @@
  * would exceed the limit, and has recovered with the first success after the last such time. After
  * 10 s the recovery is final: what begins later is no longer an effect of the fault.
  *
- * Any busy host pauses now and then. So a service that has recovered, and has served every request
- * since, may exceed the limit by the requests of 1 s, in an open loop by at least one. After 2 s, the
- * deficit must not rise any further.
+ * Any busy host pauses now and then. So a service that has recovered may exceed the limit by the
+ * requests of 1 s, in an open loop by at least one, unless its failures alone exceed it. In a closed
+ * loop none may have failed. After 2 s, the deficit must not rise any further.
  *
  * If the run ends first, the recovery time is "never", or a lower bound if that is too soon to tell.
  * If the next fault begins first, the time until then is a lower bound, provided that the service
@@ -87,7 +87,7 @@
 
 struct goodput_bin {
 	float due, served;
-	bool failed;   /* a request that was due was never served */
+	float failed; /* the requests that were due and were never served */
 	bool doubtful; /* a write counts as served only because a later fault may have destroyed it */
 };
 
@@ -270,7 +270,7 @@ static void add_request(struct goodput_bins *b, const struct timing *t, const st
 	if (served)
 		bin_at(b, s, late ? o->return_ns : o->scheduled_ns)->served++;
 	else
-		bin_at(b, s, o->scheduled_ns)->failed = true;
+		bin_at(b, s, o->scheduled_ns)->failed++;
 }
 
 /*
@@ -383,6 +383,8 @@ static void fill_bins(const struct history *h, const struct timing *t, const str
 struct cusum {
 	double need, limit; /* of the deficit: for each request, and in total */
 	double deficit;
+	double of_failures;	      /* the deficit if no success had been late */
+	double tolerated;	      /* of that, before a service may no longer pause */
 	double due, served;	      /* since the heal */
 	double down_due, down_served; /* from the heal until it was last down */
 	int64_t down_ns;	      /* when it was last down, or HISTORY_NONE */
@@ -397,6 +399,7 @@ struct cusum {
 	bool doubtful;		      /* the recovery rests on writes that were lost */
 	bool failed;		      /* a request has failed since the heal */
 	bool healthy;		      /* it has recovered, and no request has failed since */
+	bool may_pause; /* it was healthy, and @of_failures has stayed within @tolerated */
 };
 
 static bool is_saturated(const struct goodput_series *s)
@@ -414,7 +417,9 @@ static struct cusum cusum__init(const struct goodput_series *s, bool closed, str
 	c.need = ratio * (closed || is_saturated(s) ? RECOVERED_CLOSED : RECOVERED);
 	c.limit = fmax(LIMIT_REQUESTS + LIMIT_PER_ERROR_RATE * (1 - ratio), LIMIT_S * per_s);
 	c.pause = fmax(closed ? 0 : 1, PAUSE_S * per_s);
-	c.deficit = c.limit;
+	c.deficit = c.of_failures = c.limit;
+	/* A failure in a closed loop also holds back other requests. */
+	c.tolerated = closed ? 0 : c.limit;
 	return c;
 }
 
@@ -425,8 +430,10 @@ static void cusum__add(struct cusum *c, const struct goodput_bin *b, int64_t at)
 	c->due += b->due;
 	c->served += b->served;
 	c->surplus -= change;
-	c->failed |= b->failed;
+	c->of_failures = fmax(0, c->of_failures + b->failed - (1 - c->need) * b->due);
+	c->failed |= b->failed > 0;
 	c->healthy &= !b->failed;
+	c->may_pause &= !b->failed || c->of_failures < c->tolerated;
 	c->doubtful |= b->doubtful && !c->healthy;
 	if (fmin(c->deficit, c->deficit + change) <= c->limit) {
 		c->within_ns = at;
@@ -435,7 +442,7 @@ static void cusum__add(struct cusum *c, const struct goodput_bin *b, int64_t at)
 	if (at - c->within_ns <= CATCH_UP_NS)
 		c->peak = fmax(c->peak, c->deficit + change);
 	if (c->deficit + change <= c->limit ||
-	    (c->healthy && c->deficit + change <= c->limit + c->pause &&
+	    (c->may_pause && c->deficit + change <= c->limit + c->pause &&
 	     c->deficit + change <= c->peak)) {
 		c->deficit = fmax(0, c->deficit + change);
 		if (c->up_ns == HISTORY_NONE && b->served > 0)
@@ -448,13 +455,13 @@ static void cusum__add(struct cusum *c, const struct goodput_bin *b, int64_t at)
 				      : 0;
 	if (c->up_ns != HISTORY_NONE && at - c->up_ns > c->longest_up_ns)
 		c->longest_up_ns = at - c->up_ns;
-	c->deficit = c->limit;
+	c->deficit = c->of_failures = c->limit;
 	c->down_ns = at;
 	c->up_ns = HISTORY_NONE;
 	c->down_due = c->due;
 	c->down_served = c->served;
 	c->surplus = 0;
-	c->healthy = false;
+	c->healthy = c->may_pause = false;
 }
 
 /* Returns the chance that a service that is still down does as well as this one has since. */
@@ -569,6 +576,7 @@ static struct recovery_time after_heal(const struct goodput_bins *b, const struc
 		cusum__add(&c, &s->bins[i], at);
 		if (!s->bins[i].failed && c.deficit < c.limit && has_recovered(&c, at))
 			c.healthy |= at - c.up_ns >= HEALTHY_NS;
+		c.may_pause |= c.healthy;
 	}
 	if (!c.due && !c.served)
 		return (struct recovery_time){HISTORY_NONE, false};
