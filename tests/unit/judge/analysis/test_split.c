@@ -594,6 +594,15 @@ static void every_level(void **state)
 	ev__add(&e, "n3", 3, 13000, 13010, "ok");
 	assert_int_equal(level(&e), 3);
 
+	/* If that write has survived, it may have been committed before the overlap. */
+	for (int lost = 0; lost < 2; lost++) {
+		both_claim(&e, 18000);
+		ev__add(&e, "n1", 2, 11000, 14000, "ok");
+		ev__add(&e, "n3", 3, 13000, 13010, "ok");
+		ev__final(&e, "n2", 1, 30100, true, lost ? "[3]" : "[2,3]");
+		assert_int_equal(level(&e), lost ? 4 : 1);
+	}
+
 	/* A write that completes after the overlap counts only while it cannot have been forwarded. */
 	for (int healed = 0; healed < 2; healed++) {
 		both_claim(&e, 18000);
@@ -772,6 +781,25 @@ static void unchecked_requests_may_be_writes(void **state)
 	}
 }
 
+static void the_writes_of_another_store_are_no_split_brain(void **state)
+{
+	(void)state;
+	for (int beside = 0; beside < 2; beside++) {
+		struct ev_record e;
+
+		ev__run(&e,
+			(struct ev_run){
+				.workloads =
+					beside ? "{\"name\":\"set\",\"system\":\"mine\",\"check\":\"set\",\"nodes\":[\"n1\",\"n3\"]},"
+						 "{\"name\":\"own\",\"system\":\"etcd\",\"check\":\"set\",\"nodes\":[\"n1\"]}"
+					       : "{\"name\":\"set\",\"system\":\"mine\",\"check\":\"set\",\"nodes\":[\"n1\",\"n3\"]}"});
+		add_overlap(&e, 18000);
+		ev__add(&e, "n1", 2, 13000, 13010, "ok");
+		ev__add(&e, "n3", 3, 13000, 13010, "ok");
+		assert_int_equal(level(&e), beside ? 1 : 3);
+	}
+}
+
 /* The check shows that a read was wrong, but not whether the overlap caused that. */
 static void a_failed_check_bounds_the_level_in_a_phase(void **state)
 {
@@ -900,6 +928,7 @@ int main(void)
 		cmocka_unit_test(an_old_leader_that_acknowledges_is_not_harmless),
 		cmocka_unit_test(a_sentinel_never_claims),
 		cmocka_unit_test(every_level),
+		cmocka_unit_test(the_writes_of_another_store_are_no_split_brain),
 		cmocka_unit_test(only_writes_to_the_resource_count),
 		cmocka_unit_test(unchecked_requests_may_be_writes),
 		cmocka_unit_test(a_failed_check_bounds_the_level_in_a_phase),

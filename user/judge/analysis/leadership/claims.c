@@ -39,6 +39,7 @@
 bool resource__serves(const struct history *h, size_t w, size_t r)
 {
 	const char *system = h->workloads[w].system;
+	const bool described = !h->workloads[w].command.exists && !system__find(system);
 	const char *of_data = system__database(system),
 		   *of_roles = system__database(h->resources[r].system);
 
@@ -51,10 +52,14 @@ bool resource__serves(const struct history *h, size_t w, size_t r)
 		return true;
 	/*
 	 * Roles and data may belong to different systems, as with Patroni and PostgreSQL. A
-	 * workload whose system has no resource of its own therefore counts for the others.
+	 * workload whose system has no resource of its own therefore counts for the others. But
+	 * if the user has described a system, and uses that of @r beside it, they are two stores.
 	 */
 	for (size_t i = 0; i < h->n_resources; i++)
 		if (!strcmp(system, h->resources[i].system))
+			return false;
+	for (size_t i = 0; i < h->n_workloads && described; i++)
+		if (!strcmp(h->workloads[i].system, h->resources[r].system))
 			return false;
 	return true;
 }
