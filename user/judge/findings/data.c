@@ -46,15 +46,16 @@ static void by_sides(struct finding *f, int64_t lost)
 {
 	const char *side;
 	const char *by = "acknowledged by";
+	const char *all = lost > 1 ? "all " : "";
 	bool first = true, routes = false;
 	json_t *x;
 
 	for (size_t w = 0; w < f->h->n_workloads; w++)
 		routes |= f->h->workloads[w].routes && f->h->workloads[w].is_set;
 	if (routes && only_server(f))
-		return finding__add(f, ", all acknowledged by server %s", only_server(f));
+		return finding__add(f, ", %sacknowledged by server %s", all, only_server(f));
 	if (!routes && only_target(f) >= 0)
-		return finding__add(f, ", all acknowledged by %s",
+		return finding__add(f, ", %sacknowledged by %s", all,
 				    history__node(f->h, only_target(f)));
 	if (routes)
 		by = "written by clients at";
@@ -66,7 +67,7 @@ static void by_sides(struct finding *f, int64_t lost)
 		if (!n)
 			continue;
 		if (n == lost) {
-			finding__add(f, ", all %s %s%s", by, of, side);
+			finding__add(f, ", %s%s %s%s", all, by, of, side);
 			return;
 		}
 		finding__add(f, ", %s%s%s%s (%s)", first ? by : "", first ? " " : "", of, side,

@@ -21,6 +21,7 @@
  * For other objects, only the final reads show when the replicas converged.
  */
 #include "judge/analysis/workload/replication.h"
+#include "judge/analysis/connectivity.h"
 #include "judge/analysis/intervals.h"
 #include "lib/algo/binary_search.h"
 #include "lib/algo/stable_sort.h"
@@ -545,7 +546,7 @@ static void analyze_set(const struct history *h, const struct writes *w, int wor
 			replica_staleness(n ? all.v + i : &none, n, first_ns, e->windows,
 					  &e->staleness);
 		if (e->staleness.lower > before) {
-			e->stalest = (int)node;
+			e->stalest = workload__location(h, (size_t)workload, (int)node);
 			e->staleness.growing =
 				n && (ends_stuck(all.v + i, n, e->staleness.lower) ||
 				      ends_falling_behind(all.v + i, n, e->staleness.lower));
