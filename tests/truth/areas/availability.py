@@ -595,6 +595,8 @@ def a_slowdown_has_its_length_at_any_rate(t, _):
     add_workload(s, 'http', ['c1'], 'n1', rate=rate, timeout=2, clients=8)
     add_fault(s, 'delay', 12, round(heal - 12, 3), source='c1', target='n1', latency=0.002)
     add_episode(s, 'slow', ['n1'], start, end, seconds=0.3)
+    if t.s['seed'] % 8:  # a shorter one follows after six fast responses
+        add_episode(s, 'slow', ['n1'], round(end + 6.5 / rate, 3), round(end + 16 / rate, 3), seconds=0.3)
     length = end - max(start, heal + 5)
     if abs((found := chaos.run_virtual(s)[1].summary['availability']['slow_s'] or 0) - length) > 2 / rate + 0.4:
         yield f'the service was slow for {length:.1f} s at {rate}/s; found {found}'

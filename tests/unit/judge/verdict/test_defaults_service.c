@@ -535,7 +535,7 @@ static void a_small_baseline_hides_nothing(void **state)
 
 	(void)state;
 	assert_default(slow, "availability.slow <= 10s", "fail");
-	assert_default(busy, "availability.slow <= 10s", "unknown");
+	assert_default(busy, "availability.slow <= 10s", "fail");
 	assert_default(fails, "requests.failed_excess <= 1%", "unknown");
 	assert_default(healthy, "requests.failed_excess <= 1%", "pass");
 }

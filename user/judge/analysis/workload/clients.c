@@ -417,6 +417,8 @@ static void measure_end(const struct history *h, const struct timing *t,
 #define IDLE_FACTOR 3		/* times the minimum length of a bucket */
 #define AFTER_NS (5 * NS_PER_S) /* a slowdown up to this long after a fault is attributed to it */
 #define EXTEND_MIN_NS (3 * NS_PER_S) /* the last requests of any outage are slow for a moment */
+#define PAUSE_SAMPLES \
+	(BUCKET_SAMPLES / 2) /* with that many fast ones, a median of ten is not slow */
 #define STREAK_SAMPLES 3
 #define STREAK_MIN_NS (2 * NS_PER_S) /* after a pause of this host, the responses arrive at once */
 
@@ -612,6 +614,37 @@ static int64_t find_edge(const struct history *h, const struct timing *t,
 	return edge_ns;
 }
 
+/* Returns the longest part of @x that no PAUSE_SAMPLES fast responses in a row over a second interrupt. */
+static struct window longest_part(const struct history *h, const struct timing *t,
+				  const struct slow_series *c, size_t series,
+				  const struct slowdown *x)
+{
+	struct window longest = {0, 0}, part = {x->w.start_ns, x->w.start_ns};
+	int64_t fast = 0;
+
+	for (size_t i = LOWER_BOUND(h->n_ops, k, history__op(h, k).return_ns < x->w.start_ns);
+	     i < h->n_ops; i++) {
+		const struct history_op o = history__op(h, i);
+
+		if (o.return_ns > x->w.end_ns)
+			break;
+		if (request__series(&o) != series)
+			continue;
+		if (o.invoke_ns == HISTORY_NONE ||
+		    !clients__is_slow(history_op__service_time(&o), x->baseline_ns)) {
+			fast += is_sample(h, t, c, &o);
+			continue;
+		}
+		if (fast >= PAUSE_SAMPLES && o.invoke_ns - part.end_ns >= NS_PER_S)
+			part.start_ns = o.return_ns;
+		fast = 0;
+		part.end_ns = o.return_ns;
+		if (window__length(part) > window__length(longest))
+			longest = part;
+	}
+	return longest;
+}
+
 /* Each end of @x may be wrong by @error_ns inwards, and by any time outwards. */
 static void keep_slowdown(const struct history *h, const struct timing *t, struct slow_series *c,
 			  size_t series, struct slowdown x, int64_t error_ns)
@@ -624,6 +657,7 @@ static void keep_slowdown(const struct history *h, const struct timing *t, struc
 		return;
 	start_ns = find_edge(h, t, c, series, &x, x.w.start_ns + inset_ns, -1);
 	x.w = (struct window){start_ns, find_edge(h, t, c, series, &x, x.w.end_ns - inset_ns, 1)};
+	x.w = longest_part(h, t, c, series, &x);
 	if (window__length(window__intersect(x.w, longest->w)) > 0) {
 		longest->w = (struct window){MIN(x.w.start_ns, longest->w.start_ns),
 					     MAX(x.w.end_ns, longest->w.end_ns)};
