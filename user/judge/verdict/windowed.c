@@ -308,8 +308,12 @@ static void clip_claims(const struct claims *c, const struct windows *s, struct 
 static void slice_claims(const struct analysis *a, const struct windows *s, struct history_slice *p)
 {
 	p->claims = xcalloc(a->h->n_resources + 1, sizeof(*p->claims));
-	for (size_t i = 0; i < a->h->n_resources; i++)
+	for (size_t i = 0; i < a->h->n_resources; i++) {
 		clip_claims(&a->claims[i], s, &p->claims[i]);
+		p->claims[i].independent = xcalloc(a->h->n_workloads + 1, sizeof(bool));
+		memcpy(p->claims[i].independent, a->claims[i].independent,
+		       a->h->n_workloads * sizeof(bool));
+	}
 }
 
 /* ---- the analysis of the slice ---- */

@@ -588,18 +588,15 @@ static void every_level(void **state)
 	ev__final(&e, "n2", 1, 30100, true, "[1,3]");
 	assert_int_equal(level(&e), 1);
 
-	/* L3: a semi-synchronous leader gives up on its standby, long after the overlap began */
-	both_claim(&e, 18000);
-	ev__add(&e, "n1", 2, 11000, 14000, "ok");
-	ev__add(&e, "n3", 3, 13000, 13010, "ok");
-	assert_int_equal(level(&e), 3);
-
-	/* If that write has survived, it may have been committed before the overlap. */
+	/*
+	 * A semi-synchronous leader gives up on its standby, long after the overlap began. If the write
+	 * has survived, it may have been committed before the overlap.
+	 */
 	for (int lost = 0; lost < 2; lost++) {
 		both_claim(&e, 18000);
 		ev__add(&e, "n1", 2, 11000, 14000, "ok");
 		ev__add(&e, "n3", 3, 13000, 13010, "ok");
-		ev__final(&e, "n2", 1, 30100, true, lost ? "[3]" : "[2,3]");
+		ev__final(&e, "n2", 1, 30100, true, lost ? "[3,3]" : "[2,3]");
 		assert_int_equal(level(&e), lost ? 4 : 1);
 	}
 
@@ -781,22 +778,57 @@ static void unchecked_requests_may_be_writes(void **state)
 	}
 }
 
+#define SET_OF(name, system, nodes) \
+	"{\"name\":\"" name "\",\"system\":\"" system "\",\"check\":\"set\",\"nodes\":[" nodes "]}"
+#define OTHER_STORE SET_OF("set", "mine", "\"n1\",\"n3\"")
+
+/* They do count if the resource's own workloads leave one of its nodes untested. */
 static void the_writes_of_another_store_are_no_split_brain(void **state)
 {
+	static const struct {
+		const char *workloads;
+		int level;
+	} cases[] = {
+		{OTHER_STORE, 3},
+		{OTHER_STORE "," SET_OF("own", "etcd", "\"n2\""), 3},
+		{OTHER_STORE
+		 ",{\"name\":\"own\",\"system\":\"etcd\",\"check\":\"none\",\"nodes\":[\"n1\",\"n2\"]}",
+		 3},
+		{OTHER_STORE "," SET_OF("own", "etcd", "\"n1\",\"n2\""), 1},
+	};
+
 	(void)state;
-	for (int beside = 0; beside < 2; beside++) {
+	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+		struct ev_record e;
+
+		ev__run(&e, (struct ev_run){.workloads = cases[i].workloads});
+		add_overlap(&e, 18000);
+		ev__add(&e, "n1", 2, 13000, 13010, "ok");
+		ev__add(&e, "n3", 3, 13000, 13010, "ok");
+		assert_int_equal(level(&e), cases[i].level);
+	}
+}
+
+/* Applications at a and b are on the sides of n1 and n2. From 18 s on, n1 is no leader. */
+static void a_write_without_a_leader_shows_independence(void **state)
+{
+	(void)state;
+	for (int independent = 0; independent < 2; independent++) {
 		struct ev_record e;
 
 		ev__run(&e,
 			(struct ev_run){
+				.more_nodes = ",\"a\",\"b\"",
+				.faults =
+					"{\"name\":\"cut\",\"parts\":[\"partition\"],\"windows\":[[10000000000,20000000000]],"
+					"\"edges\":[],\"sides\":[[\"n1\",\"a\"],[\"n2\",\"n3\",\"b\"]]}",
 				.workloads =
-					beside ? "{\"name\":\"set\",\"system\":\"mine\",\"check\":\"set\",\"nodes\":[\"n1\",\"n3\"]},"
-						 "{\"name\":\"own\",\"system\":\"etcd\",\"check\":\"set\",\"nodes\":[\"n1\"]}"
-					       : "{\"name\":\"set\",\"system\":\"mine\",\"check\":\"set\",\"nodes\":[\"n1\",\"n3\"]}"});
+					"{\"name\":\"set\",\"system\":\"mine\",\"check\":\"set\",\"nodes\":[\"a\",\"b\"]}"});
 		add_overlap(&e, 18000);
-		ev__add(&e, "n1", 2, 13000, 13010, "ok");
-		ev__add(&e, "n3", 3, 13000, 13010, "ok");
-		assert_int_equal(level(&e), beside ? 1 : 3);
+		ev__add(&e, "a", 2, 13000, 13010, "ok");
+		ev__add(&e, "b", 3, 13000, 13010, "ok");
+		ev__add(&e, "a", 4, 19000, 19010, independent ? "ok" : "fail");
+		assert_int_equal(level(&e), independent ? 1 : 3);
 	}
 }
 
@@ -928,6 +960,7 @@ int main(void)
 		cmocka_unit_test(an_old_leader_that_acknowledges_is_not_harmless),
 		cmocka_unit_test(a_sentinel_never_claims),
 		cmocka_unit_test(every_level),
+		cmocka_unit_test(a_write_without_a_leader_shows_independence),
 		cmocka_unit_test(the_writes_of_another_store_are_no_split_brain),
 		cmocka_unit_test(only_writes_to_the_resource_count),
 		cmocka_unit_test(unchecked_requests_may_be_writes),

@@ -36,10 +36,45 @@
 #include <stdlib.h>
 #include <string.h>
 
+static bool sends_to(const struct history *h, size_t w, int node)
+{
+	const struct history_nodes *clients = &h->workloads[w].nodes;
+
+	for (size_t i = 0; i < clients->n; i++)
+		if (workload__server(h, w, clients->v[i]) == node)
+			return true;
+	return false;
+}
+
+static bool sends_to_member(const struct history *h, size_t w, size_t r)
+{
+	for (size_t i = 0; i < h->resources[r].nodes.n; i++)
+		if (sends_to(h, w, h->resources[r].nodes.v[i]))
+			return true;
+	return false;
+}
+
+/* Returns whether checked workloads of the system of resource @r write to each of its nodes. */
+static bool has_own_writers(const struct history *h, size_t r)
+{
+	const struct history_resource *x = &h->resources[r];
+
+	for (size_t i = 0; i < x->nodes.n; i++) {
+		bool written = false;
+
+		for (size_t w = 0; w < h->n_workloads && !written; w++)
+			written = !strcmp(h->workloads[w].system, x->system) &&
+				  strcmp(h->workloads[w].check, "none") != 0 &&
+				  h->workloads[w].reads < 1 && sends_to(h, w, x->nodes.v[i]);
+		if (!written)
+			return false;
+	}
+	return true;
+}
+
 bool resource__serves(const struct history *h, size_t w, size_t r)
 {
 	const char *system = h->workloads[w].system;
-	const bool described = !h->workloads[w].command.exists && !system__find(system);
 	const char *of_data = system__database(system),
 		   *of_roles = system__database(h->resources[r].system);
 
@@ -53,15 +88,14 @@ bool resource__serves(const struct history *h, size_t w, size_t r)
 	/*
 	 * Roles and data may belong to different systems, as with Patroni and PostgreSQL. A
 	 * workload whose system has no resource of its own therefore counts for the others. But
-	 * if the user has described a system, and uses that of @r beside it, they are two stores.
+	 * if @r has writers of its own, only a generic client of the same nodes does.
 	 */
 	for (size_t i = 0; i < h->n_resources; i++)
 		if (!strcmp(system, h->resources[i].system))
 			return false;
-	for (size_t i = 0; i < h->n_workloads && described; i++)
-		if (!strcmp(h->workloads[i].system, h->resources[r].system))
-			return false;
-	return true;
+	return !has_own_writers(h, r) ||
+	       ((h->workloads[w].command.exists || system__find(system)) &&
+		sends_to_member(h, w, r));
 }
 
 static bool is_sent_before(const struct history_role *s, int resource, int node, int64_t t_ns)
@@ -566,13 +600,64 @@ static void analyze_resource(const struct history *h, size_t resource, size_t *a
 	measure_skews(h, ret);
 }
 
+/* Returns whether a node in @component of @g may have claimed around the time of @o. */
+static bool may_reach_leader(const struct claims *c, const struct components *g, int component,
+			     const struct history_op *o)
+{
+	const struct window w = {o->invoke_ns - LEADERLESS_NS - c->every_ns,
+				 o->return_ns + LEADERLESS_NS};
+
+	for (size_t i = 0; i < c->n; i++)
+		if (g->of[c->v[i].node] == component &&
+		    (window__exists(window__intersect(c->v[i].outer, w)) ||
+		     c->v[i].end == CLAIM_RECORD_ENDED))
+			return true;
+	for (size_t i = 0; i < c->n_gaps; i++)
+		if (g->of[c->gaps[i].node] == component &&
+		    window__exists(window__intersect(c->gaps[i].w, w)))
+			return true;
+	return false;
+}
+
+/*
+ * A server of another system on another node may be an application in front of resource @r, or have
+ * nothing to do with it. Only the latter accepts writes while a partition leaves it no leader.
+ */
+static void find_independent(const struct history *h, size_t r, struct claims *c)
+{
+	_cleanup_(connectivity__free) struct connectivity reach = {0};
+
+	c->independent = xcalloc(h->n_workloads + 1, sizeof(*c->independent));
+	for (size_t w = 0; w < h->n_workloads && c->n; w++) {
+		if (!strcmp(h->workloads[w].system, h->resources[r].system) ||
+		    !resource__serves(h, w, r) || sends_to_member(h, w, r))
+			continue;
+		if (!reach.h)
+			connectivity__compute(h, &h->resources[r].nodes, &reach);
+		for (size_t i = 0; i < h->n_ops && !c->independent[w]; i++) {
+			const struct history_op o = history__op(h, i);
+			const struct components *g;
+			int component;
+
+			if (o.workload != (int)w || o.outcome != OP_OK ||
+			    !(history_op__changes_data(&o) || o.status / 100 == 2))
+				continue;
+			component = connectivity__component(&reach, &o, &g);
+			c->independent[w] =
+				component >= 0 && !may_reach_leader(c, g, component, &o);
+		}
+	}
+}
+
 void claims__compute(const struct history *h, const struct timing *t, struct claims **ret)
 {
 	size_t at = 0;
 
 	*ret = xcalloc(h->n_resources + 1, sizeof(**ret));
-	for (size_t i = 0; i < h->n_resources; i++)
+	for (size_t i = 0; i < h->n_resources; i++) {
 		analyze_resource(h, i, &at, t, &(*ret)[i]);
+		find_independent(h, i, &(*ret)[i]);
+	}
 }
 
 void claims__free(struct claims *c, size_t n)
@@ -580,6 +665,7 @@ void claims__free(struct claims *c, size_t n)
 	for (size_t i = 0; c && i < n; i++) {
 		free(c[i].v);
 		free(c[i].gaps);
+		free(c[i].independent);
 	}
 	free(c);
 }

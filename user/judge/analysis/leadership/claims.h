@@ -62,6 +62,7 @@ struct claims {
 	size_t n;
 	struct sampling_gap *gaps; /* sorted by node, then time */
 	size_t n_gaps;
+	bool *independent; /* by workload: its writes were seen to succeed without a leader */
 };
 
 /* @ret has one element for each resource. */

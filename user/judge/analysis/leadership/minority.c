@@ -52,7 +52,7 @@ static const struct history_nodes *servers_of(const struct history *h, const str
 	for (size_t r = 0; r < h->n_resources; r++) {
 		const struct history_nodes *nodes = &h->resources[r].nodes;
 
-		if (!claims[r].leads || !resource__serves(h, w, r))
+		if (!claims[r].leads || !resource__serves(h, w, r) || claims[r].independent[w])
 			continue;
 		if (found && (found->n != nodes->n ||
 			      memcmp(found->v, nodes->v, nodes->n * sizeof(*nodes->v)) != 0))

@@ -14,8 +14,7 @@
  *
  * An operation was served during an overlap if it lies entirely, from invocation to completion,
  * within a certain overlap. If a partition kept a write from all claimants but one, it may complete
- * later. It may then also begin earlier, if it completes a second or more into the overlap, unless
- * only its response may have been late.
+ * later. If it was lost, it may also begin earlier, and complete a second or more into the overlap.
  * A claimant served it if the client sent it to that node or to a follower
  * in its epoch, or if partitions left it no other claimant to reach (connectivity.h).
  * L5 allows one second because the old leader needs a heartbeat interval to learn of the new one. An
@@ -505,23 +504,6 @@ static bool *accepted_by_followers(const struct history *h, size_t resource)
 	return v;
 }
 
-/*
- * Operation @i (@o) is a write that began before an overlap and completed in it. Returns whether it
- * may have been committed in time: it is in the final reads, or a fault has delayed packets for long.
- */
-static bool has_late_response(const struct split_builder *g, size_t i, const struct history_op *o)
-{
-	const struct history *h = g->h;
-
-	if (h->workloads[o->workload].is_set && g->w->has_final)
-		return !g->w->op_lost[i];
-	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++)
-		if (f->severe &&
-		    windows__overlap(&f->actual, (struct window){o->invoke_ns, o->return_ns}))
-			return true;
-	return false;
-}
-
 /* Adds what was served during the overlaps @must of @view. */
 static void find_served(struct split_builder *g, const struct clock_view *view,
 			const struct windows *must, const struct windows *healed,
@@ -553,13 +535,18 @@ static void find_served(struct split_builder *g, const struct clock_view *view,
 		k = windows__after(must, o->invoke_ns - error);
 		if (k == must->n ||
 		    MAX(o->invoke_ns, o->return_ns - HEAL_GRACE_NS) - error < must->v[k].start_ns ||
-		    !is_for_resource(h, o, g->resource) ||
-		    (o->invoke_ns - error < must->v[k].start_ns && has_late_response(g, i, o)))
+		    !is_for_resource(h, o, g->resource) || g->c->independent[o->workload])
 			continue;
 		if ((o->invoke_ns - error < must->v[k].start_ns ||
 		     o->return_ns + error > must->v[k].end_ns) &&
 		    (o->kind == OP_READ || !reaches_one_claimant(p, k, o, &c)))
 			continue;
+		/* It may have been committed before the overlap, and only its response was late. */
+		if (o->invoke_ns - error < must->v[k].start_ns && !g->w->op_lost[i]) {
+			unattributed++;
+			g->served.maybe_harmful |= o->kind == OP_REQUEST;
+			continue;
+		}
 		/* The partition is that of the resource, so the server that is named is certain. */
 		claimant = o->has_partition && h->resources[g->resource].partition != HISTORY_NONE
 				   ? named_by(p, k, o, names)
