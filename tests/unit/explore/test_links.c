@@ -173,6 +173,8 @@ static void impact_is_classified(void **state)
 		{"as usual", 20, "ok", 1, false, "unaffected", 1},
 		{"three times as long, but short", 60, "ok", 1, false, "unaffected", 1},
 		{"slow", 400, "ok", 1, false, "slower", 1},
+		{"a few long waits", 1000, "ok", 0, false, "slower", 1, .only = 4},
+		{"a pause of the host", 300, "ok", 0, false, "unaffected", 1, .only = 4},
 		{"errors", 10, "fail", 1, false, "errors", 1},
 		{"a timeout below the fault's length", 1900, "fail", 1, false, "errors", 1},
 		{"a timeout just below it", 2500, "fail", 1, false, "errors", 1},

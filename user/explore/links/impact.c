@@ -24,6 +24,8 @@
 
 /* Responses are slower if their median exceeds twice that of the baseline by this much. */
 #define SLOWER_NS (100 * NS_PER_MS)
+/* A few responses count if they exceed twice the slowest usual one by this much. */
+#define FEW_SLOWER_NS (400 * NS_PER_MS)
 /*
  * A trial may be too short for `recovery.time` to be `never`. Users have not recovered either if
  * goodput in this last interval is below half of the baseline.
@@ -287,6 +289,27 @@ static bool is_more(double k, double n, double k0, double n0)
 }
 
 /*
+ * Returns whether @k events in @n requests are too many for chance, if the baseline and the control
+ * run had none: the probability that all fall on these requests is below 1 % (binomial test).
+ */
+static bool is_beyond_chance(const struct link_episode *x, size_t k, size_t n)
+{
+	const double others = (double)x->baseline.n + (double)x->control->n;
+
+	return k && pow((double)n / ((double)n + others), (double)k) < 0.01;
+}
+
+/* Returns whether a few responses in the fault took far longer than any in the baseline or the control run. */
+static bool has_long_waits(const struct link_episode *x)
+{
+	const int64_t long_ns =
+		2 * MAX(x->slowest_usual_ns, hist__quantile(&x->baseline, 1)) + FEW_SLOWER_NS;
+	const size_t k = (size_t)count_above(&x->ok, long_ns);
+
+	return k > 1 && is_beyond_chance(x, k, x->ok.n);
+}
+
+/*
  * Returns the fraction of the responses that the fault has made slow, or 0. A link may serve only some
  * requests. Below the median, their share must exceed that of the baseline by three standard errors,
  * and always that of the control run, because a service may have a slow tail of its own.
@@ -299,21 +322,12 @@ static double slow_fraction(const struct link_episode *x, const struct hist *tim
 		     slow_before = count_above(&x->baseline, slow_ns);
 	const double slow_usually = count_above(&x->usual, slow_ns);
 
+	if (n_before && times == &x->ok && has_long_waits(x))
+		return slow / n;
 	if (!n || !n_before ||
 	    (slow_usually && !is_more(slow, n, slow_usually, (double)x->usual.n)))
 		return 0;
 	return median(times) > slow_ns || is_more(slow, n, slow_before, n_before) ? slow / n : 0;
-}
-
-/*
- * Returns whether @k events in @n requests are too many for chance, if the baseline and the control
- * run had none: the probability that all fall on these requests is below 1 % (binomial test).
- */
-static bool is_beyond_chance(const struct link_episode *x, size_t k, size_t n)
-{
-	const double others = (double)x->baseline.n + (double)x->control->n;
-
-	return k && pow((double)n / ((double)n + others), (double)k) < 0.01;
 }
 
 /* Returns whether a request has waited until the heal, and no timeout or slow tail explains that. */
