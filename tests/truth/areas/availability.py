@@ -603,15 +603,16 @@ def a_slowdown_has_its_length_at_any_rate(t, _):
 
 
 @prop
-def two_responses_before_the_fault_hide_no_slowdown(t, _):
+def few_responses_before_the_fault_hide_no_slowdown(t, _):
     if t.s['family'] != 'degraded' or t.s['seed'] % 16:
         return
     s = one_server(t, 30)
-    add_workload(s, 'http', ['c1'], 'n1', rate=1, timeout=2, clients=4)
+    rate, ratio = [(1, 1), (3, 0.8)][t.s['seed'] // 16 % 2]
+    add_workload(s, 'http', ['c1'], 'n1', rate=rate, timeout=2, clients=8)
     add_fault(s, 'delay', 1.9, 2, source='c1', target='n1', latency=0.002)
-    add_episode(s, 'slow', ['n1'], 3, seconds=0.9)
+    add_episode(s, 'slow', ['n1'], 3, 26, seconds=0.9, ratio=ratio)
     if chaos.run_virtual(s)[1].summary['verdict'] == 'pass':
-        yield 'a service that stays slow has passed'
+        yield 'a service that was slow for 17 s has passed'
 
 
 @prop

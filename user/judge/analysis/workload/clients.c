@@ -466,7 +466,6 @@ struct slow_series {
 	int64_t baseline_ns; /* INT64_MAX if there is none */
 	int64_t median_ns; /* of the fastest bucket; @baseline_ns is higher if many responses were slow */
 	int64_t n_before; /* the responses before the first fault */
-	int64_t slowest_before_ns;
 	int64_t load_end_ns;
 	int64_t last_due_ns; /* of the requests that succeeded by then */
 	int64_t drain_ns;    /* the shortest response time of the later ones, or 0 */
@@ -523,11 +522,7 @@ static void init_series(const struct history *h, const struct timing *t, struct 
 			continue;
 		if (!n[x - c]++)
 			x->load_end_ns = timing__load_end(h, t, (size_t)o.workload);
-		if (request__is_accepted(&o) && o.return_ns < t->first_fault_ns) {
-			x->n_before++;
-			x->slowest_before_ns =
-				MAX(x->slowest_before_ns, history_op__service_time(&o));
-		}
+		x->n_before += request__is_accepted(&o) && o.return_ns < t->first_fault_ns;
 		if (request__is_accepted(&o) && o.return_ns <= x->load_end_ns &&
 		    o.scheduled_ns > x->last_due_ns)
 			x->last_due_ns = o.scheduled_ns;
@@ -828,8 +823,8 @@ static struct window background_alone(const struct history *h, const struct timi
 	return before;
 }
 
-/* Returns the median service time of @series in @before, or INT64_MAX. */
-static int64_t median_in(const struct history *h, size_t series, struct window before)
+/* Returns the median service time of @series in @before, or INT64_MAX with fewer than @min responses. */
+static int64_t median_in(const struct history *h, size_t series, struct window before, uint64_t min)
 {
 	_cleanup_free_ struct hist *times = xcalloc(1, sizeof(*times));
 
@@ -842,7 +837,7 @@ static int64_t median_in(const struct history *h, size_t series, struct window b
 		    o.invoke_ns >= before.start_ns)
 			hist__add(times, history_op__service_time(&o));
 	}
-	return times->n >= STREAK_SAMPLES ? hist__quantile(times, 0.5) : INT64_MAX;
+	return times->n >= min ? hist__quantile(times, 0.5) : INT64_MAX;
 }
 
 /*
@@ -857,14 +852,11 @@ static bool ends_slow(const struct history *h, const struct timing *t, const str
 	const size_t next = windows__after(&t->faults, w.start_ns);
 	const bool masked = next < t->faults.n && t->faults.v[next].start_ns < w.end_ns;
 	const int64_t cut_ns = w.end_ns < c[series].load_end_ns ? w.end_ns : INT64_MAX;
-	int64_t baseline_ns = median_in(h, series, background_alone(h, t, w));
+	int64_t baseline_ns = median_in(h, series, background_alone(h, t, w), STREAK_SAMPLES);
 	int64_t n = 0, slow = 0, sum_ns = 0, last_ns = 0, faster_later = 0;
 
 	if (!masked)
 		baseline_ns = MIN(baseline_ns, c[series].baseline_ns);
-	/* With so few, the baseline is from after the faults, and may be slow itself. */
-	if (!masked && c[series].n_before && c[series].n_before < STREAK_SAMPLES)
-		baseline_ns = MIN(baseline_ns, c[series].slowest_before_ns);
 	if (baseline_ns == INT64_MAX)
 		return false;
 	for (size_t i = 0; i < h->n_ops; i++) {
@@ -886,6 +878,25 @@ static bool ends_slow(const struct history *h, const struct timing *t, const str
 	}
 	return n >= STREAK_SAMPLES && 4 * slow >= 3 * n && 2 * last_ns >= sum_ns / n &&
 	       faster_later <= 0;
+}
+
+/*
+ * Too few responses for a bucket before the first fault may all be from the fast part of the usual
+ * distribution. Returns whether they would otherwise show a slowdown of @series that was not found.
+ */
+static bool may_hide_slowdown(const struct history *h, const struct timing *t,
+			      const struct slow_series *c, size_t series)
+{
+	int64_t baseline_ns, slow_ns = 0;
+
+	if (!t->faults.n || !c->n_before || c->n_before >= BUCKET_SAMPLES || c->censored)
+		return false;
+	baseline_ns = median_in(h, series, (struct window){0, t->first_fault_ns}, 1);
+	for (const struct slow_bucket *p = c->v; p < c->v + c->n && baseline_ns != INT64_MAX; p++)
+		if (clients__is_slow(p->median_ns, baseline_ns) &&
+		    is_fault_free(&t->faults, p->from_ns, p->to_ns))
+			slow_ns += p->to_ns - p->from_ns;
+	return slow_ns >= AFTER_NS && slow_ns > window__length(c->longest.w) + AFTER_NS / 2;
 }
 
 /* Returns the upper quartile of the service time of the first requests of @series. */
@@ -971,7 +982,8 @@ static void find_slowdowns(const struct history *h, const struct timing *t,
 		add_slowdown(w, &c[w].longest, ret);
 	ret->slow_at_least = ret->still_slow;
 	for (size_t w = 0; w < n && !ret->slow_at_least; w++)
-		ret->slow_at_least = c[w].hist && ends_slow(h, t, c, w);
+		ret->slow_at_least =
+			c[w].hist && (ends_slow(h, t, c, w) || may_hide_slowdown(h, t, &c[w], w));
 	if (ret->slow_at_least)
 		ret->slow_ns = MAX(ret->slow_ns, 0);
 }

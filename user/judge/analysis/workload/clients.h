@@ -29,7 +29,7 @@ struct clients {
 	bool slowest_at_least; /* it is the fastest of the slow responses, not their median */
 	size_t slow_series;    /* request__series() */
 	bool still_slow;       /* a slowdown lasted until the end */
-	bool slow_at_least;    /* that, or the run ended before one would have counted */
+	bool slow_at_least;    /* that, or the end or a small baseline may hide one */
 	bool stalled; /* clients could not run, so times without a success are upper bounds */
 };
 
