@@ -96,6 +96,8 @@ class RandomExpectation:
     def outcomes(self, value, bound):
         """Returns the results that the value allows."""
         x = number(self.row, value)
+        if isinstance(x, float) and math.isclose(x, self.limit, rel_tol=2e-15):  # the rounding error of a division
+            x = self.limit
         if not bound:
             return {OPERATORS[self.op](x, self.limit)}
         end = self.row['most'] or math.inf if bound == 'at least' else -math.inf if self.row['negative'] else 0
