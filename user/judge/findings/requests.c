@@ -193,6 +193,10 @@ static void recovered(struct finding *f)
 		return finding__add(
 			f, "Goodput, which excludes lost writes, recovered %s after the heal",
 			finding__seconds(f, "recovery.time_s").v);
+	if (ns >= IMMEDIATE_NS && r->time.ns == r->stall_ns)
+		return finding__add(
+			f, "Late responses kept goodput below its baseline until %s after the heal",
+			finding__seconds(f, "recovery.time_s").v);
 	/* A node that refused writes as a replica may fail them as a leader, at the same goodput. */
 	if (has_command_results(f->h) || baseline_has_losses(f->a) ||
 	    (f->a->requests.all.declined && ns >= IMMEDIATE_NS))

@@ -1334,7 +1334,7 @@ const struct metric metric_table[] = {
 	 .unit = UNIT_SECONDS,
 	 .field = OF(clients.slow_ns),
 	 .at_least = OF(clients.slow_at_least),
-	 .if_at_least = "responses were still slow after the last heal; the run needs more time without a fault at its end",
+	 .if_at_least = "responses were still slow after the last heal, or too few came before the first fault; the run needs more time without a fault",
 	 .help = "Longest slowdown: a time in which the median service time was ten times its baseline, and at least 100 ms above it. "
 		 "Faults, the 5 s after each, and shed requests are excluded. Timeouts extend a slowdown of 3 s or more that they adjoin. "
 		 "A median needs ten responses; three in a row are enough if they span 2 s and each is 1 s above the baseline.",
@@ -1694,7 +1694,7 @@ const struct metric metric_table[] = {
 	 .at_most = OF(recovery.time.at_most),
 	 .is_finite = has_recovered,
 	 .so_far = unrecovered_for,
-	 .help = "Longest time from a heal until a workload's goodput was back at 90 % of its baseline, or 80 % in a closed loop, and stayed there for 10 s. With a rate, that is the share of the requests that succeed and are not lost, not counting those that replicas declined. Significantly more shed requests than usual count too, and so do conflicts that cost a quarter of the transfers or half of other writes; if they last, or a closed loop has slowed down again at the end, it is a lower bound. "
+	 .help = "Longest time from a heal until a workload's goodput was back at 90 % of its baseline, or 80 % in a closed loop, and stayed there for 10 s. With a rate, that is the share of the requests that succeed and are not lost, not counting those that replicas declined. For a command, it also lasts while late responses clearly lower its rate. Significantly more shed requests than usual count too, and so do conflicts that cost a quarter of the transfers or half of other writes; if they last, or a closed loop has slowed down again at the end, it is a lower bound. "
 		 "Faults that overlap are healed together, unless one lies within another. "
 		 "It is a lower bound if the next fault began first, at least 1 s after the heal, and an upper bound if requests are too rare or the clients could not run. "
 		 "It is `never` if goodput was still lower at the end of the run, after at least 5 s without a fault; intervals of 2 s or more between faults add up.",

@@ -929,10 +929,35 @@ static void an_abort_makes_no_evaluation_final(void **state)
 	assert_verdict(ev__summary(&e), "unknown", "after the system had settled");
 }
 
+/* Of five clients with five requests a second each, @hung wait from the fault until 4 s after its heal. */
+static json_t *closed_loop(int hung)
+{
+	struct ev_record e;
+
+	start_expecting(&e, COMMAND(""), "\"recovery.time <= 1s\"", "", 20000);
+	for (int client = 0; client < 5; client++) {
+		if (client < hung) {
+			operations(&e, 40 * client, 10000, 200, NULL);
+			operation(&e, 10000, 14000, NULL);
+		}
+		operations(&e, (client < hung ? 24000 : 0) + 40 * client, 30000, 200, NULL);
+	}
+	return finish(&e, 0, 30000, 0, "");
+}
+
+static void late_responses_delay_the_recovery(void **state)
+{
+	(void)state;
+	assert_verdict(closed_loop(5), "fail", "below its baseline until 4.0 s after the heal");
+	assert_verdict(closed_loop(4), "fail", "below its baseline until 4.0 s after the heal");
+	assert_verdict(closed_loop(1), "pass", "immediately after the heal");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(a_command_that_misses_the_faults),
+		cmocka_unit_test(late_responses_delay_the_recovery),
 		cmocka_unit_test(results_that_cannot_be_parsed),
 		cmocka_unit_test(a_command_whose_requests_hang),
 		cmocka_unit_test(a_command_that_ends_idle),

@@ -915,6 +915,80 @@ static struct recovery_time review_trend(const struct history *h, const struct g
 	return upper_bound(ns);
 }
 
+/* ---- the rate of a command ---- */
+
+struct goodput_sums {
+	double due, served;
+};
+
+static struct goodput_sums sum_bins(const struct goodput_bins *b, const struct goodput_series *s,
+				    struct window w)
+{
+	struct goodput_sums x = {0};
+
+	for (int64_t i = w.start_ns / b->width_ns; i < w.end_ns / b->width_ns; i++) {
+		x.due += s->bins[i].due;
+		x.served += s->bins[i].served;
+	}
+	return x;
+}
+
+/* A rate is measured over this time, and at least over that of this many requests. */
+#define RATE_WINDOW_NS (3 * NS_PER_S)
+#define RATE_REQUESTS 20
+#define RATE_RECOVERED 0.75
+#define RATE_SLOWER_NS (100 * NS_PER_MS) /* more than a busy host adds to the mean */
+
+/* Returns the successes per second of @s in @w. */
+static double rate_in(const struct goodput_bins *b, const struct goodput_series *s, struct window w)
+{
+	return sum_bins(b, s, w).served * NS_PER_S / (double)window__length(w);
+}
+
+/* Returns the successes per second of series @i before the faults, or 0 if it is no command with a rate. */
+static double command_rate(const struct history *h, const struct timing *t,
+			   const struct goodput_bins *b, size_t i)
+{
+	const struct history_command *c = &h->workloads[i / 2].command;
+	const struct window w = window__intersect(timing__active(h, t, i / 2),
+						  (struct window){0, t->first_fault_ns});
+
+	if (!c->exists || c->tests || window__length(w) < NS_PER_S)
+		return 0;
+	/* The load may have begun with a burst, or with a ramp. */
+	return fmin(
+		rate_in(b, &b->v[i], w),
+		rate_in(b, &b->v[i], (struct window){w.end_ns - window__length(w) / 2, w.end_ns}));
+}
+
+/*
+ * A command may be a closed loop, whose clients send nothing while they wait. Returns for how long from
+ * the heal at the start of @w on its rate was clearly lower while late responses were outstanding.
+ */
+static int64_t command_stall(const struct history *h, const struct timing *t,
+			     const struct goodput_bins *b, size_t series, struct window w)
+{
+	const double per_s = command_rate(h, t, b, series);
+	struct window low = {w.start_ns, w.start_ns};
+
+	for (size_t i = LOWER_BOUND(h->n_ops, k, history__op(h, k).return_ns < w.start_ns);
+	     per_s && i < h->n_ops; i++) {
+		const struct history_op o = history__op(h, i);
+		const struct window next = {low.end_ns, o.return_ns};
+		const double expected = per_s * (double)window__length(next) / NS_PER_S;
+
+		if (o.return_ns >= w.end_ns)
+			break;
+		if (request__series(&o) == series &&
+		    o.scheduled_ns <= low.end_ns + b->v[series].usual_ns &&
+		    outcomes__is_late(b->outcomes, &o) &&
+		    sum_bins(b, &b->v[series], next).served <
+			    RATE_RECOVERED * expected - 2 * sqrt(expected))
+			low.end_ns = o.return_ns;
+	}
+	return window__length(low);
+}
+
 /* ---- all series and heals ---- */
 
 static int64_t effect_length(int64_t recovery_ns)
@@ -1083,6 +1157,7 @@ static void analyze_heal(const struct history *h, const struct timing *t,
 		const bool ends = last || seen.end_ns < w.end_ns;
 		enum recovery_end end = RECOVERY_OBSERVED;
 		struct recovery_time x;
+		int64_t stall_ns;
 
 		/* Only a workload that runs at the heal, and for a while after it, sees the recovery. */
 		if (active.start_ns > w.start_ns || !window__exists(active) ||
@@ -1096,6 +1171,10 @@ static void analyze_heal(const struct history *h, const struct timing *t,
 		if (ends)
 			x = review_trend(h, b, i, seen, x);
 		x = review_closed(b, i, seen, x);
+		stall_ns = command_stall(h, t, b, i, seen);
+		r->stall_ns = MAX(r->stall_ns, stall_ns);
+		if (stall_ns && is_recovered(x))
+			keep_longest(&x, (struct recovery_time){stall_ns});
 		if (lacks_baseline(b, i, seen, x)) {
 			r->censored |= !is_recovered(x);
 			x.idle_ns = x.ns;
@@ -1343,22 +1422,6 @@ static void check_early_stop(const struct history *h, const struct timing *t,
 				fault.end_ns, RECOVERY_WORKLOAD_ENDED);
 }
 
-struct goodput_sums {
-	double due, served;
-};
-
-static struct goodput_sums sum_bins(const struct goodput_bins *b, const struct goodput_series *s,
-				    struct window w)
-{
-	struct goodput_sums x = {0};
-
-	for (int64_t i = w.start_ns / b->width_ns; i < w.end_ns / b->width_ns; i++) {
-		x.due += s->bins[i].due;
-		x.served += s->bins[i].served;
-	}
-	return x;
-}
-
 /* Returns whether the success ratio of @after is below that of a recovery, beyond chance. */
 static bool is_worse(struct goodput_sums before, struct goodput_sums after)
 {
@@ -1450,18 +1513,6 @@ static void check_unhealed(const struct history *h, const struct timing *t,
 
 /* ---- commands whose requests may hang ---- */
 
-/* A rate is measured over this time, and at least over that of this many requests. */
-#define RATE_WINDOW_NS (3 * NS_PER_S)
-#define RATE_REQUESTS 20
-#define RATE_RECOVERED 0.75
-#define RATE_SLOWER_NS (100 * NS_PER_MS) /* more than a busy host adds to the mean */
-
-/* Returns the successes per second of @s in @w. */
-static double rate_in(const struct goodput_bins *b, const struct goodput_series *s, struct window w)
-{
-	return sum_bins(b, s, w).served * NS_PER_S / (double)window__length(w);
-}
-
 /* Returns the mean response time of the requests of @workload that succeeded in @w, or 0. */
 static double mean_latency_ns(const struct history *h, size_t workload, struct window w)
 {
@@ -1501,20 +1552,17 @@ static void check_command_rate(const struct history *h, const struct timing *t,
 	const struct window before =
 		window__intersect(active, (struct window){0, t->first_fault_ns});
 	const struct goodput_series *s = &b->v[i];
-	struct window after, last = before;
-	double baseline, expected;
+	const double baseline = command_rate(h, t, b, i);
+	struct window after, last;
+	double expected;
 	int64_t width, from_ns;
 	size_t k = 0;
 
 	while (k + 1 < t->faults.n && t->faults.v[k + 1].end_ns <= active.end_ns - RATE_WINDOW_NS)
 		k++;
 	after = window__intersect(active, after_fault(t, k));
-	if (!c->exists || c->tests || window__length(before) < NS_PER_S ||
-	    window__length(after) < RATE_WINDOW_NS)
+	if (!baseline || window__length(after) < RATE_WINDOW_NS)
 		return;
-	/* The load may have begun with a burst, or with a ramp. */
-	last.start_ns += window__length(before) / 2;
-	baseline = fmin(rate_in(b, s, before), rate_in(b, s, last));
 	expected = baseline * (double)window__length(after) / NS_PER_S;
 	/* Random arrivals may fall short by three standard deviations. */
 	if (expected < RATE_REQUESTS || rate_in(b, s, after) > baseline * (1 - 3 / sqrt(expected)))

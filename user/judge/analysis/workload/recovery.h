@@ -47,6 +47,7 @@ struct recovery {
 	bool of_reads;		   /* that time is of its reads, not of its writes */
 	int64_t heal_ns;	   /* the heal that it is measured from */
 	enum recovery_end end;
+	int64_t stall_ns; /* the longest time after a heal in which a command waited for late responses */
 	int64_t down_ns; /* the longest fault-free time since a workload last recovered, at the end */
 	int unfinished; /* a workload that ended before any showed that its service recovered, or -1 */
 	bool low_rate; /* @unfinished is a command that reported too few successes after the heal */
