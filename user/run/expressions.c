@@ -80,6 +80,14 @@ static bool endpoint_names_are_known(const struct experiment *e)
  * Finds the endpoints whose requests are counted: the target of each workload, or else the
  * endpoints of its clients.
  */
+static void add_once(const char **names, size_t *n, const char *name)
+{
+	for (size_t i = 0; i < *n; i++)
+		if (!strcmp(names[i], name))
+			return;
+	names[(*n)++] = name;
+}
+
 static size_t find_requested(const struct experiment *e, const char **ret)
 {
 	size_t n = 0;
@@ -90,9 +98,9 @@ static size_t find_requested(const struct experiment *e, const char **ret)
 		if (w->consumer.log)
 			continue;
 		if (w->target)
-			ret[n++] = w->target;
+			add_once(ret, &n, w->target);
 		for (size_t k = 0; !w->target && k < w->n_endpoints; k++)
-			ret[n++] = w->endpoints[k];
+			add_once(ret, &n, w->endpoints[k]);
 	}
 	return n;
 }
