@@ -575,6 +575,8 @@ static int64_t find_edge(const struct history *h, const struct timing *t,
 			 int64_t from_ns, int step)
 {
 	const bool with_timeouts = window__length(x->w) >= EXTEND_MIN_NS;
+	/* If most responses are usually that slow, the slowdown is only that the fast ones are gone. */
+	const int64_t max_fast = x->baseline_ns < c[series].baseline_ns ? 1 : BUCKET_SAMPLES;
 	size_t i = LOWER_BOUND(h->n_ops, k, history__op(h, k).return_ns < from_ns + (step < 0));
 	int64_t edge_ns = from_ns, fast = 0, timeouts = 0;
 	struct window last = {from_ns - x->slowest_ns, from_ns};
@@ -584,7 +586,7 @@ static int64_t find_edge(const struct history *h, const struct timing *t,
 
 		if (!is_fault_free(&t->faults, MIN(o.return_ns, from_ns),
 				   MAX(o.return_ns, from_ns)) ||
-		    (fast >= BUCKET_SAMPLES &&
+		    (fast >= max_fast &&
 		     (o.return_ns < x->w.start_ns || o.return_ns > x->w.end_ns)))
 			break;
 		if (request__series(&o) != series || o.invoke_ns == HISTORY_NONE ||
