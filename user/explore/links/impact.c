@@ -24,8 +24,6 @@
 
 /* Responses are slower if their median exceeds twice that of the baseline by this much. */
 #define SLOWER_NS (100 * NS_PER_MS)
-/* A few responses count if they exceed twice the slowest usual one by this much. */
-#define FEW_SLOWER_NS (400 * NS_PER_MS)
 /*
  * A trial may be too short for `recovery.time` to be `never`. Users have not recovered either if
  * goodput in this last interval is below half of the baseline.
@@ -299,14 +297,28 @@ static bool is_beyond_chance(const struct link_episode *x, size_t k, size_t n)
 	return k && pow((double)n / ((double)n + others), (double)k) < 0.01;
 }
 
-/* Returns whether a few responses in the fault took far longer than any in the baseline or the control run. */
+/*
+ * Returns whether a few responses in the fault took far longer than any in the baseline or the control
+ * run. If they were all in flight at the same time, one stall of the host would explain them.
+ */
 static bool has_long_waits(const struct link_episode *x)
 {
 	const int64_t long_ns =
-		2 * MAX(x->slowest_usual_ns, hist__quantile(&x->baseline, 1)) + FEW_SLOWER_NS;
-	const size_t k = (size_t)count_above(&x->ok, long_ns);
+		2 * (MAX(x->slowest_usual_ns, hist__quantile(&x->baseline, 1)) + SLOWER_NS);
+	int64_t first_end_ns = INT64_MAX, last_start_ns = 0;
+	struct history_op o;
+	size_t k = 0;
 
-	return k > 1 && is_beyond_chance(x, k, x->ok.n);
+	for (size_t i = 0; i < x->trial->n; i++) {
+		if (!get_request(x, x->trial, i, &o) || !request__is_served(&o) ||
+		    o.invoke_ns < x->w.start_ns || o.invoke_ns >= x->w.end_ns ||
+		    o.return_ns - o.invoke_ns <= long_ns)
+			continue;
+		first_end_ns = MIN(first_end_ns, o.return_ns);
+		last_start_ns = MAX(last_start_ns, o.invoke_ns);
+		k++;
+	}
+	return first_end_ns < last_start_ns && is_beyond_chance(x, k, x->requests);
 }
 
 /*
@@ -322,7 +334,7 @@ static double slow_fraction(const struct link_episode *x, const struct hist *tim
 		     slow_before = count_above(&x->baseline, slow_ns);
 	const double slow_usually = count_above(&x->usual, slow_ns);
 
-	if (n_before && times == &x->ok && has_long_waits(x))
+	if (slow && n_before && times == &x->ok && has_long_waits(x))
 		return slow / n;
 	if (!n || !n_before ||
 	    (slow_usually && !is_more(slow, n, slow_usually, (double)x->usual.n)))
