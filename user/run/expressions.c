@@ -76,10 +76,6 @@ static bool endpoint_names_are_known(const struct experiment *e)
 	return true;
 }
 
-/*
- * Finds the endpoints whose requests are counted: the target of each workload, or else the
- * endpoints of its clients.
- */
 static void add_once(const char **names, size_t *n, const char *name)
 {
 	for (size_t i = 0; i < *n; i++)
@@ -88,6 +84,10 @@ static void add_once(const char **names, size_t *n, const char *name)
 	names[(*n)++] = name;
 }
 
+/*
+ * Finds the endpoints whose requests are counted: the target of each workload, or else the
+ * endpoints of its clients.
+ */
 static size_t find_requested(const struct experiment *e, const char **ret)
 {
 	size_t n = 0;
