@@ -298,13 +298,11 @@ static bool is_beyond_chance(const struct link_episode *x, size_t k, size_t n)
 }
 
 /*
- * Returns whether a few responses in the fault took far longer than any in the baseline or the control
- * run. If they were all in flight at the same time, one stall of the host would explain them.
+ * Returns whether more responses in the fault took over @long_ns than in the baseline and the control
+ * run together. If they were all in flight at the same time, one stall of the host would explain them.
  */
-static bool has_long_waits(const struct link_episode *x)
+static bool has_long_waits(const struct link_episode *x, int64_t long_ns)
 {
-	const int64_t long_ns =
-		2 * (MAX(x->slowest_usual_ns, hist__quantile(&x->baseline, 1)) + SLOWER_NS);
 	int64_t first_end_ns = INT64_MAX, last_start_ns = 0;
 	struct history_op o;
 	size_t k = 0;
@@ -318,7 +316,10 @@ static bool has_long_waits(const struct link_episode *x)
 		last_start_ns = MAX(last_start_ns, o.invoke_ns);
 		k++;
 	}
-	return first_end_ns < last_start_ns && is_beyond_chance(x, k, x->requests);
+	return first_end_ns < last_start_ns && is_beyond_chance(x, k, x->requests) &&
+	       is_more((double)k, (double)x->requests,
+		       count_above(&x->baseline, long_ns) + count_above(&x->usual, long_ns),
+		       (double)(x->baseline.n + x->usual.n));
 }
 
 /*
@@ -334,11 +335,11 @@ static double slow_fraction(const struct link_episode *x, const struct hist *tim
 		     slow_before = count_above(&x->baseline, slow_ns);
 	const double slow_usually = count_above(&x->usual, slow_ns);
 
-	if (slow && n_before && times == &x->ok && has_long_waits(x))
-		return slow / n;
 	if (!n || !n_before ||
 	    (slow_usually && !is_more(slow, n, slow_usually, (double)x->usual.n)))
 		return 0;
+	if (times == &x->ok && has_long_waits(x, slow_ns + SLOWER_NS))
+		return slow / n;
 	return median(times) > slow_ns || is_more(slow, n, slow_before, n_before) ? slow / n : 0;
 }
 
