@@ -603,6 +603,19 @@ def a_slowdown_has_its_length_at_any_rate(t, _):
 
 
 @prop
+def shedding_and_errors_are_no_part_of_a_slowdown(t, _):
+    if t.s['family'] != 'degraded' or t.s['seed'] % 16:
+        return
+    s = one_server(t, 32)
+    add_workload(s, 'http', ['c1'], 'n1', rate=8, clients=8)['expect_status'] = 429
+    add_episode(s, 'slow', ['n1'], 10, 14, seconds=0.3)
+    add_episode(s, 'errors', ['n1'], 14, 21, status=[429, 500][t.s['seed'] // 16 % 2])
+    add_episode(s, 'slow', ['n1'], 21, 25, seconds=0.3)
+    if abs((found := chaos.run_virtual(s)[1].summary['availability']['slow_s']) - 4) > 1:
+        yield f'the service was slow twice for 4 s; found {found}'
+
+
+@prop
 def few_responses_before_the_fault_hide_no_slowdown(t, _):
     if t.s['family'] != 'degraded' or t.s['seed'] % 16:
         return

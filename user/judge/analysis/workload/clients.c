@@ -611,10 +611,8 @@ static int64_t find_edge(const struct history *h, const struct timing *t,
 	return edge_ns;
 }
 
-/* Returns the longest part of @x that no PAUSE_SAMPLES fast responses in a row over a second interrupt. */
-static struct window longest_part(const struct history *h, const struct timing *t,
-				  const struct slow_series *c, size_t series,
-				  const struct slowdown *x)
+/* Returns the longest part of @x that no PAUSE_SAMPLES fast or shed responses in a row over a second interrupt. */
+static struct window longest_part(const struct history *h, size_t series, const struct slowdown *x)
 {
 	struct window longest = {0, 0}, part = {x->w.start_ns, x->w.start_ns};
 	int64_t fast = 0;
@@ -627,9 +625,9 @@ static struct window longest_part(const struct history *h, const struct timing *
 			break;
 		if (request__series(&o) != series)
 			continue;
-		if (o.invoke_ns == HISTORY_NONE ||
+		if (o.invoke_ns == HISTORY_NONE || request__is_shed(&o) ||
 		    !clients__is_slow(history_op__service_time(&o), x->baseline_ns)) {
-			fast += is_sample(h, t, c, &o);
+			fast += o.invoke_ns != HISTORY_NONE;
 			continue;
 		}
 		if (fast >= PAUSE_SAMPLES && o.invoke_ns - part.end_ns >= NS_PER_S)
@@ -654,7 +652,7 @@ static void keep_slowdown(const struct history *h, const struct timing *t, struc
 		return;
 	start_ns = find_edge(h, t, c, series, &x, x.w.start_ns + inset_ns, -1);
 	x.w = (struct window){start_ns, find_edge(h, t, c, series, &x, x.w.end_ns - inset_ns, 1)};
-	x.w = longest_part(h, t, c, series, &x);
+	x.w = longest_part(h, series, &x);
 	if (window__length(window__intersect(x.w, longest->w)) > 0) {
 		longest->w = (struct window){MIN(x.w.start_ns, longest->w.start_ns),
 					     MAX(x.w.end_ns, longest->w.end_ns)};
