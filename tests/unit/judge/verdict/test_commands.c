@@ -945,11 +945,26 @@ static json_t *closed_loop(int hung)
 	return finish(&e, 0, 30000, 0, "");
 }
 
+/* Four clients think for 100 ms. From 21 to 26 s, their responses take 250 ms. */
+static json_t *slow_closed_loop(void)
+{
+	struct ev_record e;
+
+	start_expecting(&e, COMMAND(""), "\"recovery.time <= 3s\"", "", 20000);
+	for (int client = 0; client < 4; client++)
+		for (int ms = client, took; ms < 29900; ms += took + 100) {
+			took = ms >= 21000 && ms < 26000 ? 250 : 5;
+			operation(&e, ms, took, NULL);
+		}
+	return finish(&e, 0, 30000, 0, "");
+}
+
 static void late_responses_delay_the_recovery(void **state)
 {
 	(void)state;
 	assert_verdict(closed_loop(5), "fail", "below its baseline until 4.0 s after the heal");
 	assert_verdict(closed_loop(4), "fail", "below its baseline until 4.0 s after the heal");
+	assert_verdict(slow_closed_loop(), "fail", "below its baseline until 6.");
 	assert_verdict(closed_loop(1), "pass", "immediately after the heal");
 }
 

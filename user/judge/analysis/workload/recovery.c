@@ -961,32 +961,58 @@ static double command_rate(const struct history *h, const struct timing *t,
 		rate_in(b, &b->v[i], (struct window){w.end_ns - window__length(w) / 2, w.end_ns}));
 }
 
+/* Returns when late responses of @series were outstanding in @w, each with a think time of up to 1 s. */
+static struct windows late_responses(const struct history *h, const struct goodput_bins *b,
+				     size_t series, struct window w)
+{
+	struct windows late = {0};
+
+	for (size_t i = LOWER_BOUND(h->n_ops, k, history__op(h, k).return_ns < w.start_ns);
+	     i < h->n_ops; i++) {
+		const struct history_op o = history__op(h, i);
+
+		if (request__series(&o) == series && o.scheduled_ns < w.end_ns &&
+		    outcomes__is_late(b->outcomes, &o))
+			*ARRAY_ADD(late.v, late.n) = window__intersect(
+				(struct window){o.scheduled_ns, o.return_ns + NS_PER_S}, w);
+	}
+	windows__merge(&late);
+	return late;
+}
+
 /*
- * A command may be a closed loop, whose clients send nothing while they wait. Returns for how long from
- * the heal at the start of @w on its rate was clearly lower while late responses were outstanding.
+ * A command may be a closed loop, whose clients send nothing while they wait. So while late responses
+ * are outstanding, its successes are compared with its usual rate, in a cumulative sum of their own.
+ * Returns when, from the heal at the start of @w, that last rose beyond chance and beyond a pause.
  */
 static int64_t command_stall(const struct history *h, const struct timing *t,
 			     const struct goodput_bins *b, size_t series, struct window w)
 {
-	const double per_s = command_rate(h, t, b, series);
-	struct window low = {w.start_ns, w.start_ns};
+	const double per_bin = command_rate(h, t, b, series) * (double)b->width_ns / NS_PER_S;
+	_cleanup_(cleanup_windows) struct windows late = {0};
+	int64_t low_ns = w.start_ns;
 
-	for (size_t i = LOWER_BOUND(h->n_ops, k, history__op(h, k).return_ns < w.start_ns);
-	     per_s && i < h->n_ops; i++) {
-		const struct history_op o = history__op(h, i);
-		const struct window next = {low.end_ns, o.return_ns};
-		const double expected = per_s * (double)window__length(next) / NS_PER_S;
+	if (per_bin)
+		late = late_responses(h, b, series, w);
+	for (size_t k = 0; k < late.n; k++) {
+		int64_t since = late.v[k].start_ns / b->width_ns;
+		double deficit = 0, peak = 0;
 
-		if (o.return_ns >= w.end_ns)
-			break;
-		if (request__series(&o) == series &&
-		    o.scheduled_ns <= low.end_ns + b->v[series].usual_ns &&
-		    outcomes__is_late(b->outcomes, &o) &&
-		    sum_bins(b, &b->v[series], next).served <
-			    RATE_RECOVERED * expected - 2 * sqrt(expected))
-			low.end_ns = o.return_ns;
+		for (int64_t i = since;
+		     i < late.v[k].end_ns / b->width_ns && since * b->width_ns - low_ns < FINAL_NS;
+		     i++) {
+			deficit += RATE_RECOVERED * per_bin - b->v[series].bins[i].served;
+			if (deficit <= 0) {
+				deficit = peak = 0;
+				since = i + 1;
+			} else if (deficit > peak && (i - since) * b->width_ns >= DOWN_MIN_NS &&
+				   deficit > 2 * sqrt(per_bin * (double)(i - since))) {
+				low_ns = (i + 1) * b->width_ns;
+			}
+			peak = fmax(peak, deficit);
+		}
 	}
-	return window__length(low);
+	return low_ns - w.start_ns;
 }
 
 /* ---- all series and heals ---- */
@@ -1174,7 +1200,10 @@ static void analyze_heal(const struct history *h, const struct timing *t,
 		stall_ns = command_stall(h, t, b, i, seen);
 		r->stall_ns = MAX(r->stall_ns, stall_ns);
 		if (stall_ns && is_recovered(x))
-			keep_longest(&x, (struct recovery_time){stall_ns});
+			keep_longest(&x,
+				     (struct recovery_time){
+					     stall_ns, .is_bound = window__length(seen) - stall_ns <
+								   DOWN_MIN_NS});
 		if (lacks_baseline(b, i, seen, x)) {
 			r->censored |= !is_recovered(x);
 			x.idle_ns = x.ns;
