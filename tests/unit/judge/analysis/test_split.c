@@ -827,7 +827,8 @@ static void a_write_without_a_leader_shows_independence(void **state)
 		add_overlap(&e, 18000);
 		ev__add(&e, "a", 2, 13000, 13010, "ok");
 		ev__add(&e, "b", 3, 13000, 13010, "ok");
-		ev__add(&e, "a", 4, 19000, 19010, independent ? "ok" : "fail");
+		ev__add(&e, "a", 4, 19000, 19010, "ok");
+		ev__add(&e, "a", 5, 19500, 19510, independent ? "ok" : "fail");
 		assert_int_equal(level(&e), independent ? 1 : 3);
 	}
 }

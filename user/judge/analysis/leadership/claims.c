@@ -619,9 +619,30 @@ static bool may_reach_leader(const struct claims *c, const struct components *g,
 	return false;
 }
 
+/* Returns whether nine of ten writes of workload @w succeeded that a partition left no leader. */
+static bool works_without_leader(const struct connectivity *reach, const struct claims *c, size_t w)
+{
+	int64_t n = 0, succeeded = 0;
+
+	for (size_t i = 0; i < reach->h->n_ops; i++) {
+		const struct history_op o = history__op(reach->h, i);
+		const struct components *g;
+		int component;
+
+		if (o.workload != (int)w || !(history_op__changes_data(&o) || o.kind == OP_REQUEST))
+			continue;
+		component = connectivity__component(reach, &o, &g);
+		if (component < 0 || may_reach_leader(c, g, component, &o))
+			continue;
+		n++;
+		succeeded += o.outcome == OP_OK && o.status < 300;
+	}
+	return n && 10 * succeeded >= 9 * n;
+}
+
 /*
  * A server of another system on another node may be an application in front of resource @r, or have
- * nothing to do with it. Only the latter accepts writes while a partition leaves it no leader.
+ * nothing to do with it. Only the latter keeps accepting writes without a leader.
  */
 static void find_independent(const struct history *h, size_t r, struct claims *c)
 {
@@ -634,18 +655,7 @@ static void find_independent(const struct history *h, size_t r, struct claims *c
 			continue;
 		if (!reach.h)
 			connectivity__compute(h, &h->resources[r].nodes, &reach);
-		for (size_t i = 0; i < h->n_ops && !c->independent[w]; i++) {
-			const struct history_op o = history__op(h, i);
-			const struct components *g;
-			int component;
-
-			if (o.workload != (int)w || o.outcome != OP_OK ||
-			    !(history_op__changes_data(&o) || o.status / 100 == 2))
-				continue;
-			component = connectivity__component(&reach, &o, &g);
-			c->independent[w] =
-				component >= 0 && !may_reach_leader(c, g, component, &o);
-		}
+		c->independent[w] = works_without_leader(&reach, c, w);
 	}
 }
 
