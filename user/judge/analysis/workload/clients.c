@@ -611,11 +611,37 @@ static int64_t find_edge(const struct history *h, const struct timing *t,
 	return edge_ns;
 }
 
-/* Returns the longest part of @x that no PAUSE_SAMPLES fast or shed responses in a row over a second interrupt. */
+/* Returns whether @o was sent, and was slow without being shed. */
+static bool prolongs(const struct slowdown *x, const struct history_op *o)
+{
+	return o->invoke_ns != HISTORY_NONE && !request__is_shed(o) &&
+	       clients__is_slow(history_op__service_time(o), x->baseline_ns);
+}
+
+/* Returns whether enough other requests of @series lie within @w to interrupt @x. */
+static bool is_pause(const struct history *h, size_t series, const struct slowdown *x,
+		     struct window w)
+{
+	int64_t n = 0;
+
+	if (window__length(w) < NS_PER_S)
+		return false;
+	for (size_t i = LOWER_BOUND(h->n_ops, k, history__op(h, k).return_ns < w.start_ns);
+	     i < h->n_ops && n < PAUSE_SAMPLES; i++) {
+		const struct history_op o = history__op(h, i);
+
+		if (o.return_ns > w.end_ns)
+			return false;
+		n += request__series(&o) == series && o.invoke_ns > w.start_ns && !prolongs(x, &o);
+	}
+	return n == PAUSE_SAMPLES;
+}
+
+/* Returns the longest part of @x without a pause. Fast responses overtake slow ones, so that goes by when they were sent. */
 static struct window longest_part(const struct history *h, size_t series, const struct slowdown *x)
 {
 	struct window longest = {0, 0}, part = {x->w.start_ns, x->w.start_ns};
-	int64_t fast = 0;
+	int64_t sent_ns = HISTORY_NONE;
 
 	for (size_t i = LOWER_BOUND(h->n_ops, k, history__op(h, k).return_ns < x->w.start_ns);
 	     i < h->n_ops; i++) {
@@ -623,16 +649,13 @@ static struct window longest_part(const struct history *h, size_t series, const 
 
 		if (o.return_ns > x->w.end_ns)
 			break;
-		if (request__series(&o) != series)
+		if (request__series(&o) != series || !prolongs(x, &o))
 			continue;
-		if (o.invoke_ns == HISTORY_NONE || request__is_shed(&o) ||
-		    !clients__is_slow(history_op__service_time(&o), x->baseline_ns)) {
-			fast += o.invoke_ns != HISTORY_NONE;
-			continue;
-		}
-		if (fast >= PAUSE_SAMPLES && o.invoke_ns - part.end_ns >= NS_PER_S)
+		if (is_pause(h, series, x,
+			     (struct window){sent_ns == HISTORY_NONE ? x->w.start_ns : sent_ns,
+					     o.invoke_ns}))
 			part.start_ns = o.return_ns;
-		fast = 0;
+		sent_ns = MAX(sent_ns, o.invoke_ns);
 		part.end_ns = o.return_ns;
 		if (window__length(part) > window__length(longest))
 			longest = part;
