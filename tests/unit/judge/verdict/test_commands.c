@@ -965,6 +965,7 @@ static void late_responses_delay_the_recovery(void **state)
 	assert_verdict(closed_loop(5), "fail", "below its baseline until 4.0 s after the heal");
 	assert_verdict(closed_loop(4), "fail", "below its baseline until 4.0 s after the heal");
 	assert_verdict(slow_closed_loop(), "fail", "below its baseline until 6.");
+	assert_verdict(closed_loop(2), "unknown", "below its baseline until at most 3.9 s");
 	assert_verdict(closed_loop(1), "pass", "immediately after the heal");
 }
 

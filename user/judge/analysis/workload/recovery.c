@@ -983,14 +983,16 @@ static struct windows late_responses(const struct history *h, const struct goodp
 /*
  * A command may be a closed loop, whose clients send nothing while they wait. So while late responses
  * are outstanding, its successes are compared with its usual rate, in a cumulative sum of their own.
- * Returns when, from the heal at the start of @w, that last rose beyond chance and beyond a pause.
+ * Returns when, from the heal at the start of @w, that last rose for longer than a pause.
+ * By less than two standard deviations of random arrivals, that is only an upper bound.
  */
-static int64_t command_stall(const struct history *h, const struct timing *t,
-			     const struct goodput_bins *b, size_t series, struct window w)
+static struct recovery_time command_stall(const struct history *h, const struct timing *t,
+					  const struct goodput_bins *b, size_t series,
+					  struct window w)
 {
 	const double per_bin = command_rate(h, t, b, series) * (double)b->width_ns / NS_PER_S;
 	_cleanup_(cleanup_windows) struct windows late = {0};
-	int64_t low_ns = w.start_ns;
+	int64_t low_ns = w.start_ns, certain_ns = w.start_ns;
 
 	if (per_bin)
 		late = late_responses(h, b, series, w);
@@ -1005,14 +1007,17 @@ static int64_t command_stall(const struct history *h, const struct timing *t,
 			if (deficit <= 0) {
 				deficit = peak = 0;
 				since = i + 1;
-			} else if (deficit > peak && (i - since) * b->width_ns >= DOWN_MIN_NS &&
-				   deficit > 2 * sqrt(per_bin * (double)(i - since))) {
-				low_ns = (i + 1) * b->width_ns;
+			} else if (deficit > peak && (i - since) * b->width_ns >= DOWN_MIN_NS) {
+				const double sigmas = deficit / sqrt(per_bin * (double)(i - since));
+
+				low_ns = sigmas > 1 ? (i + 1) * b->width_ns : low_ns;
+				certain_ns = sigmas > 2 ? low_ns : certain_ns;
 			}
 			peak = fmax(peak, deficit);
 		}
 	}
-	return low_ns - w.start_ns;
+	return (struct recovery_time){low_ns - w.start_ns, .idle_ns = low_ns - certain_ns,
+				      .is_bound = w.end_ns - certain_ns < DOWN_MIN_NS};
 }
 
 /* ---- all series and heals ---- */
@@ -1182,8 +1187,7 @@ static void analyze_heal(const struct history *h, const struct timing *t,
 		const struct window seen = window__intersect(w, active);
 		const bool ends = last || seen.end_ns < w.end_ns;
 		enum recovery_end end = RECOVERY_OBSERVED;
-		struct recovery_time x;
-		int64_t stall_ns;
+		struct recovery_time x, stall;
 
 		/* Only a workload that runs at the heal, and for a while after it, sees the recovery. */
 		if (active.start_ns > w.start_ns || !window__exists(active) ||
@@ -1197,13 +1201,10 @@ static void analyze_heal(const struct history *h, const struct timing *t,
 		if (ends)
 			x = review_trend(h, b, i, seen, x);
 		x = review_closed(b, i, seen, x);
-		stall_ns = command_stall(h, t, b, i, seen);
-		r->stall_ns = MAX(r->stall_ns, stall_ns);
-		if (stall_ns && is_recovered(x))
-			keep_longest(&x,
-				     (struct recovery_time){
-					     stall_ns, .is_bound = window__length(seen) - stall_ns <
-								   DOWN_MIN_NS});
+		stall = command_stall(h, t, b, i, seen);
+		r->stall_ns = MAX(r->stall_ns, stall.ns);
+		if (stall.ns && is_recovered(x))
+			keep_longest(&x, stall);
 		if (lacks_baseline(b, i, seen, x)) {
 			r->censored |= !is_recovered(x);
 			x.idle_ns = x.ns;
