@@ -607,9 +607,10 @@ def late_responses_join_no_slowdowns(t, _):
     """They arrive among the fast ones that were sent after them."""
     if t.s['family'] != 'degraded' or t.s['seed'] % 16:
         return
-    s = one_server(t, 36)
+    s = one_server(t, 42)
     add_workload(s, 'http', ['c1'], 'n1', rate=2, timeout=5, clients=8)
-    for start in 11, 20:
+    add_fault(s, 'delay', 7, 1, source='c1', target='n1', latency=0.002)
+    for start in 14, 23:
         add_episode(s, 'slow', ['n1'], start, start + 6, seconds=1.7)
     if abs((found := chaos.run_virtual(s)[1].summary['availability']['slow_s']) - 6) > 1:
         yield f'the service was slow twice for 6 s; found {found}'
