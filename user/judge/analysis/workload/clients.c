@@ -417,8 +417,8 @@ static void measure_end(const struct history *h, const struct timing *t,
 #define IDLE_FACTOR 3		/* times the minimum length of a bucket */
 #define AFTER_NS (5 * NS_PER_S) /* a slowdown up to this long after a fault is attributed to it */
 #define EXTEND_MIN_NS (3 * NS_PER_S) /* the last requests of any outage are slow for a moment */
-#define PAUSE_SAMPLES \
-	(BUCKET_SAMPLES / 2) /* with that many fast ones, a median of ten is not slow */
+/* With this many fast responses, a median of ten is not slow. */
+#define PAUSE_SAMPLES (BUCKET_SAMPLES / 2)
 #define STREAK_SAMPLES 3
 #define STREAK_MIN_NS (2 * NS_PER_S) /* after a pause of this host, the responses arrive at once */
 
