@@ -961,7 +961,7 @@ static double command_rate(const struct history *h, const struct timing *t,
 		rate_in(b, &b->v[i], (struct window){w.end_ns - window__length(w) / 2, w.end_ns}));
 }
 
-/* Returns when late responses of @series were outstanding in @w, each with a think time of up to 1 s. */
+/* Returns when late responses of @series were outstanding in @w, with think times of up to 1 s between them. */
 static struct windows late_responses(const struct history *h, const struct goodput_bins *b,
 				     size_t series, struct window w)
 {
@@ -973,10 +973,13 @@ static struct windows late_responses(const struct history *h, const struct goodp
 
 		if (request__series(&o) == series && o.scheduled_ns < w.end_ns &&
 		    outcomes__is_late(b->outcomes, &o))
-			*ARRAY_ADD(late.v, late.n) = window__intersect(
-				(struct window){o.scheduled_ns, o.return_ns + NS_PER_S}, w);
+			*ARRAY_ADD(late.v, late.n) = (struct window){
+				MAX(o.scheduled_ns, w.start_ns), o.return_ns + NS_PER_S};
 	}
 	windows__merge(&late);
+	/* After the last one, the command may have paused by itself. */
+	for (size_t k = 0; k < late.n; k++)
+		late.v[k].end_ns = MIN(late.v[k].end_ns - NS_PER_S, w.end_ns);
 	return late;
 }
 
