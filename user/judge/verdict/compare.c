@@ -363,10 +363,11 @@ static double count_error(const struct blocks *b, const struct statistic *w)
 /*
  * Returns the half-width of the confidence interval for the difference of metric @m between the
  * two runs, in its unit. It is negative if single runs cannot provide one. @phases has the phase of
- * each run to which the metric is limited, or NULL, and likewise @workload.
+ * each run to which the metric is limited, or NULL, and likewise @workload. @independent is set to the
+ * half-width that a count would have if its operations were independent of each other.
  */
 static double noise_within(const struct history *a, const struct history *b, const struct metric *m,
-			   const json_t *const phases[2], const char *workload)
+			   const json_t *const phases[2], const char *workload, double *independent)
 {
 	_cleanup_(cleanup_blocks) struct blocks x = {0}, y = {0};
 	struct rng rng = rng__fork(1, 0); /* a fixed seed makes the report reproducible */
@@ -395,6 +396,7 @@ static double noise_within(const struct history *a, const struct history *b, con
 	/* A short phase has too few blocks to vary, but failures and random arrivals do vary. */
 	else if (!is_latency(&w))
 		least = Z_SCORE * hypot(count_error(&x, &w), count_error(&y, &w));
+	*independent = least;
 	return fmax(d[(size_t)(CONFIDENCE * RESAMPLES)], least);
 }
 
@@ -530,6 +532,7 @@ struct comparison {
 	double noise, p;      /* NAN if unknown */
 	const char *call;
 	char reason[160];
+	bool in_bursts; /* the value has more than doubled or halved, but only for a short time */
 };
 
 /* Copies the measured values of @v to @ret, sorted. */
@@ -605,8 +608,10 @@ static void compare_groups(const struct compare_row *row, const double *a, size_
 static void compare_single(const struct compare_row *row, const struct history *a,
 			   const struct history *b, struct comparison *c)
 {
-	double noise = noise_within(a, b, row->metric, row->phases, row->workload),
-	       change = c->after - c->before;
+	const double change = c->after - c->before, effect = smallest_effect(row->metric, c, true);
+	double independent = 0;
+	const double noise =
+		noise_within(a, b, row->metric, row->phases, row->workload, &independent);
 
 	c->call = "unknown";
 	if (noise < 0) {
@@ -614,8 +619,18 @@ static void compare_single(const struct compare_row *row, const struct history *
 			 "one run on each side gives no estimate of the noise");
 		return;
 	}
-	c->noise = fmax(noise, smallest_effect(row->metric, c, true));
-	c->call = fabs(change) > c->noise ? direction(row->metric, change) : "noise";
+	c->noise = fmax(noise, effect);
+	if (fabs(change) > c->noise)
+		c->call = direction(row->metric, change);
+	/* One outage is one event, however many requests it hits. It is not significant, but neither is it noise. */
+	else if (fabs(change) > fmax(fmax(independent, effect), fmin(c->before, c->after)))
+		c->in_bursts = true;
+	else
+		c->call = "noise";
+	if (c->in_bursts)
+		snprintf(
+			c->reason, sizeof(c->reason),
+			"the difference lies in a few seconds of one run; compare 4 runs on each side");
 }
 
 /* @a and @b are sorted, and one of them ends with "never", which has no noise. */
@@ -1308,6 +1323,14 @@ json_t *compare__runs(const struct compare_side *before, const struct compare_si
 						? "%s rose from %.0f to %.0f, but that is inconclusive: %s"
 						: "%s rose from %.3g ms to %.0f ms, but that is inconclusive: %s",
 					rows.v[i].path, c[i].before, c[i].after, c[i].reason));
+		else if (c[i].in_bursts && m->samples == SAMPLES_FAILED_REQUESTS &&
+			 m->unit == UNIT_RATIO && c[i].after > c[i].before + ERRORS_EFFECT_MIN)
+			json_array_append_new(
+				warnings,
+				json_sprintf(
+					"%s rose from %.3g %% to %.3g %%, but that is inconclusive: %s",
+					rows.v[i].path, 100 * c[i].before, 100 * c[i].after,
+					c[i].reason));
 		inconclusive |= violations && is_large_but_unknown(&c[i]);
 		json_array_append_new(numbers, row_json(&rows.v[i], before, after, &c[i]));
 	}

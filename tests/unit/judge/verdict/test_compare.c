@@ -210,6 +210,41 @@ static void errors_in_one_phase(void **state)
 	assert_outcome(c, "requests.error_rate in fault cut", "regression", NULL);
 }
 
+/* A fault from 10 s to 11 s. Of 100 requests per second, @n in a row fail from 20 s on. */
+static void add_late_outage(struct compared_runs *r, int n)
+{
+	struct ev_record e;
+
+	ev__run(&e, (struct ev_run){.resources = ""});
+	ev__armed(&e, "cut", 10000);
+	ev__cleared(&e, "cut", 11000, 5);
+	for (int ms = 1; ms < 30000; ms += 10)
+		ev__add(&e, "n1", ms, ms, ms + 2,
+			ms > 20000 && ms < 20000 + 10 * n ? "fail" : "ok");
+	ev__end(&e, 30000, "complete", 0);
+	r->h[r->n] = ev__history(&e);
+	r->s[r->n] = judge__summary_with_phases(r->h[r->n]);
+	r->n++;
+}
+
+static void one_outage_is_not_noise(void **state)
+{
+	_cleanup_(cleanup_runs) struct compared_runs none = {0}, few = {0}, outage = {0};
+	_cleanup_json_ json_t *small = NULL, *large = NULL;
+
+	(void)state;
+	add_late_outage(&none, 0);
+	add_late_outage(&few, 2);
+	add_late_outage(&outage, 370);
+	small = compare(&none, &few);
+	assert_outcome(small, "requests.error_rate in recovery", "noise", NULL);
+	large = compare(&none, &outage);
+	assert_outcome(large, "requests.error_rate in recovery", "unknown", "a few seconds");
+	assert_non_null(
+		strstr(json_string_value(json_array_get(json_object_get(large, "warnings"), 0)),
+		       "requests.error_rate rose from 0 % to 12.3 %"));
+}
+
 /* Two faults of 5 s. All requests fail at once in the first @failing of them; others take @ms. */
 static void add_service(struct compared_runs *r, int ms, int failing)
 {
@@ -704,6 +739,7 @@ int main(void)
 		cmocka_unit_test(one_run_each),
 		cmocka_unit_test(rise_in_one_phase),
 		cmocka_unit_test(errors_in_one_phase),
+		cmocka_unit_test(one_outage_is_not_noise),
 		cmocka_unit_test(errors_and_small_changes),
 		cmocka_unit_test(failing_fast_is_no_regression),
 		cmocka_unit_test(failing_fast_is_no_regression_in_an_open_loop),
