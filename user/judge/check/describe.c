@@ -318,7 +318,10 @@ static bool miscounted(const struct description *t)
 	if (before > r->value && adds) {
 		*t->anomaly = "too low";
 		read_returned(t, r);
-		put(t, ", but %d adds had been acknowledged before it was invoked", before);
+		put(t,
+		    before == 1 ? ", but %d add had been acknowledged before it was invoked"
+				: ", but %d adds had been acknowledged before it was invoked",
+		    before);
 		return true;
 	}
 	if (r->value == CHECK_NIL || r->value <= invoked)
@@ -330,6 +333,28 @@ static bool miscounted(const struct description *t)
 			 : ", but only %d adds had been invoked when it completed",
 	    invoked);
 	return true;
+}
+
+/* The first violation does not show how large the loss is, but the last read does. */
+static void add_missing_at_end(const struct description *t)
+{
+	const struct check_op *r = NULL;
+	int64_t missing;
+
+	for (const struct check_op *o = t->ops; o < t->ops + t->n; o++)
+		if (o->kind == CHECK_READ && o->complete_ns != T_INF &&
+		    (!r || o->invoke_ns > r->invoke_ns))
+			r = o;
+	if (!r || r == last_of(t, CHECK_READ))
+		return;
+	missing = r->value == CHECK_NIL ? 0 : -r->value;
+	for (const struct check_op *o = t->ops; o < t->ops + t->n; o++) {
+		if (o->kind == CHECK_ADD && o->arg != 1)
+			return;
+		missing += o->kind == CHECK_ADD && op__before(o, r);
+	}
+	if (missing > 0)
+		put(t, "; %o, which lacks at least %d of the acknowledged adds", r, missing);
 }
 
 /* ---- queue ---- */
@@ -509,7 +534,10 @@ static bool describe_cas(const struct description *t)
 
 static bool describe_counter(const struct description *t)
 {
-	return miscounted(t) || decreased(t);
+	if (!miscounted(t) && !decreased(t))
+		return false;
+	add_missing_at_end(t);
+	return true;
 }
 
 /* Each describes a common anomaly, or returns false without writing anything. */

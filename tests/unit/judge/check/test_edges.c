@@ -273,8 +273,16 @@ static void test_messages(void **state)
 	const struct check_op twice[] = {OP(ADD, S, 2 * S, CHECK_NIL, .arg = 1),
 					 OP(READ, 3 * S, 4 * S, 2, .process = 1),
 					 OP(ADD, 5 * S, 6 * S, CHECK_NIL, .arg = 1)};
+	const struct check_op missing[] = {
+		OP(ADD, S, 2 * S, CHECK_NIL, .arg = 1), OP(READ, 3 * S, 4 * S, 0),
+		OP(ADD, 5 * S, 6 * S, CHECK_NIL, .arg = 1),
+		OP(ADD, 7 * S, 8 * S, CHECK_NIL, .arg = 1), OP(READ, 9 * S, 10 * S, 1)};
 
 	(void)state;
+	ASSERT_MESSAGE(
+		COUNTER, missing,
+		"read of key 0 by c0 at 4.000 s returned 0, but 1 add had been acknowledged before it was invoked; "
+		"c0 read 1 at 10.000 s, which lacks at least 2 of the acknowledged adds");
 	ASSERT_MESSAGE(
 		COUNTER, twice,
 		"read of key 0 by c1 at 4.000 s returned 2, but only 1 add had been invoked when it completed");
