@@ -290,14 +290,14 @@ static void a_frozen_server_claims_nothing(void **state)
 	}
 }
 
-static void refused_probe(struct ev_record *e, int ms)
+static void failed_probe(struct ev_record *e, int ms, const char *cause)
 {
 	ev__line(e,
 		 "{\"t_ns\":%d" MS_JSON ",\"type\":\"role\",\"resource\":\"db\","
 		 "\"node\":\"n1\",\"send_ns\":%d" MS_JSON ",\"recv_ns\":%d" MS_JSON
-		 ",\"role\":\"error\",\"claim\":false,\"cause\":\"connection\","
+		 ",\"role\":\"error\",\"claim\":false,\"cause\":\"%s\","
 		 "\"error\":\"Connection refused\"}",
-		 ms + 1, ms, ms + 1);
+		 ms + 1, ms, ms + 1, cause);
 }
 
 /* n1 is the leader before and after 0.8 s without a valid sample, in which n2 is. */
@@ -311,7 +311,7 @@ static void a_claim_does_not_span_a_short_death(void **state)
 		ev__run(&e, (struct ev_run){.faults = "", .workloads = ""});
 		ev__roles(&e, "n1", 0, 1000, 1, -1);
 		for (int ms = 1000; refused && ms < 1800; ms += 20)
-			refused_probe(&e, ms);
+			failed_probe(&e, ms, "connection");
 		ev__roles(&e, "n1", 1800, 3000, 1, -1);
 		ev__roles(&e, "n2", 0, 1200, 0, -1);
 		ev__roles(&e, "n2", 1200, 1600, 1, -1);
@@ -325,7 +325,8 @@ static void a_claim_does_not_span_a_short_death(void **state)
 static void a_killed_leader_steps_down_at_once(void **state)
 {
 	(void)state;
-	for (int whole = 0; whole < 2; whole++) {
+	for (int i = 0; i < 4; i++) {
+		const bool whole = i & 1, by_command = i & 2;
 		_cleanup_free_ char *kill = xasprintf(
 			"{\"name\":\"k\",\"parts\":[\"kill\"],\"windows\":[[1000" MS_JSON
 			",4000" MS_JSON "]],\"edges\":[],\"sides\":[],\"processes_of\":[\"n1\"]%s}",
@@ -344,7 +345,7 @@ static void a_killed_leader_steps_down_at_once(void **state)
 		ev__roles(&e, "n1", 0, 1000, 1, -1);
 		ev__armed(&e, "k", 1000);
 		for (int ms = 1000; ms < 4000; ms += 20)
-			refused_probe(&e, ms);
+			failed_probe(&e, ms, by_command ? "error_response" : "connection");
 		ev__cleared(&e, "k", 4000, 1);
 		ev__roles(&e, "n1", 4000, 6000, 0, -1);
 		ev__roles(&e, "n2", 0, 1200, 0, -1);
@@ -370,7 +371,7 @@ static void a_returning_leader_is_the_older_one(void **state)
 					    .more = ",\"allow\":[\"availability\",\"recovery\"]"});
 		ev__roles(&e, "n1", 0, 1000, 1, 5);
 		for (int ms = 1000; ms < 3000; ms += 20)
-			refused_probe(&e, ms);
+			failed_probe(&e, ms, "connection");
 		ev__roles(&e, "n1", 3000, 6000, 1, 5);
 		ev__roles(&e, "n2", 0, 1200, 0, 5);
 		ev__roles(&e, "n2", 1200, 6000, 1, 6);

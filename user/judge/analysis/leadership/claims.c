@@ -157,11 +157,6 @@ bool roles__claims_around(const struct history *h, size_t r, int node, const str
 /* The longest time that a client waits before it abandons an attempt. */
 #define ATTEMPT_MAX_NS (10 * NS_PER_S)
 
-static bool got_no_response(const struct history_role *s)
-{
-	return cause__is_no_response(s->cause);
-}
-
 /* Returns a fault that ended processes of @node during @w, preferably all; or NULL. */
 static const struct history_fault *find_kill(const struct history *h, int node, struct window w)
 {
@@ -178,6 +173,18 @@ static const struct history_fault *find_kill(const struct history *h, int node, 
 				found = f;
 	}
 	return found;
+}
+
+/* A command reports a refused connection only by its exit status, which a kill of the whole node explains. */
+static bool got_no_response(const struct history *h, const struct history_role *s)
+{
+	const struct history_fault *kill;
+
+	if (cause__is_no_response(s->cause))
+		return true;
+	kill = find_kill(h, s->node, (struct window){s->send_ns, s->recv_ns + 1});
+	return kill && !kill->process &&
+	       (s->cause == CAUSE_ERROR_RESPONSE || s->cause == CAUSE_WRONG_RESPONSE);
 }
 
 /*
@@ -342,7 +349,8 @@ static bool add_unresponsive(struct claim_builder *b, const struct history_role 
 		struct window w;
 		bool whole;
 
-		for (end = first; end < next && got_no_response(end) && end->host == last->host &&
+		for (end = first; end < next && got_no_response(b->h, end) &&
+				  end->host == last->host &&
 				  (end == first || end->send_ns - end[-1].recv_ns <= limit);)
 			end++;
 		if (end == first) {
