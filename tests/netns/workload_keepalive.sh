@@ -44,6 +44,19 @@ for method in GET POST; do
 	END
 	"$CHAOS" run --out "$tmp/$method" "$tmp/$method.yaml" >"$tmp/$method.out" 2>&1 </dev/null &
 done
+# This server closes a connection when a second request arrives on it. After an idle time, that looks like a late idle timeout.
+sed 's/self.connection.settimeout(0.5)/self.rfile.read1(); self.close_connection = True/' "$tmp/server.py" >"$tmp/late.py"
+for rate in 0.5 20; do
+	cat >"$tmp/$rate.yaml" <<-END
+		apiVersion: netchaos.dev/v1alpha1
+		kind: Experiment
+		spec:
+		  duration: 18s
+		  lab: {nodes: {web: {run: "/usr/bin/python3 $tmp/late.py", ready: {tcp: 80, within: 60s}}}}
+		  observe: {workloads: [{name: w, system: http, url: "http://web/", clients: 1, max_clients: 1, rate: $rate/s}]}
+	END
+	"$CHAOS" run --out "$tmp/$rate" "$tmp/$rate.yaml" >"$tmp/$rate.out" 2>&1 </dev/null &
+done
 # The server closes each connection long before its next request, with a close_notify.
 openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=web -keyout "$tmp/key" -out "$tmp/crt" 2>/dev/null
 cat >"$tmp/nginx.conf" <<END
@@ -70,4 +83,7 @@ check "a TLS connection that was closed is not used" jq -e '.requests.due > 1 an
 	"$tmp/tls/summary.json" || diag "$(cat "$tmp/tls.out")"
 check "no GET fails" jq -e '.requests | .due > 2 and .failed == 0' "$tmp/GET/summary.json" || diag "$(cat "$tmp/GET.out")"
 check "a POST does" jq -e '.requests.failed > 0' "$tmp/POST/summary.json" || diag "$(cat "$tmp/POST.out")"
+check "no GET fails that gets a FIN on an idle connection" jq -e '.requests | .due > 2 and .failed == 0' "$tmp/0.5/summary.json" ||
+	diag "$(cat "$tmp/0.5.out")"
+check "one on a busy connection does" jq -e '.requests.failed > 0' "$tmp/20/summary.json" || diag "$(cat "$tmp/20.out")"
 finish

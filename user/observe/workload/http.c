@@ -289,6 +289,7 @@ static void classify(struct http_loop *lp, struct loop_client *lc, CURLcode code
 	int r = http__errno(lc->easy, code);
 	bool sent = end_transfer(lp, lc) || lc->tries > 1;
 
+	lc->activity.idle_since_ns = clock__now();
 	/* libcurl wanted to resend the request, and on_open_socket() refused. */
 	if (lc->needs_connection && lc->tries)
 		r = -ECONNRESET;
@@ -317,7 +318,7 @@ static void classify(struct http_loop *lp, struct loop_client *lc, CURLcode code
 static bool add_transfer(struct http_loop *lp, struct loop_client *lc, bool reuse_only)
 {
 	lc->reuse_only = reuse_only;
-	lc->needs_connection = false;
+	lc->needs_connection = lc->crossed_close = false;
 	if (lp->repeats_preface)
 		curl_easy_setopt(lc->easy, CURLOPT_HTTP_VERSION,
 				 reuse_only ? CURL_HTTP_VERSION_2TLS
@@ -344,8 +345,11 @@ static int on_close_socket(void *arg, curl_socket_t fd)
 	struct loop_client *lc = arg;
 	const struct http_workload *h = &lc->c->load->cfg.w.http;
 
-	if (!h->body && !strcmp(h->method ?: "GET", "GET") && http__crossed_close(fd, h->url))
+	if (!h->body && !strcmp(h->method ?: "GET", "GET") &&
+	    http__crossed_close(fd, h->url, &lc->activity)) {
 		lc->tries = 0;
+		lc->crossed_close = true;
+	}
 	if (fd == lc->fd)
 		lc->fd = -1;
 	return close(fd);
@@ -394,7 +398,9 @@ static void act(struct http_loop *lp, curl_socket_t fd, int what)
 		if (m->msg != CURLMSG_DONE)
 			continue;
 		curl_easy_getinfo(m->easy_handle, CURLINFO_PRIVATE, (char **)&lc);
-		if (lc->needs_connection && !lc->tries) {
+		/* libcurl 7.88 counts the resends of a handle, not of a request, and refuses every sixth. */
+		if (!lc->tries &&
+		    (lc->needs_connection || (lc->crossed_close && code == CURLE_SEND_ERROR))) {
 			curl_multi_remove_handle(lp->multi, lc->easy);
 			if (add_transfer(lp, lc, false))
 				continue;
@@ -480,6 +486,7 @@ void http__begin(struct http_loop *lp, struct loop_client *lc)
 	if (!lp->load->cfg.w.http.options.http2 && http__is_closed(lc->fd))
 		new_connection_cache(lc);
 	lc->tries = 0;
+	lc->activity.request_ns = clock__now();
 	lc->response.n = 0;
 	lc->in_headers = false;
 	lc->grpc_status = -1;

@@ -10,6 +10,7 @@
 #include "observe/workload/pool.h"
 #include "lib/text.h"
 #include "observe/workload/operation.h"
+#include "systems/transport/http.h"
 
 #include <curl/curl.h>
 
@@ -37,6 +38,8 @@ struct loop_client {
 	bool reuse_only, needs_connection;
 	unsigned int tries; /* how often libcurl tried to send the request */
 	int fd;		    /* its latest socket, or -1 */
+	struct http_activity activity;
+	bool crossed_close; /* see http__crossed_close() */
 	struct loop_client *next_corked;
 };
 

@@ -63,22 +63,29 @@ bool http__is_closed(int fd)
 	return poll(&(struct pollfd){.fd = fd, .events = POLLIN}, 1, 0) > 0;
 }
 
-bool http__crossed_close(int fd, const char *url)
+#define IDLE_TIMEOUT_MIN_NS (900 * NS_PER_MS) /* the shortest usual one is 1 s */
+#define AT_ONCE_NS (100 * NS_PER_MS)	      /* in addition to the round-trip time */
+
+bool http__crossed_close(int fd, const char *url, const struct http_activity *activity)
 {
 	/* With TLS, libcurl may just have sent a close_notify. */
 	const unsigned int alerts = !strncasecmp(url, "https", strlen("https"));
 	struct tcp_info info;
 	socklen_t size = sizeof(info);
 
-	return !getsockopt(fd, IPPROTO_TCP, TCP_INFO, &info, &size) &&
-	       info.tcpi_state == TCP_CLOSE_WAIT && info.tcpi_unacked > alerts;
+	if (getsockopt(fd, IPPROTO_TCP, TCP_INFO, &info, &size) ||
+	    info.tcpi_state != TCP_CLOSE_WAIT)
+		return false;
+	return info.tcpi_unacked > alerts ||
+	       (activity->request_ns - activity->idle_since_ns >= IDLE_TIMEOUT_MIN_NS &&
+		clock__now() - activity->request_ns <= 2 * NS_PER_US * info.tcpi_rtt + AT_ONCE_NS);
 }
 
 static int on_close_socket(void *arg, curl_socket_t fd)
 {
 	struct http *h = arg;
 
-	h->crossed_close = h->get_url && http__crossed_close(fd, h->get_url);
+	h->crossed_close = h->get_url && http__crossed_close(fd, h->get_url, &h->activity);
 	return close(fd);
 }
 
@@ -446,7 +453,9 @@ static int send_once(struct http *h, const struct http_request *rq, int64_t dead
 	}
 	if (!rq->body && !strcmp(rq->method ?: "GET", "GET") && !http2)
 		h->get_url = rq->url;
+	h->activity.request_ns = clock__now();
 	code = curl_easy_perform(c);
+	h->activity.idle_since_ns = clock__now();
 	h->get_url = NULL;
 	curl_easy_getinfo(c, CURLINFO_RESPONSE_CODE, &h->status);
 	if (code == CURLE_COULDNT_RESOLVE_HOST)

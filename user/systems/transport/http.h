@@ -16,6 +16,12 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+/* The last use of a connection, in clock__now(). */
+struct http_activity {
+	int64_t idle_since_ns; /* the end of the previous request */
+	int64_t request_ns;    /* the start of the current one */
+};
+
 struct http {
 	CURL *easy;
 	CURLM *multi; /* of a stream, or NULL */
@@ -34,6 +40,7 @@ struct http {
 	bool no_resend;
 	const char *get_url; /* while a GET is in progress */
 	bool crossed_close;  /* it is resent nevertheless; see http__crossed_close() */
+	struct http_activity activity;
 	bool drains; /* set by the caller: discard what exceeds the limit, instead of aborting */
 	bool any_certificate; /* set by the caller: skip TLS verification */
 
@@ -145,8 +152,9 @@ bool http__is_closed(int fd);
 /*
  * Returns whether the server has closed the HTTP/1.1 connection @fd to @url before it got the request,
  * which its FIN then does not acknowledge. Under a delay, that is common with idle connections.
- * Browsers and client libraries send a GET again in this case.
+ * A server whose idle timeout expires as the request arrives does acknowledge it, so an immediate FIN
+ * after an idle second counts too. Browsers and client libraries send a GET again in these cases.
  */
-bool http__crossed_close(int fd, const char *url);
+bool http__crossed_close(int fd, const char *url, const struct http_activity *activity);
 
 #endif
