@@ -114,7 +114,7 @@ static bool clients_are_steady(const struct analysis *a, int64_t since_ns)
 		    history__op(h, i).return_ns >= since_ns)
 			return false;
 	return time->ns != HISTORY_NONE && time->ns != HISTORY_NEVER && !time->at_least &&
-	       !a->clients.slow_at_least;
+	       !a->slowdown.at_least;
 }
 
 static bool probes_are_steady(const struct history *h, int64_t since_ns)

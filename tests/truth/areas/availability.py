@@ -603,6 +603,33 @@ def a_slowdown_has_its_length_at_any_rate(t, _):
 
 
 @prop
+def a_slowdown_needs_no_fault_and_few_fast_responses(t, _):
+    """It may fill most of a short run at a low rate."""
+    if t.s['family'] != 'degraded' or t.s['seed'] % 4 != 1:
+        return
+    rng = random.Random(t.s['seed'])
+    rate, start, length = rng.choice([1, 2, 3]), uniform(rng, 6, 15), uniform(rng, 13, 25)
+    s = one_server(t, math.ceil(start + length + rng.choice([0, 3, 10])))
+    add_workload(s, 'http', ['c1'], 'n1', rate=rate, timeout=2, clients=8)
+    add_episode(s, 'slow', ['n1'], start, round(start + length, 3), seconds=rng.choice([0.2, 1.5]))
+    if abs((found := chaos.run_virtual(s)[1].summary['availability']['slow_s'] or 0) - length) > 2 / rate:
+        yield f'the service was slow for {length:.1f} s at {rate}/s; found {found}'
+
+
+@prop
+def a_rate_limiter_does_not_split_a_slowdown(t, _):
+    if t.s['family'] != 'degraded' or t.s['seed'] % 16 != 2:
+        return
+    s = one_server(t, 35)
+    add_workload(s, 'http', ['c1'], 'n1', rate=10, clients=8)['expect_status'] = 429
+    for start in range(0, 35, 5):
+        add_episode(s, 'errors', ['n1'], start + 3.5, start + 5, status=429)
+    add_episode(s, 'slow', ['n1'], 11, 27, seconds=0.3)
+    if abs((found := chaos.run_virtual(s)[1].summary['availability']['slow_s']) - 16) > 1:
+        yield f'the service was slow for 16 s; found {found}'
+
+
+@prop
 def late_responses_join_no_slowdowns(t, _):
     """They arrive among the fast ones that were sent after them."""
     if t.s['family'] != 'degraded' or t.s['seed'] % 16:

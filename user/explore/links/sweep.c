@@ -5,7 +5,8 @@
 #include "explore/links/probe.h"
 #include "explore/runner/pool.h"
 #include "explore/variant.h"
-#include "judge/analysis/workload/clients.h"
+#include "judge/analysis/workload/recovery.h"
+#include "judge/analysis/workload/slowdown.h"
 #include "judge/verdict/verdict.h"
 #include "lib/array.h"
 #include "lib/cleanup.h"
@@ -286,8 +287,8 @@ static bool is_slow_since(const json_t *o, const json_t *earlier)
 {
 	const double before_ms = json__number(earlier, "usual_ms", 0);
 
-	return before_ms && clients__is_slow((int64_t)(json__number(o, "usual_ms", 0) * NS_PER_MS),
-					     (int64_t)(before_ms * NS_PER_MS));
+	return before_ms && slowdown__is_slow((int64_t)(json__number(o, "usual_ms", 0) * NS_PER_MS),
+					      (int64_t)(before_ms * NS_PER_MS));
 }
 
 /* Return whether the longer run @res recovered so slowly that a normal one has merely lacked the time. */

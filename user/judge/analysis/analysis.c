@@ -36,6 +36,7 @@ void analysis__finish(struct analysis *a)
 	replication__compute(a->h, &a->timing, &a->writes, NULL, &a->replication);
 	goodput__compute(a->h, &a->timing, &a->writes, &a->outcomes, &a->demands, &a->goodput);
 	clients__compute(a->h, &a->timing, &a->outcomes, &a->demands, &a->recovery, &a->clients);
+	slowdown__compute(a->h, &a->timing, &a->slowdown);
 	a->availability.first_ack_at_most |= a->clients.stalled;
 	a->availability.heal_tail_at_most |= a->clients.stalled;
 	if (a->recovery.time.ns > 0 && a->recovery.time.ns != HISTORY_NEVER &&

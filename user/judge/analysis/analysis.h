@@ -25,6 +25,7 @@
 #include "judge/analysis/workload/recovery.h"
 #include "judge/analysis/workload/replication.h"
 #include "judge/analysis/workload/requests.h"
+#include "judge/analysis/workload/slowdown.h"
 #include "judge/analysis/workload/writes.h"
 #include "record/reader/history.h"
 #include "judge/analysis/invariants.h"
@@ -49,6 +50,7 @@ struct analysis {
 	struct availability availability;
 	struct goodput goodput;
 	struct clients clients;
+	struct slowdown slowdown;
 	struct consumption *consumers; /* by history.consumers */
 	struct herd herd;
 	struct invariants invariants;

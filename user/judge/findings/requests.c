@@ -495,17 +495,16 @@ static void repeated_outages(struct finding *f)
 
 static void slowdown(struct finding *f)
 {
-	const struct clients *s = &f->a->clients;
+	const struct slowdown *s = &f->a->slowdown;
 
-	if ((finding__misses_default(f, "availability.slow_s") || s->still_slow) &&
-	    timing__knows_faults(f->h, s->slow_from_ns + s->slow_ns))
+	if ((finding__misses_default(f, "availability.slow_s") || s->at_end) &&
+	    timing__knows_faults(f->h, s->from_ns + s->ns))
 		finding__add(
 			f,
-			"The median service time of %s rose from %s to %s %s, and was high for %s from %s, although no fault of this run was active",
-			f->h->workloads[s->slow_series / 2].name, as_seconds(s->baseline_ns).v,
-			s->slowest_at_least ? "at least" : "as much as",
-			as_seconds(s->slowest_ns).v, finding__seconds(f, "availability.slow_s").v,
-			as_time(s->slow_from_ns).v);
+			"The median service time of %s was %s%s instead of %s for %s from %s, although no fault of this run was active",
+			f->h->workloads[s->series / 2].name, s->median_at_least ? "at least " : "",
+			as_seconds(s->median_ns).v, as_seconds(s->baseline_ns).v,
+			finding__seconds(f, "availability.slow_s").v, as_time(s->from_ns).v);
 }
 
 /* The metrics of availability leave out the reads of a store, which may well have succeeded. */

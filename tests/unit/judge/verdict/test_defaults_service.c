@@ -287,8 +287,7 @@ static void responses_that_become_slow(void **state)
 		assert_int_equal(
 			cases[i].reported,
 			ev__has_finding(
-				s,
-				"The median service time of set rose from 5 ms to as much as 0.40 s"));
+				s, "The median service time of set was 0.40 s instead of 5 ms"));
 	}
 }
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* clients.h: outages and slowdowns that clients saw over the whole run. */
+/* clients.h: the outages that clients saw over the whole run. */
 #ifndef CHAOS_ANALYSIS_CLIENTS_H
 #define CHAOS_ANALYSIS_CLIENTS_H
 
@@ -24,19 +24,11 @@ struct clients {
 	struct window missing_in; /* when the requests were due that count for it */
 	double interrupted;	  /* fraction of the time without a fault */
 	int interrupted_workload;
-	int64_t slow_ns; /* longest slowdown while no fault was active */
-	int64_t slow_from_ns, slowest_ns, baseline_ns;
-	bool slowest_at_least; /* it is the fastest of the slow responses, not their median */
-	size_t slow_series;    /* request__series() */
-	bool still_slow;       /* a slowdown lasted until the end */
-	bool slow_at_least;    /* that, or the end or a small baseline may hide one */
 	bool stalled; /* clients could not run, so times without a success are upper bounds */
 };
 
 void clients__compute(const struct history *h, const struct timing *t,
 		      const struct outcomes *outcomes, const struct demands *demands,
 		      const struct recovery *recovery, struct clients *ret);
-/* Returns whether a service time of @ns counts as a slowdown. */
-bool clients__is_slow(int64_t ns, int64_t baseline_ns);
 
 #endif

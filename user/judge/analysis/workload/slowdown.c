@@ -1,0 +1,565 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/*
+ * slowdown.c: finds the times in which most responses were slow while no fault was active.
+ *
+ * A response is slow if its service time is ten times the baseline and at least 100 ms above it;
+ * anything less is normal on a busy host. The reads and the writes of a workload are evaluated
+ * separately, because only writes may wait for a disk. The test cases of a suite are left out, because
+ * their durations are not comparable.
+ *
+ * Requests are taken in the order in which they were sent, since fast responses overtake slow ones.
+ * A cumulative sum (Page, "Continuous Inspection Schemes", 1954) rises with each slow response and
+ * falls with each fast one. An episode lasts from where it begins to rise until its maximum. It is a
+ * slowdown if it has significantly more slow responses than the reference. That is the time before the
+ * first fault or, without three responses in it, all the time that no fault affects. So a service
+ * whose responses are always partly slow, like the misses of a cache, has no slowdown by chance.
+ *
+ * Timeouts alone are an outage. But next to a slowdown they are its worst part, so they extend it.
+ */
+#include "judge/analysis/workload/slowdown.h"
+#include "judge/analysis/intervals.h"
+#include "judge/analysis/workload/outcomes.h"
+#include "lib/algo/fisher.h"
+#include "lib/algo/hist.h"
+#include "lib/array.h"
+#include "lib/cleanup.h"
+#include "lib/clock.h"
+#include "lib/compare.h"
+#include "lib/memory.h"
+#include "lib/window.h"
+
+#include <math.h>
+#include <stdlib.h>
+#include <sys/param.h>
+
+#define SLOW_FACTOR 10
+#define SLOW_MARGIN_NS (100 * NS_PER_MS)
+#define AFTER_NS (5 * NS_PER_S) /* a slowdown up to this long after a fault is attributed to it */
+#define NO_BASELINE INT64_MAX
+
+/* The responses that a median needs: at the very least, for a rough one, and for a reliable one. */
+#define MIN_SAMPLES 3
+#define FEW_SAMPLES 5
+#define MANY_SAMPLES 20
+
+bool slowdown__is_slow(int64_t ns, int64_t baseline_ns)
+{
+	return ns / SLOW_FACTOR >= baseline_ns && ns - SLOW_MARGIN_NS >= baseline_ns;
+}
+
+/* ---- the requests of one series ---- */
+
+struct request_sample {
+	int64_t sent_ns;
+	int64_t ns : 56; /* the service time */
+	bool accepted : 1, shed : 1, timed_out : 1;
+	bool is_reference : 1;
+};
+
+struct samples {
+	const struct timing *t;
+	struct request_sample *v; /* by @sent_ns */
+	size_t n;
+	size_t n_before;     /* the responses to requests that were sent before the first fault */
+	int64_t interval_ns; /* the mean time between two requests */
+};
+
+static void cleanup_samples(struct samples *s)
+{
+	free(s->v);
+}
+
+static int64_t returned(const struct request_sample *x)
+{
+	return x->sent_ns + x->ns;
+}
+
+static int64_t first_fault(const struct timing *t)
+{
+	return t->faults.n ? t->faults.v[0].start_ns : INT64_MAX;
+}
+
+/* Returns the time between the two faults around @t_ns. It begins later if a fault is active then. */
+static struct window fault_free_around(const struct timing *t, int64_t t_ns)
+{
+	const struct windows *faults = &t->faults;
+	const size_t k = windows__after(faults, t_ns);
+
+	if (k < faults->n && faults->v[k].start_ns <= t_ns)
+		return (struct window){faults->v[k].end_ns, faults->v[k].end_ns};
+	return (struct window){k ? faults->v[k - 1].end_ns : INT64_MIN,
+			       k < faults->n ? faults->v[k].start_ns : INT64_MAX};
+}
+
+ORDER_BY(by_sent, struct request_sample, sent_ns);
+
+/* @series has at most @max operations. */
+static void collect(const struct history *h, size_t series, size_t max, struct samples *s)
+{
+	s->v = xcalloc(max + 1, sizeof(*s->v));
+	for (size_t i = 0; i < h->n_ops; i++) {
+		const struct history_op o = history__op(h, i);
+
+		if (request__series(&o) != series || o.invoke_ns == HISTORY_NONE ||
+		    o.return_ns < 0 || o.return_ns > s->t->end_ns)
+			continue;
+		s->v[s->n++] = (struct request_sample){
+			o.invoke_ns, history_op__service_time(&o), request__is_accepted(&o),
+			request__is_shed(&o), o.cause == CAUSE_TIMEOUT};
+		s->n_before += request__is_accepted(&o) && o.invoke_ns < first_fault(s->t);
+	}
+	qsort(s->v, s->n, sizeof(*s->v), by_sent);
+	s->interval_ns = s->n ? (s->v[s->n - 1].sent_ns - s->v[0].sent_ns) / (int64_t)s->n : 0;
+}
+
+/*
+ * A request that the first fault cut off belongs to the reference too. Otherwise only the fast ones
+ * would be left of those that were sent just before it.
+ */
+static void mark_reference(struct samples *s)
+{
+	const int64_t first_ns = first_fault(s->t);
+
+	for (struct request_sample *x = s->v; x < s->v + s->n; x++) {
+		const struct window w = fault_free_around(s->t, x->sent_ns);
+
+		if (x->sent_ns < first_ns)
+			x->is_reference = x->accepted || (x->timed_out && returned(x) > first_ns);
+		else
+			x->is_reference = s->n_before < MIN_SAMPLES && x->accepted &&
+					  x->sent_ns >= w.start_ns + AFTER_NS &&
+					  returned(x) < w.end_ns;
+	}
+}
+
+/*
+ * Divides the reference into parts of at least @size responses and one second, and returns the lowest
+ * median that one of them has. A smaller reference is one part.
+ */
+static int64_t lowest_median(const struct samples *s, size_t size)
+{
+	_cleanup_free_ struct hist *times = xcalloc(1, sizeof(*times));
+	int64_t lowest = NO_BASELINE, from_ns = 0;
+	size_t left = 0;
+
+	for (size_t i = 0; i < s->n; i++)
+		left += s->v[i].is_reference;
+	if (left < MIN_SAMPLES)
+		return NO_BASELINE;
+	for (const struct request_sample *x = s->v; left; x++) {
+		if (!x->is_reference)
+			continue;
+		from_ns = times->n ? from_ns : x->sent_ns;
+		hist__add(times, x->ns);
+		left--;
+		if (left && (left < size || times->n < size || x->sent_ns - from_ns < NS_PER_S))
+			continue;
+		if (x->sent_ns - from_ns >= NS_PER_S || lowest == NO_BASELINE)
+			lowest = MIN(lowest, hist__quantile(times, 0.5));
+		*times = (struct hist){0};
+	}
+	return lowest;
+}
+
+/* Returns the median service time of the responses within @w, or NO_BASELINE if fewer than @min. */
+static int64_t median_in(const struct samples *s, struct window w, uint64_t min)
+{
+	_cleanup_free_ struct hist *times = xcalloc(1, sizeof(*times));
+
+	for (const struct request_sample *x = s->v; x < s->v + s->n && x->sent_ns < w.end_ns; x++)
+		if (x->accepted && x->sent_ns >= w.start_ns && returned(x) < w.end_ns)
+			hist__add(times, x->ns);
+	return times->n >= min ? hist__quantile(times, 0.5) : NO_BASELINE;
+}
+
+/* The initial burst of a rate limiter ends within the first time, and its queue is measured for the second. */
+#define BURST_MAX_NS (10 * NS_PER_S)
+#define LIMITED_NS (2 * NS_PER_S)
+
+/*
+ * A rate limiter passes an initial burst, then queues requests, and sheds them once that queue is full.
+ * Returns the median service time just after it began to shed before the first fault, or 0.
+ */
+static int64_t median_when_limited(const struct samples *s)
+{
+	_cleanup_free_ struct hist *times = xcalloc(1, sizeof(*times));
+	const struct request_sample *shed = s->v, *end = s->v + s->n;
+	int64_t until_ns;
+
+	while (shed < end && !shed->shed)
+		shed++;
+	if (shed == end || shed->sent_ns - s->v[0].sent_ns >= BURST_MAX_NS)
+		return 0;
+	until_ns = MIN(returned(shed) + LIMITED_NS, first_fault(s->t));
+	for (const struct request_sample *x = s->v; x < end && x->sent_ns < until_ns; x++)
+		if (x->accepted && returned(x) >= returned(shed) && returned(x) < until_ns)
+			hist__add(times, x->ns);
+	return times->n >= MIN_SAMPLES ? hist__quantile(times, 0.5) : 0;
+}
+
+/* ---- episodes ---- */
+
+#define EPISODE_MIN_NS NS_PER_S
+#define EXTEND_MIN_NS (3 * NS_PER_S) /* the last requests of any outage are slow for a moment */
+/* An episode is over once the sum has been below its maximum by this much, and for this long. */
+#define PAUSE_SAMPLES 5
+#define PAUSE_NS NS_PER_S
+/* It also ends when all requests are shed or fail for this long. A rate limiter may do that each second. */
+#define REFUSED_NS (5 * NS_PER_S)
+/* So it does when no request is in flight for this long, and for this many mean intervals. */
+#define IDLE_NS (3 * NS_PER_S)
+#define IDLE_INTERVALS 60
+
+struct episode {
+	size_t first, last; /* its first and last slow request */
+	bool at_end;
+	/* measure() sets the rest. */
+	struct window w;    /* without the time after a fault */
+	double n, slow;	    /* of the accepted responses */
+	int64_t fastest_ns; /* of the slow ones */
+	bool has_timeouts;
+};
+
+struct episodes {
+	struct episode *v;
+	size_t n;
+};
+
+static void cleanup_episodes(struct episodes *e)
+{
+	free(e->v);
+}
+
+/*
+ * Returns for how long the requests @a to @b were slow. It is the shorter of the times in which they
+ * were sent and returned: after one pause, of the server or of this host, all responses arrive at once.
+ */
+static struct window slow_time(const struct samples *s, const struct request_sample *a,
+			       const struct request_sample *b)
+{
+	const int64_t after_ns = fault_free_around(s->t, a->sent_ns).start_ns + AFTER_NS;
+	const int64_t from_ns = MAX(a->sent_ns, after_ns);
+	const int64_t ns = MIN(b->sent_ns - from_ns, returned(b) - MAX(returned(a), after_ns));
+
+	return (struct window){from_ns, from_ns + MAX(ns, 0)};
+}
+
+/* Completes @e, and adds it unless it is too short or most of its responses are fast. */
+static void measure(const struct samples *s, int64_t baseline_ns, struct episode e,
+		    struct episodes *ret)
+{
+	const struct request_sample *first = NULL, *last = NULL;
+	int64_t timeouts = 0;
+
+	e.fastest_ns = INT64_MAX;
+	for (const struct request_sample *x = &s->v[e.first]; x <= &s->v[e.last]; x++) {
+		timeouts += x->timed_out;
+		e.n += x->accepted;
+		if (!x->accepted || !slowdown__is_slow(x->ns, baseline_ns))
+			continue;
+		e.slow++;
+		e.fastest_ns = MIN(e.fastest_ns, x->ns);
+		first = first ?: x;
+		last = x;
+	}
+	if (!first || e.slow < MIN_SAMPLES || 2 * e.slow <= e.n)
+		return;
+	e.w = slow_time(s, first, last);
+	e.has_timeouts = timeouts >= MIN_SAMPLES && window__length(e.w) >= EXTEND_MIN_NS;
+	if (e.has_timeouts)
+		e.w = (struct window){slow_time(s, &s->v[e.first], first).start_ns,
+				      s->v[e.last].sent_ns};
+	if (window__length(e.w) >= EPISODE_MIN_NS)
+		*ARRAY_ADD(ret->v, ret->n) = e;
+}
+
+/*
+ * Follows the cumulative sum from the slow request @first in the fault-free time @w. The sum is level if
+ * the fraction of slow responses is halfway between @usual and 1. Errors and shed requests do not
+ * change it.
+ */
+static struct episode follow(const struct samples *s, size_t first, struct window w,
+			     int64_t baseline_ns, double usual)
+{
+	const int64_t idle_ns = MAX(IDLE_NS, IDLE_INTERVALS * s->interval_ns);
+	int64_t busy_ns = returned(&s->v[first]), slow_ns = s->v[first].sent_ns, others = 0;
+	struct episode e = {first, first};
+	double sum = 0, max = 0;
+	size_t i;
+
+	for (i = first; i < s->n && s->v[i].sent_ns < w.end_ns && sum >= 0; i++) {
+		const struct request_sample *x = &s->v[i];
+		/* The next fault explains a request that was not slow yet when it began. */
+		const int64_t ns = MIN(returned(x), w.end_ns) - x->sent_ns;
+
+		if (x->sent_ns - busy_ns > idle_ns)
+			break;
+		busy_ns = MAX(busy_ns, returned(x));
+		if (x->shed || !slowdown__is_slow(ns, baseline_ns)) {
+			sum -= x->accepted && ns == x->ns ? 1 + usual : 0;
+			others++;
+		} else if (x->accepted || x->timed_out) {
+			sum += 1 - usual;
+			slow_ns = x->sent_ns;
+			others = 0;
+			e.last = sum >= max ? i : e.last;
+			max = fmax(max, sum);
+		}
+		if ((max - sum >= PAUSE_SAMPLES && x->sent_ns - s->v[e.last].sent_ns >= PAUSE_NS) ||
+		    (others >= PAUSE_SAMPLES && x->sent_ns - slow_ns >= REFUSED_NS))
+			break;
+	}
+	e.at_end = i == s->n && w.end_ns == INT64_MAX &&
+		   (e.last + 2 >= s->n || s->v[i - 1].sent_ns - s->v[e.last].sent_ns < PAUSE_NS);
+	return e;
+}
+
+/* @usual is the fraction of the responses that are slow in the reference. */
+static void find_episodes(const struct samples *s, int64_t baseline_ns, double usual,
+			  struct episodes *ret)
+{
+	for (size_t i = 0; i < s->n; i++) {
+		const struct request_sample *x = &s->v[i];
+		struct episode e;
+		struct window w;
+
+		if (!slowdown__is_slow(x->ns, baseline_ns) || !(x->accepted || x->timed_out))
+			continue;
+		w = fault_free_around(s->t, x->sent_ns);
+		if (x->sent_ns < w.start_ns ||
+		    !slowdown__is_slow(w.end_ns - MAX(x->sent_ns, 0), baseline_ns))
+			continue;
+		e = follow(s, i, w, baseline_ns, usual);
+		measure(s, baseline_ns, e, ret);
+		i = e.last;
+	}
+}
+
+/* ---- which episodes are slowdowns ---- */
+
+/* An episode with this many slow responses, and this fraction of them, is no part of the reference. */
+#define EVIDENT_SAMPLES 10
+#define EVIDENT_FRACTION 0.9
+/* Without a time before a fault, the rest of the run must be this long to show what is usual. */
+#define REST_MIN_NS (2 * NS_PER_S)
+#define P_VALUE 0.004
+/* Fewer than FEW_SAMPLES slow responses must each be this much above the baseline. */
+#define FEW_MARGIN_NS NS_PER_S
+
+struct slow_counts {
+	double n, slow;
+	double runs;	 /* of consecutive slow responses; each is a chance for an episode */
+	int64_t slow_ns; /* the median of the slow ones */
+};
+
+static const struct episode *longest_of(const struct episodes *all)
+{
+	const struct episode *longest = all->v;
+
+	for (size_t i = 0; i < all->n; i++)
+		if (window__length(all->v[i].w) > window__length(longest->w))
+			longest = &all->v[i];
+	return longest;
+}
+
+/* Counts the responses of the reference, except for those of its own slowdowns, such as a cold start. */
+static struct slow_counts count_reference(const struct samples *s, int64_t baseline_ns)
+{
+	const bool whole_run = !s->t->faults.n || s->n_before < MIN_SAMPLES;
+	_cleanup_(cleanup_episodes) struct episodes all = {0};
+	_cleanup_free_ struct hist *times = xcalloc(1, sizeof(*times));
+	const struct episode *longest;
+	struct slow_counts c = {0};
+	bool was_slow = false;
+
+	find_episodes(s, baseline_ns, 0, &all);
+	longest = longest_of(&all);
+	for (size_t i = 0, k = 0; i < s->n; i++) {
+		const bool slow = slowdown__is_slow(s->v[i].ns, baseline_ns);
+		const struct episode *e = k < all.n && all.v[k].first == i ? &all.v[k++] : NULL;
+
+		if (e && ((whole_run && e == longest) ||
+			  (e->slow >= EVIDENT_SAMPLES && e->slow >= EVIDENT_FRACTION * e->n))) {
+			i = e->last;
+		} else if (s->v[i].is_reference) {
+			c.n++;
+			c.slow += slow;
+			c.runs += slow && !was_slow;
+			was_slow = slow;
+			if (slow)
+				hist__add(times, s->v[i].ns);
+		}
+	}
+	c.slow_ns = hist__quantile(times, 0.5);
+	return whole_run && c.n * (double)s->interval_ns < REST_MIN_NS ? (struct slow_counts){0}
+								       : c;
+}
+
+/* The p-value has a Bonferroni correction for the places where @e could have been. */
+static bool is_slowdown(const struct episode *e, const struct slow_counts *c, int64_t baseline_ns)
+{
+	const struct error_count inside = {e->n, e->slow}, outside = {c->n, c->slow};
+
+	return 2 * c->slow < c->n &&
+	       (e->slow >= FEW_SAMPLES || e->fastest_ns - FEW_MARGIN_NS >= baseline_ns) &&
+	       fisher__test(inside, outside) * (1 + c->runs) <= P_VALUE;
+}
+
+static int64_t median_of(const struct samples *s, const struct episode *e)
+{
+	_cleanup_free_ struct hist *times = xcalloc(1, sizeof(*times));
+
+	for (const struct request_sample *x = &s->v[e->first]; x <= &s->v[e->last]; x++)
+		if (x->accepted || (x->timed_out && e->has_timeouts))
+			hist__add(times, x->ns);
+	return hist__quantile(times, 0.5);
+}
+
+/* Keeps the longest slowdown relative to @baseline_ns in @ret, and returns the length of the longest episode. */
+static int64_t find_slowdowns(const struct samples *s, size_t series, int64_t baseline_ns,
+			      struct slowdown *ret)
+{
+	const struct slow_counts c = count_reference(s, baseline_ns);
+	_cleanup_(cleanup_episodes) struct episodes all = {0};
+
+	find_episodes(s, baseline_ns, c.n ? fmin(c.slow / c.n, 0.5) : 0, &all);
+	for (size_t i = 0; i < all.n; i++) {
+		const struct episode *e = &all.v[i];
+
+		if (!is_slowdown(e, &c, baseline_ns))
+			continue;
+		/* One slow second at the end may be a pause of this host. */
+		ret->at_end |= e->at_end && window__length(e->w) >= 2 * EPISODE_MIN_NS;
+		if (window__length(e->w) <= ret->ns)
+			continue;
+		ret->ns = window__length(e->w);
+		ret->series = series;
+		ret->from_ns = e->w.start_ns;
+		ret->baseline_ns = baseline_ns;
+		ret->median_ns = median_of(s, e);
+		ret->median_at_least = e->has_timeouts;
+	}
+	return all.n ? window__length(longest_of(&all)->w) : 0;
+}
+
+/* ---- slowdowns that the run may hide ---- */
+
+/* Returns an earlier time with all the background faults of @w and no others. It may be empty. */
+static struct window background_alone(const struct history *h, const struct timing *t,
+				      struct window w)
+{
+	struct window before = {0, 0};
+
+	for (size_t i = 0; i < t->n_inner_heals; i++)
+		if (window__length(window__intersect(t->inner_heals[i].after, w)) > 0)
+			before = t->inner_heals[i].before;
+	before.start_ns += window__length(before) / 2;
+	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++) {
+		const size_t k = windows__after(&f->actual, w.start_ns);
+
+		if (k < f->actual.n && f->actual.v[k].start_ns < w.end_ns)
+			before.start_ns = MAX(before.start_ns, f->actual.v[k].start_ns);
+	}
+	return before;
+}
+
+/*
+ * Returns whether the faults may have left the service slow: most of its requests were when it was last
+ * seen after a heal, without improving much, and so were any later ones. That time may be too short
+ * to count as a slowdown. @usual_ns is the baseline without a fault.
+ */
+static bool ends_slow(const struct history *h, const struct samples *s, int64_t load_end_ns,
+		      int64_t usual_ns)
+{
+	const struct timing *t = s->t;
+	const struct window w = timing__last_healed(t, load_end_ns);
+	const size_t next = windows__after(&t->faults, w.start_ns);
+	const bool masked = next < t->faults.n && t->faults.v[next].start_ns < w.end_ns;
+	const int64_t cut_ns = w.end_ns < load_end_ns ? w.end_ns : INT64_MAX;
+	const int64_t baseline_ns = MIN(median_in(s, background_alone(h, t, w), MIN_SAMPLES),
+					masked ? NO_BASELINE : usual_ns);
+	int64_t n = 0, slow = 0, sum_ns = 0, last_ns = 0, faster_later = 0;
+
+	for (const struct request_sample *x = s->v; x < s->v + s->n; x++) {
+		if (x->sent_ns < w.start_ns || !x->accepted)
+			continue;
+		/* The next fault explains a request that was not slow yet when it began. */
+		if (returned(x) > cut_ns && !slowdown__is_slow(cut_ns - x->sent_ns, baseline_ns)) {
+			faster_later += slowdown__is_slow(x->ns, baseline_ns) ? -1 : 1;
+			continue;
+		}
+		last_ns = x->ns;
+		sum_ns += x->ns;
+		slow += slowdown__is_slow(x->ns, baseline_ns);
+		n++;
+	}
+	return n >= MIN_SAMPLES && 4 * slow >= 3 * n && 2 * last_ns >= sum_ns / n &&
+	       faster_later <= 0;
+}
+
+/*
+ * Returns the usual service time of the slow responses if they are a quarter of the reference or more,
+ * as the misses of a cache may be. Otherwise returns @baseline_ns.
+ */
+static int64_t upper_baseline(const struct samples *s, int64_t baseline_ns)
+{
+	const struct slow_counts c = count_reference(s, baseline_ns);
+
+	if (!c.n)
+		return lowest_median(s, SIZE_MAX);
+	return 4 * c.slow >= c.n ? c.slow_ns : baseline_ns;
+}
+
+/*
+ * The baseline is the median of the fastest part of the reference, because a slowdown may fill the others.
+ * At a low rate, no large part may be free of it, so small ones are tried too.
+ */
+static void add_series(const struct history *h, const struct samples *s, size_t series,
+		       struct slowdown *ret)
+{
+	const int64_t limited_ns = median_when_limited(s);
+	const int64_t usual_ns = MAX(lowest_median(s, MANY_SAMPLES), limited_ns);
+	const int64_t lower_ns = MAX(lowest_median(s, FEW_SAMPLES), limited_ns);
+	const int64_t upper_ns = MAX(upper_baseline(s, usual_ns), usual_ns);
+	const int64_t before_ns = median_in(s, (struct window){INT64_MIN, first_fault(s->t)}, 1);
+
+	if (usual_ns != NO_BASELINE) {
+		ret->ns = MAX(ret->ns, 0);
+		find_slowdowns(s, series, usual_ns, ret);
+	}
+	if (slowdown__is_slow(usual_ns, lower_ns))
+		find_slowdowns(s, series, lower_ns, ret);
+	if (upper_ns > usual_ns)
+		find_slowdowns(s, series, upper_ns, ret);
+	/* So few responses before the first fault may all be from the fast part of the usual distribution. */
+	if (s->t->faults.n && s->n_before < EVIDENT_SAMPLES && before_ns != NO_BASELINE) {
+		const int64_t ns = find_slowdowns(s, series, MAX(before_ns, limited_ns), ret);
+
+		ret->at_least |= ns >= AFTER_NS && ns > ret->ns + AFTER_NS / 2;
+	}
+	ret->at_least |=
+		ret->at_end || ends_slow(h, s, timing__load_end(h, s->t, series / 2), upper_ns);
+}
+
+void slowdown__compute(const struct history *h, const struct timing *t, struct slowdown *ret)
+{
+	_cleanup_free_ size_t *n = xcalloc(2 * h->n_workloads + 1, sizeof(*n));
+
+	*ret = (struct slowdown){HISTORY_NONE};
+	for (size_t i = 0; i < h->n_ops; i++) {
+		const struct history_op o = history__op(h, i);
+
+		n[request__series(&o)]++;
+	}
+	for (size_t series = 0; series < 2 * h->n_workloads; series++) {
+		_cleanup_(cleanup_samples) struct samples s = {t};
+
+		if (!n[series] || h->workloads[series / 2].command.tests)
+			continue;
+		collect(h, series, n[series], &s);
+		mark_reference(&s);
+		add_series(h, &s, series, ret);
+	}
+	if (ret->at_least)
+		ret->ns = MAX(ret->ns, 0);
+}
