@@ -810,11 +810,13 @@ static void the_writes_of_another_store_are_no_split_brain(void **state)
 	}
 }
 
-/* Applications at a and b are on the sides of n1 and n2. From 18 s on, n1 is no leader. */
+/* Applications at a and b are on the sides of n1 and n2. Until 12 s, n2 is no leader, nor n1 from 18 s on. */
 static void a_write_without_a_leader_shows_independence(void **state)
 {
 	(void)state;
-	for (int independent = 0; independent < 2; independent++) {
+	for (int i = 0; i < 4; i++) {
+		const bool independent = i & 1, late = i & 2;
+		const int ms = late ? 19000 : 10600;
 		struct ev_record e;
 
 		ev__run(&e,
@@ -828,8 +830,8 @@ static void a_write_without_a_leader_shows_independence(void **state)
 		add_overlap(&e, 18000);
 		ev__add(&e, "a", 2, 13000, 13010, "ok");
 		ev__add(&e, "b", 3, 13000, 13010, "ok");
-		ev__add(&e, "a", 4, 19000, 19010, "ok");
-		ev__add(&e, "a", 5, 19500, 19510, independent ? "ok" : "fail");
+		ev__add(&e, late ? "a" : "b", 4, ms, ms + 10, "ok");
+		ev__add(&e, late ? "a" : "b", 5, ms + 500, ms + 510, independent ? "ok" : "fail");
 		assert_int_equal(level(&e), independent ? 1 : 3);
 	}
 }

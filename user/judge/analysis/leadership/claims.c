@@ -618,7 +618,7 @@ static bool may_reach_leader(const struct claims *c, const struct components *g,
 	for (size_t i = 0; i < c->n; i++)
 		if (g->of[c->v[i].node] == component &&
 		    (window__exists(window__intersect(c->v[i].outer, w)) ||
-		     c->v[i].end == CLAIM_RECORD_ENDED))
+		     (c->v[i].end == CLAIM_RECORD_ENDED && c->v[i].outer.start_ns <= w.end_ns)))
 			return true;
 	for (size_t i = 0; i < c->n_gaps; i++)
 		if (g->of[c->gaps[i].node] == component &&
