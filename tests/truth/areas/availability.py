@@ -683,6 +683,29 @@ def one_error_among_slower_responses_is_no_relapse(t, _):
 
 
 @prop
+def slow_responses_delay_the_recovery_of_a_command(t, _):
+    """It is a closed loop, but chaos is not told so. The usual tail of its responses neither hides that delay nor makes one."""
+    if t.s['family'] != 'degraded' or t.s['seed'] % 2:
+        return
+    rng, s = random.Random(t.s['seed']), one_server(t, 36)
+    think, length = rng.choice([0.05, 0.2]), rng.choice([0, uniform(rng, 8, 14)])
+    clients, tail = rng.choice([2, 4]), rng.choice([0, 0.03])
+    add_workload(s, 'http', ['c1'], 'n1', mode='closed', clients=clients, think=think, timeout=10)['pauses'] = []
+    add_fault(s, 'delay', 12, 2, source='c1', target='n1', latency=0.002)
+    add_episode(s, 'slow', ['n1'], 14, 14 + length, seconds=think * rng.choice([3, 6]) + 0.15)
+    add_episode(s, 'slow', ['n1'], seconds=0.5, sigma=0.3, ratio=tail)
+    add_episode(s, 'slow', ['n1'], seconds=0.02)
+    s['expect'] = ['recovery.time <= 5s']
+    summary = chaos.run_virtual(s)[1].summary
+    found, verdict = summary['recovery']['time_s'], summary['expectations'][0]['verdict']
+    bound = summary['bounds'].get('recovery.time_s')
+    # A response from the tail may adjoin the slow time, and lower goodput for longer.
+    if ((verdict == 'fail' if not length else verdict != 'fail' and not (tail and bound)) or
+            length and ((bound != 'at least' and found < length - 2) or (bound != 'at most' and found > length + 3 and not tail))):
+        yield f"{clients} clients that think for {think} s were slowed for {length} s; found {found}, {verdict}"
+
+
+@prop
 def an_early_fault_hides_no_slowdown(t, _):
     if t.s['family'] != 'degraded' or t.s['seed'] % 16:
         return

@@ -33,6 +33,7 @@
  */
 #include "judge/analysis/workload/recovery.h"
 #include "judge/analysis/workload/rejections.h"
+#include "lib/algo/fisher.h"
 #include "lib/algo/hist.h"
 #include "lib/array.h"
 #include "lib/cleanup.h"
@@ -114,6 +115,9 @@ struct goodput_series {
 	int64_t max_in_flight_ns;
 	int64_t usual_ns;    /* outcomes__usual_time() */
 	int64_t load_end_ns; /* timing__load_end() */
+	/* Of a command: the time from which a response is late, and how many were before the faults. */
+	int64_t late_ns;
+	struct error_count usually_late;
 	/* Since it last recovered: the time without a fault, and what its heals have shown. */
 	int64_t down_ns;
 	int64_t confirmed_down_ns; /* the part of it in long intervals at whose end it was down */
@@ -937,6 +941,10 @@ static struct goodput_sums sum_bins(const struct goodput_bins *b, const struct g
 #define RATE_WINDOW_NS (3 * NS_PER_S)
 #define RATE_REQUESTS 20
 #define RATE_RECOVERED 0.75
+/* A busy host adds less than this to the mean response time. */
+#define SLOWDOWN_MIN_NS (20 * NS_PER_MS)
+/* Each shortfall was selected for its late responses, so this is strict. */
+#define P_VALUE_LATE 1e-5
 #define RATE_SLOWER_NS (100 * NS_PER_MS) /* more than a busy host adds to the mean */
 
 /* Returns the successes per second of @s in @w. */
@@ -961,6 +969,60 @@ static double command_rate(const struct history *h, const struct timing *t,
 		rate_in(b, &b->v[i], (struct window){w.end_ns - window__length(w) / 2, w.end_ns}));
 }
 
+/* The response times of a command, relative to a limit. */
+struct response_times {
+	struct error_count late;
+	double sum_ns;
+	bool has_outlier;
+};
+
+static void response_times__add(struct response_times *c, const struct goodput_series *s,
+				const struct history_op *o)
+{
+	c->late.n++;
+	c->late.failed += o->return_ns - o->scheduled_ns > s->late_ns;
+	c->sum_ns += (double)(o->return_ns - o->scheduled_ns);
+	c->has_outlier |= is_outlier(s, o);
+}
+
+static struct response_times count_baseline(const struct history *h, const struct goodput_bins *b,
+					    size_t series)
+{
+	struct response_times c = {0};
+	struct history_op o;
+
+	for (size_t at = 0; next_in_baseline(h, b->outcomes, series, &at, &o);)
+		response_times__add(&c, &b->v[series], &o);
+	return c;
+}
+
+/* A closed loop cannot lose a quarter of its rate to responses that take less than @late_ns. */
+static void measure_command(const struct history *h, const struct goodput_bins *b, size_t series)
+{
+	const struct response_times c = count_baseline(h, b, series);
+
+	b->v[series].late_ns =
+		(int64_t)(c.sum_ns / fmax(1, c.late.n) / RATE_RECOVERED) + SLOWDOWN_MIN_NS;
+	b->v[series].usually_late = count_baseline(h, b, series).late;
+}
+
+/* Counts the requests of @series that were outstanding at some time in @w. */
+static struct response_times count_outstanding(const struct history *h,
+					       const struct goodput_bins *b, size_t series,
+					       struct window w)
+{
+	struct response_times c = {0};
+
+	for (size_t i = LOWER_BOUND(h->n_ops, k, history__op(h, k).return_ns < w.start_ns);
+	     i < h->n_ops; i++) {
+		const struct history_op o = history__op(h, i);
+
+		if (request__series(&o) == series && o.scheduled_ns < w.end_ns)
+			response_times__add(&c, &b->v[series], &o);
+	}
+	return c;
+}
+
 /* Returns when late responses of @series were outstanding in @w, with think times of up to 1 s between them. */
 static struct windows late_responses(const struct history *h, const struct goodput_bins *b,
 				     size_t series, struct window w)
@@ -972,7 +1034,7 @@ static struct windows late_responses(const struct history *h, const struct goodp
 		const struct history_op o = history__op(h, i);
 
 		if (request__series(&o) == series && o.scheduled_ns < w.end_ns &&
-		    outcomes__is_late(b->outcomes, &o))
+		    o.return_ns - o.scheduled_ns > b->v[series].late_ns)
 			*ARRAY_ADD(late.v, late.n) = (struct window){
 				MAX(o.scheduled_ns, w.start_ns), o.return_ns + NS_PER_S};
 	}
@@ -983,44 +1045,79 @@ static struct windows late_responses(const struct history *h, const struct goodp
 	return late;
 }
 
+/* A time in which a command had fewer successes than a recovery needs. */
+struct shortfall {
+	int64_t start_ns;
+	/* When it last grew while above one and two standard deviations of random arrivals, or 0. */
+	int64_t low_ns, certain_ns;
+};
+
+/* Follows the deficit from bin *@i until it is zero again, or to bin @end. @per_bin is the usual rate. */
+static struct shortfall next_shortfall(const struct goodput_bins *b, size_t series, double per_bin,
+				       int64_t *i, int64_t end)
+{
+	const int64_t first = *i;
+	struct shortfall x = {first * b->width_ns};
+	double deficit = 0, peak = 0;
+
+	do {
+		deficit += RATE_RECOVERED * per_bin - b->v[series].bins[(*i)++].served;
+		if (deficit > peak && *i * b->width_ns - x.start_ns > DOWN_MIN_NS) {
+			const double sigmas = deficit / sqrt(per_bin * (double)(*i - first - 1));
+
+			x.low_ns = sigmas > 1 ? *i * b->width_ns : x.low_ns;
+			x.certain_ns = sigmas > 2 ? x.low_ns : x.certain_ns;
+		}
+		peak = fmax(peak, deficit);
+	} while (deficit > 0 && *i < end);
+	return x;
+}
+
 /*
  * A command may be a closed loop, whose clients send nothing while they wait. So while late responses
  * are outstanding, its successes are compared with its usual rate, in a cumulative sum of their own.
  * Returns when, from the heal at the start of @w, that last rose for longer than a pause.
- * By less than two standard deviations of random arrivals, that is only an upper bound.
+ *
+ * If the mean response time was as usual then, the command has lowered its load by itself. If random
+ * arrivals or the usual tail of the response times may explain it, the result is an upper bound.
  */
 static struct recovery_time command_stall(const struct history *h, const struct timing *t,
 					  const struct goodput_bins *b, size_t series,
 					  struct window w)
 {
 	const double per_bin = command_rate(h, t, b, series) * (double)b->width_ns / NS_PER_S;
+	const struct goodput_series *s = &b->v[series];
 	_cleanup_(cleanup_windows) struct windows late = {0};
 	int64_t low_ns = w.start_ns, certain_ns = w.start_ns;
 
+	if (per_bin && !s->late_ns)
+		measure_command(h, b, series);
 	if (per_bin)
 		late = late_responses(h, b, series, w);
 	for (size_t k = 0; k < late.n; k++) {
-		int64_t since = late.v[k].start_ns / b->width_ns;
-		double deficit = 0, peak = 0;
+		const int64_t end = late.v[k].end_ns / b->width_ns;
 
-		for (int64_t i = since;
-		     i < late.v[k].end_ns / b->width_ns && since * b->width_ns - low_ns < FINAL_NS;
-		     i++) {
-			deficit += RATE_RECOVERED * per_bin - b->v[series].bins[i].served;
-			if (deficit <= 0) {
-				deficit = peak = 0;
-				since = i + 1;
-			} else if (deficit > peak && (i - since) * b->width_ns >= DOWN_MIN_NS) {
-				const double sigmas = deficit / sqrt(per_bin * (double)(i - since));
+		for (int64_t i = late.v[k].start_ns / b->width_ns;
+		     i < end && i * b->width_ns - low_ns < FINAL_NS;) {
+			const struct shortfall x = next_shortfall(b, series, per_bin, &i, end);
+			struct response_times c;
 
-				low_ns = sigmas > 1 ? (i + 1) * b->width_ns : low_ns;
-				certain_ns = sigmas > 2 ? low_ns : certain_ns;
-			}
-			peak = fmax(peak, deficit);
+			if (!x.low_ns)
+				continue;
+			c = count_outstanding(h, b, series, (struct window){x.start_ns, x.low_ns});
+			if (c.sum_ns <= c.late.n * (double)s->late_ns)
+				continue;
+			low_ns = x.low_ns;
+			if (c.has_outlier || fisher__test(c.late, s->usually_late) < P_VALUE_LATE)
+				certain_ns = MAX(certain_ns, x.certain_ns);
 		}
 	}
-	return (struct recovery_time){low_ns - w.start_ns, .idle_ns = low_ns - certain_ns,
-				      .is_bound = w.end_ns - certain_ns < DOWN_MIN_NS};
+	/* Only one bound can be reported, and the lower one says more if most of the time is certain. */
+	return (struct recovery_time){
+		low_ns - w.start_ns, .idle_ns = low_ns - certain_ns,
+		.is_bound = w.end_ns - certain_ns < DOWN_MIN_NS ||
+			    (low_ns - certain_ns < certain_ns - w.start_ns &&
+			     demand__is_coarse(certain_ns - w.start_ns, low_ns - w.start_ns))};
 }
 
 /* ---- all series and heals ---- */
@@ -1205,7 +1302,7 @@ static void analyze_heal(const struct history *h, const struct timing *t,
 			x = review_trend(h, b, i, seen, x);
 		x = review_closed(b, i, seen, x);
 		stall = command_stall(h, t, b, i, seen);
-		r->stall_ns = MAX(r->stall_ns, stall.ns);
+		r->stall_ns = MAX(r->stall_ns, stall.is_bound ? shortest(stall) : stall.ns);
 		if (stall.ns && is_recovered(x))
 			keep_longest(&x, stall);
 		if (lacks_baseline(b, i, seen, x)) {
@@ -1648,9 +1745,6 @@ static void check_last_heal(const struct history *h, const struct timing *t, str
 	record_recovery(r, 2 * latest, (struct recovery_time){0, true}, last.end_ns,
 			RECOVERY_OBSERVED);
 }
-
-/* A busy host adds less than this to the mean response time. */
-#define SLOWDOWN_MIN_NS (20 * NS_PER_MS)
 
 /*
  * A closed loop can lose most of its goodput without a failure, after its recovery has become final.
