@@ -49,7 +49,10 @@ static void describe_overlap(struct finding *f, const char *headline)
 
 	finding__add(f, "%s (%sL%d): ", headline, s->level_at_least ? "at least " : "", level(f));
 	describe_nodes(f, s->nodes, s->n_nodes);
-	finding__add(f, " %sclaimed %s ", s->n_nodes == 2 ? "both " : "", resource_name(f));
+	if (s->n_nodes > 2)
+		finding__add(f, " claimed %s, at least two at a time, ", resource_name(f));
+	else
+		finding__add(f, " %sclaimed %s ", s->n_nodes == 2 ? "both " : "", resource_name(f));
 	if (finding__ns(f, ".must_overlap_s") < NS_PER_US)
 		finding__add(f, "at the time of one sample, and possibly for %s",
 			     finding__seconds(f, ".may_overlap_s").v);

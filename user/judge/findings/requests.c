@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /* requests.c: the findings about what clients saw: errors, outages, slowdowns and recovery. */
 #include "judge/analysis/analysis.h"
+#include "judge/analysis/intervals.h"
 #include "judge/findings/finding.h"
 #include "lib/array.h"
 #include "lib/cleanup.h"
@@ -58,6 +59,25 @@ static bool has_resumed_record(const struct history *h)
 	return false;
 }
 
+/* Returns whether the clients of some side were idle for more than a tenth of their time. */
+static bool has_long_idle_time(const struct finding *f)
+{
+	for (size_t i = 0; i < f->a->timing.n_sides; i++) {
+		const struct windows *busy =
+			&demands__of_side(&f->a->demands, i,
+					  f->a->availability.side_gap[i].workload)
+				 ->busy;
+		int64_t busy_ns = 0;
+
+		for (size_t k = 0; k < busy->n; k++)
+			busy_ns += window__length(busy->v[k]);
+		if (busy->n > 1 &&
+		    10 * busy_ns < 9 * (busy->v[busy->n - 1].end_ns - busy->v[0].start_ns))
+			return true;
+	}
+	return false;
+}
+
 static void unavailability(struct finding *f)
 {
 	const char *success =
@@ -100,6 +120,8 @@ static void unavailability(struct finding *f)
 			     as_seconds(gap->open ? gap->min_ns : gap->ns).v);
 		described = true;
 	}
+	if (described && has_long_idle_time(f))
+		finding__add(f, ", not counting the time in which no request was due");
 	if (listed && history__is_incomplete(f->h) && has_resumed_record(f->h))
 		finding__add(f, ", but this may include time that is missing from the record");
 }
@@ -200,7 +222,10 @@ static void recovered(struct finding *f)
 	/* A node that refused writes as a replica may fail them as a leader, at the same goodput. */
 	if (has_command_results(f->h) || baseline_has_losses(f->a) ||
 	    (f->a->requests.all.declined && ns >= IMMEDIATE_NS))
-		return finding__add(f, "The error rate was back to normal %s after the heal",
+		return finding__add(f, "The %s %s after the heal",
+				    f->a->requests.excess.rate > 0
+					    ? "success rate was near its baseline"
+					    : "error rate was back to normal",
 				    ns < IMMEDIATE_NS ? "immediately"
 						      : finding__seconds(f, "recovery.time_s").v);
 	if (baseline_is_outdated(f, ns))

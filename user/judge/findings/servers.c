@@ -214,7 +214,7 @@ static void command_outlasted(struct finding *f)
 	const struct timing *t = &f->a->timing;
 
 	if (t->faults.n && t->faults.v[t->faults.n - 1].end_ns > t->end_ns - AT_END_NS &&
-	    w->command.exit_ns > t->end_ns + AT_END_NS)
+	    w->command.exit_ns > t->end_ns + AT_END_NS && strcmp(f->h->end.status, "aborted") != 0)
 		finding__add(
 			f,
 			"The faults ended with the run at %s, and the command of workload %s ran without them until %s; set a longer `duration` to cover it",

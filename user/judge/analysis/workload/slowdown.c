@@ -282,7 +282,8 @@ static struct episode follow(const struct samples *s, size_t first, struct windo
 			     int64_t baseline_ns, double usual)
 {
 	const int64_t idle_ns = MAX(IDLE_NS, IDLE_INTERVALS * s->interval_ns);
-	int64_t busy_ns = returned(&s->v[first]), slow_ns = s->v[first].sent_ns, others = 0;
+	int64_t busy_ns = returned(&s->v[first]), slow_ns = s->v[first].sent_ns;
+	int64_t others = 0, fast = 0; /* since @slow_ns: all requests, and the accepted ones */
 	struct episode e = {first, first};
 	double sum = 0, max = 0;
 	size_t i;
@@ -298,10 +299,11 @@ static struct episode follow(const struct samples *s, size_t first, struct windo
 		if (x->shed || !slowdown__is_slow(ns, baseline_ns)) {
 			sum -= x->accepted && ns == x->ns ? 1 + usual : 0;
 			others++;
+			fast += x->accepted;
 		} else if (x->accepted || x->timed_out) {
 			sum += 1 - usual;
 			slow_ns = x->sent_ns;
-			others = 0;
+			others = fast = 0;
 			e.last = sum >= max ? i : e.last;
 			max = fmax(max, sum);
 		}
@@ -309,7 +311,7 @@ static struct episode follow(const struct samples *s, size_t first, struct windo
 		    (others >= PAUSE_SAMPLES && x->sent_ns - slow_ns >= REFUSED_NS))
 			break;
 	}
-	e.at_end = i == s->n && w.end_ns == INT64_MAX &&
+	e.at_end = i == s->n && w.end_ns == INT64_MAX && fast < PAUSE_SAMPLES &&
 		   (e.last + 2 >= s->n || s->v[i - 1].sent_ns - s->v[e.last].sent_ns < PAUSE_NS);
 	return e;
 }
