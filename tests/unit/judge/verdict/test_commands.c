@@ -959,6 +959,18 @@ static json_t *slow_closed_loop(void)
 	return finish(&e, 0, 30000, 0, "");
 }
 
+/* One request of an open loop times out long after the others have ended. */
+static void a_last_timeout_holds_nothing_back(void **state)
+{
+	struct ev_record e;
+
+	(void)state;
+	start(&e, COMMAND(""), "", 12000);
+	operations(&e, 0, 20000, 100, NULL);
+	operation(&e, 19050, 10000, "timeout");
+	assert_verdict(finish(&e, 0, 29100, 0, ""), "pass", "1 of 201 requests failed");
+}
+
 static void late_responses_delay_the_recovery(void **state)
 {
 	(void)state;
@@ -974,6 +986,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(a_command_that_misses_the_faults),
 		cmocka_unit_test(late_responses_delay_the_recovery),
+		cmocka_unit_test(a_last_timeout_holds_nothing_back),
 		cmocka_unit_test(results_that_cannot_be_parsed),
 		cmocka_unit_test(a_command_whose_requests_hang),
 		cmocka_unit_test(a_command_that_ends_idle),

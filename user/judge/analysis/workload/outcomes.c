@@ -867,12 +867,32 @@ static void measure_series(const struct history *h, const struct timing *t, stru
 	find_hits_in_flight(h, t, sums, x);
 }
 
+/*
+ * Returns the time in which a command wanted to send requests of series @k. If its last one succeeded,
+ * that was the end of the load, and older ones that were still in flight held nothing back.
+ */
+static struct window sending_time(const struct history *h, const struct timing *t, size_t k)
+{
+	struct window w = timing__active(h, t, k / 2);
+	struct history_op last = {.scheduled_ns = HISTORY_NONE};
+
+	for (size_t i = 0; i < h->n_ops; i++) {
+		const struct history_op o = history__op(h, i);
+
+		if (request__series(&o) == k && o.scheduled_ns >= last.scheduled_ns)
+			last = o;
+	}
+	if (last.scheduled_ns != HISTORY_NONE && request__is_served(&last))
+		w.end_ns = CLAMP(last.return_ns, w.start_ns, w.end_ns);
+	return w;
+}
+
 /* Finds the runs of failures in series @k of a command. */
 static void measure_failures(const struct history *h, const struct timing *t, struct outcomes *x,
 			     size_t k)
 {
 	struct request_series *s = &x->series[k];
-	const struct window active = timing__active(h, t, k / 2);
+	const struct window active = sending_time(h, t, k);
 	int64_t from_ns = active.start_ns, other_ns = window__length(active);
 	struct failure_run *run = NULL;
 	double served = 0;

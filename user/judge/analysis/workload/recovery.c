@@ -973,7 +973,7 @@ static double command_rate(const struct history *h, const struct timing *t,
 struct response_times {
 	struct error_count late;
 	double sum_ns;
-	bool has_outlier;
+	bool has_outlier; /* one response that explains most of a shortfall by itself */
 };
 
 static void response_times__add(struct response_times *c, const struct goodput_series *s,
@@ -982,7 +982,6 @@ static void response_times__add(struct response_times *c, const struct goodput_s
 	c->late.n++;
 	c->late.failed += o->return_ns - o->scheduled_ns > s->late_ns;
 	c->sum_ns += (double)(o->return_ns - o->scheduled_ns);
-	c->has_outlier |= is_outlier(s, o);
 }
 
 static struct response_times count_baseline(const struct history *h, const struct goodput_bins *b,
@@ -1006,19 +1005,34 @@ static void measure_command(const struct history *h, const struct goodput_bins *
 	b->v[series].usually_late = count_baseline(h, b, series).late;
 }
 
-/* Counts the requests of @series that were outstanding at some time in @w. */
-static struct response_times count_outstanding(const struct history *h,
-					       const struct goodput_bins *b, size_t series,
-					       struct window w)
+/*
+ * Counts the requests of @series that were sent in @w, and those that it waited for since the heal at
+ * @heal_ns. Other requests that were in flight at its start would be mostly slow ones in any case.
+ */
+static struct response_times count_sent(const struct history *h, const struct goodput_bins *b,
+					size_t series, struct window w, int64_t heal_ns)
 {
+	const struct goodput_series *s = &b->v[series];
+	/* The clients that a stall holds up may have sent their requests just before it showed. */
+	const int64_t from_ns = w.start_ns - IN_FLIGHT_MARGIN_NS;
 	struct response_times c = {0};
 
-	for (size_t i = LOWER_BOUND(h->n_ops, k, history__op(h, k).return_ns < w.start_ns);
+	for (size_t i = LOWER_BOUND(h->n_ops, k, history__op(h, k).return_ns < from_ns);
 	     i < h->n_ops; i++) {
 		const struct history_op o = history__op(h, i);
+		const bool at_heal = o.scheduled_ns < heal_ns + NS_PER_S;
+		const struct window waiting = {o.scheduled_ns, o.return_ns};
 
-		if (request__series(&o) == series && o.scheduled_ns < w.end_ns)
-			response_times__add(&c, &b->v[series], &o);
+		if (request__series(&o) != series || o.scheduled_ns >= w.end_ns ||
+		    (o.scheduled_ns < from_ns && !at_heal))
+			continue;
+		response_times__add(&c, s, &o);
+		/* A short baseline lacks the tail. */
+		c.has_outlier |=
+			is_outlier(s, &o) &&
+			(at_heal || s->usually_late.n >= SHORT_BASELINE ||
+			 window__length(waiting) / STUCK_FACTOR > s->max_in_flight_ns) &&
+			2 * window__length(window__intersect(waiting, w)) >= window__length(w);
 	}
 	return c;
 }
@@ -1104,7 +1118,8 @@ static struct recovery_time command_stall(const struct history *h, const struct 
 
 			if (!x.low_ns)
 				continue;
-			c = count_outstanding(h, b, series, (struct window){x.start_ns, x.low_ns});
+			c = count_sent(h, b, series, (struct window){x.start_ns, x.low_ns},
+				       w.start_ns);
 			if (c.sum_ns <= c.late.n * (double)s->late_ns)
 				continue;
 			low_ns = x.low_ns;
