@@ -57,6 +57,10 @@ for rate in 0.5 20; do
 	END
 	"$CHAOS" run --out "$tmp/$rate" "$tmp/$rate.yaml" >"$tmp/$rate.out" 2>&1 </dev/null &
 done
+sed 's|system: http, url: "http://web/"|system: own, check: set, target: web, reads: 0|
+	s|^  observe:|  systems: [{name: own, workload: {set: {add: \&op {http: "http://web/"}, read: *op, list: {<<: *op, value: "([0-9]+)"}}}}]\n&|' \
+	"$tmp/0.5.yaml" >"$tmp/write.yaml"
+"$CHAOS" run --out "$tmp/write" "$tmp/write.yaml" >"$tmp/write.out" 2>&1 </dev/null &
 # The server closes each connection long before its next request, with a close_notify.
 openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=web -keyout "$tmp/key" -out "$tmp/crt" 2>/dev/null
 cat >"$tmp/nginx.conf" <<END
@@ -86,4 +90,5 @@ check "a POST does" jq -e '.requests.failed > 0' "$tmp/POST/summary.json" || dia
 check "no GET fails that gets a FIN on an idle connection" jq -e '.requests | .due > 2 and .failed == 0' "$tmp/0.5/summary.json" ||
 	diag "$(cat "$tmp/0.5.out")"
 check "one on a busy connection does" jq -e '.requests.failed > 0' "$tmp/20/summary.json" || diag "$(cat "$tmp/20.out")"
+check "and a write, which may have taken effect" jq -e '.requests.failed > 0' "$tmp/write/summary.json" || diag "$(cat "$tmp/write.out")"
 finish

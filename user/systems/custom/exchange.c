@@ -486,8 +486,12 @@ static void exchange_http(struct custom_store *s, const struct custom_exchange *
 {
 	_cleanup_free_ char *url = expand(s, x->text, resp);
 	_cleanup_free_ char *body = x->body ? expand(s, x->body, resp) : NULL;
-	struct http_request rq = {
-		.url = url, .method = x->method, .body = body, .options = &x->http};
+	struct http_request rq = {.url = url,
+				  .method = x->method,
+				  .body = body,
+				  .options = &x->http,
+				  .changes_state = x->action &&
+						   !system__has("read list request", x->action)};
 	struct error err = {0};
 	struct http *h = &s->http;
 	bool expected;

@@ -454,6 +454,8 @@ static int send_once(struct http *h, const struct http_request *rq, int64_t dead
 	if (!rq->body && !strcmp(rq->method ?: "GET", "GET") && !http2)
 		h->get_url = rq->url;
 	h->activity.request_ns = clock__now();
+	if (rq->changes_state)
+		h->activity.idle_since_ns = h->activity.request_ns;
 	code = curl_easy_perform(c);
 	h->activity.idle_since_ns = clock__now();
 	h->get_url = NULL;
