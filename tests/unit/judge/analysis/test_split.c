@@ -347,7 +347,9 @@ static void a_killed_leader_steps_down_at_once(void **state)
 		for (int ms = 1000; ms < 4000; ms += 20)
 			failed_probe(&e, ms, by_command ? "error_response" : "connection");
 		ev__cleared(&e, "k", 4000, 1);
-		ev__roles(&e, "n1", 4000, 6000, 0, -1);
+		for (int ms = 4000; ms < 5500; ms += 20)
+			failed_probe(&e, ms, by_command ? "error_response" : "connection");
+		ev__roles(&e, "n1", 5500, 6000, 0, -1);
 		ev__roles(&e, "n2", 0, 1200, 0, -1);
 		ev__roles(&e, "n2", 1200, 6000, 1, -1);
 		s = ev__complete(&e, 6000);

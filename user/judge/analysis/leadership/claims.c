@@ -35,6 +35,7 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 static bool sends_to(const struct history *h, size_t w, int node)
 {
@@ -156,6 +157,8 @@ bool roles__claims_around(const struct history *h, size_t r, int node, const str
 
 /* The longest time that a client waits before it abandons an attempt. */
 #define ATTEMPT_MAX_NS (10 * NS_PER_S)
+/* The longest time that a server may need to start. */
+#define START_NS (10 * NS_PER_S)
 
 /* Returns a fault that ended processes of @node during @w, preferably all; or NULL. */
 static const struct history_fault *find_kill(const struct history *h, int node, struct window w)
@@ -175,14 +178,18 @@ static const struct history_fault *find_kill(const struct history *h, int node, 
 	return found;
 }
 
-/* A command reports a refused connection only by its exit status, which a kill of the whole node explains. */
-static bool got_no_response(const struct history *h, const struct history_role *s)
+/*
+ * A command reports a refused connection only by its exit status. A kill of the whole node explains that,
+ * also while the server starts again. The node has not responded since @since_ns.
+ */
+static bool got_no_response(const struct history *h, const struct history_role *s, int64_t since_ns)
 {
 	const struct history_fault *kill;
 
 	if (cause__is_no_response(s->cause))
 		return true;
-	kill = find_kill(h, s->node, (struct window){s->send_ns, s->recv_ns + 1});
+	kill = find_kill(h, s->node,
+			 (struct window){MAX(since_ns, s->send_ns - START_NS), s->recv_ns + 1});
 	return kill && !kill->process &&
 	       (s->cause == CAUSE_ERROR_RESPONSE || s->cause == CAUSE_WRONG_RESPONSE);
 }
@@ -263,8 +270,6 @@ static bool was_unresponsive(const struct history *h, const struct history_role 
 }
 
 /* ---- claims ---- */
-
-#define START_NS (10 * NS_PER_S)
 
 /* Returns the deadline for the first response of a node. */
 static int64_t startup_deadline(const struct timing *t)
@@ -349,7 +354,7 @@ static bool add_unresponsive(struct claim_builder *b, const struct history_role 
 		struct window w;
 		bool whole;
 
-		for (end = first; end < next && got_no_response(b->h, end) &&
+		for (end = first; end < next && got_no_response(b->h, end, last->recv_ns) &&
 				  end->host == last->host &&
 				  (end == first || end->send_ns - end[-1].recv_ns <= limit);)
 			end++;
