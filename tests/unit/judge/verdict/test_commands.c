@@ -959,6 +959,18 @@ static json_t *slow_closed_loop(void)
 	return finish(&e, 0, 30000, 0, "");
 }
 
+/* The command sends a fifth of its requests for a while, in which the host adds 7 ms to each. */
+static void a_lower_load_is_no_slow_recovery(void **state)
+{
+	struct ev_record e;
+
+	(void)state;
+	start_expecting(&e, COMMAND(""), "\"recovery.time <= 1s\"", "", 20000);
+	for (int ms = 0; ms < 30000; ms += ms >= 20000 && ms < 25000 ? 100 : 20)
+		operation(&e, ms, ms >= 20000 && ms < 25000 ? 8 : 1, NULL);
+	assert_verdict(finish(&e, 0, 30000, 0, ""), "pass", "immediately after the heal");
+}
+
 /* One request of an open loop times out long after the others have ended. */
 static void a_last_timeout_holds_nothing_back(void **state)
 {
@@ -986,6 +998,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(a_command_that_misses_the_faults),
 		cmocka_unit_test(late_responses_delay_the_recovery),
+		cmocka_unit_test(a_lower_load_is_no_slow_recovery),
 		cmocka_unit_test(a_last_timeout_holds_nothing_back),
 		cmocka_unit_test(results_that_cannot_be_parsed),
 		cmocka_unit_test(a_command_whose_requests_hang),

@@ -64,8 +64,6 @@
 /* A baseline is censored if more than this fraction of its requests were overdue at its end. */
 #define CENSORED_MAX 0.02
 #define CENSORED_CLIENTS_MAX 0.15 /* of the clients of a closed loop */
-/* Response times vary by this much on any host. */
-#define JITTER_NS (2 * NS_PER_MS)
 
 /* The clients of one workload at one node. */
 struct site {

@@ -15,6 +15,8 @@
 
 /* Response times and the start of a fault are uncertain by this much. */
 #define IN_FLIGHT_MARGIN_NS (100 * NS_PER_MS)
+/* Response times vary by this much on any host. */
+#define JITTER_NS (2 * NS_PER_MS)
 
 enum request_result {
 	/* It succeeded, or lost a compare-and-set or a lock to another client. */

@@ -941,8 +941,6 @@ static struct goodput_sums sum_bins(const struct goodput_bins *b, const struct g
 #define RATE_WINDOW_NS (3 * NS_PER_S)
 #define RATE_REQUESTS 20
 #define RATE_RECOVERED 0.75
-/* A busy host adds less than this to the mean response time. */
-#define SLOWDOWN_MIN_NS (20 * NS_PER_MS)
 /* Each shortfall was selected for its late responses, so this is strict. */
 #define P_VALUE_LATE 1e-5
 #define RATE_SLOWER_NS (100 * NS_PER_MS) /* more than a busy host adds to the mean */
@@ -1000,8 +998,7 @@ static void measure_command(const struct history *h, const struct goodput_bins *
 {
 	const struct response_times c = count_baseline(h, b, series);
 
-	b->v[series].late_ns =
-		(int64_t)(c.sum_ns / fmax(1, c.late.n) / RATE_RECOVERED) + SLOWDOWN_MIN_NS;
+	b->v[series].late_ns = (int64_t)(c.sum_ns / fmax(1, c.late.n) / RATE_RECOVERED) + JITTER_NS;
 	b->v[series].usually_late = count_baseline(h, b, series).late;
 }
 
@@ -1088,11 +1085,24 @@ static struct shortfall next_shortfall(const struct goodput_bins *b, size_t seri
 }
 
 /*
+ * Returns whether the responses @c of a shortfall of @ns were late on average, and by enough to have held
+ * back half of the missing requests, even of a single client. @per_ns is the usual rate.
+ */
+static bool explains_shortfall(const struct goodput_series *s, const struct response_times *c,
+			       int64_t ns, double per_ns)
+{
+	const double usual_ns = RATE_RECOVERED * (double)(s->late_ns - JITTER_NS);
+
+	return c->sum_ns > c->late.n * (double)s->late_ns &&
+	       2 * (c->sum_ns - c->late.n * usual_ns) >= (double)ns - c->late.n / per_ns;
+}
+
+/*
  * A command may be a closed loop, whose clients send nothing while they wait. So while late responses
  * are outstanding, its successes are compared with its usual rate, in a cumulative sum of their own.
  * Returns when, from the heal at the start of @w, that last rose for longer than a pause.
  *
- * If the mean response time was as usual then, the command has lowered its load by itself. If random
+ * If the response times do not explain that, the command has lowered its load by itself. If random
  * arrivals or the usual tail of the response times may explain it, the result is an upper bound.
  */
 static struct recovery_time command_stall(const struct history *h, const struct timing *t,
@@ -1120,7 +1130,8 @@ static struct recovery_time command_stall(const struct history *h, const struct 
 				continue;
 			c = count_sent(h, b, series, (struct window){x.start_ns, x.low_ns},
 				       w.start_ns);
-			if (c.sum_ns <= c.late.n * (double)s->late_ns)
+			if (!explains_shortfall(s, &c, x.low_ns - x.start_ns,
+						per_bin / (double)b->width_ns))
 				continue;
 			low_ns = x.low_ns;
 			if (c.has_outlier || fisher__test(c.late, s->usually_late) < P_VALUE_LATE)
@@ -1760,6 +1771,9 @@ static void check_last_heal(const struct history *h, const struct timing *t, str
 	record_recovery(r, 2 * latest, (struct recovery_time){0, true}, last.end_ns,
 			RECOVERY_OBSERVED);
 }
+
+/* A busy host adds less than this to the mean response time. */
+#define SLOWDOWN_MIN_NS (20 * NS_PER_MS)
 
 /*
  * A closed loop can lose most of its goodput without a failure, after its recovery has become final.
