@@ -630,6 +630,45 @@ def a_rate_limiter_does_not_split_a_slowdown(t, _):
 
 
 @prop
+def more_misses_of_a_cache_are_a_slowdown(t, _):
+    """The median is that of the hits before the fault, and that of the misses after it."""
+    if t.s['family'] != 'degraded' or t.s['seed'] % 16 != 3:
+        return
+    s = one_server(t, 45)
+    add_workload(s, 'http', ['c1'], 'n1', rate=40, clients=20)
+    add_fault(s, 'delay', 10, 2, source='c1', target='n1', latency=0.002)
+    add_episode(s, 'slow', ['n1'], 0, 12, seconds=0.3, ratio=0.3)
+    add_episode(s, 'slow', ['n1'], 12, seconds=0.3, ratio=0.65)
+    if (found := chaos.run_virtual(s)[1].summary['availability']['slow_s']) <= 10:
+        yield f'most responses were slow for 28 s; found {found}'
+
+
+@prop
+def the_burst_of_a_limiter_is_no_baseline(t, _):
+    if t.s['family'] != 'degraded' or t.s['seed'] % 16 != 4:
+        return
+    s = one_server(t, 25)
+    add_workload(s, 'http', ['c1'], 'n1', mode='closed', clients=5, think=0.02)
+    add_fault(s, 'delay', 6, 2, source='c1', target='n1', latency=0.002)
+    add_episode(s, 'slow', ['n1'], 0.5, seconds=0.25)
+    if found := chaos.run_virtual(s)[1].summary['availability']['slow_s']:
+        yield f'a slowdown of {found} s'
+
+
+@prop
+def a_backlog_is_slow_until_it_has_drained(t, _):
+    """The server is at half of its capacity, so that takes as long as the pause."""
+    if t.s['family'] != 'degraded' or t.s['seed'] % 16 != 5:
+        return
+    s = one_server(t, 50)
+    s['queue'] = {'workers': 1, 'seconds': 0.05, 'limit': 1000}
+    add_workload(s, 'http', ['c1'], 'n1', rate=10, clients=20, timeout=30)
+    add_fault(s, 'pause', 5, 18, target='n1')
+    if abs((found := chaos.run_virtual(s)[1].summary['availability']['slow_s']) - 12.1) > 0.7:
+        yield f'responses were slow for 12.1 s; found {found}'
+
+
+@prop
 def late_responses_join_no_slowdowns(t, _):
     """They arrive among the fast ones that were sent after them."""
     if t.s['family'] != 'degraded' or t.s['seed'] % 16:

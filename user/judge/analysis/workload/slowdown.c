@@ -36,6 +36,7 @@
 #define SLOW_MARGIN_NS (100 * NS_PER_MS)
 #define AFTER_NS (5 * NS_PER_S) /* a slowdown up to this long after a fault is attributed to it */
 #define NO_BASELINE INT64_MAX
+#define P_VALUE 0.004
 
 /* The responses that a median needs: at the very least, for a rough one, and for a reliable one. */
 #define MIN_SAMPLES 3
@@ -133,21 +134,21 @@ static void mark_reference(struct samples *s)
 }
 
 /*
- * Divides the reference into parts of at least @size responses and one second, and returns the lowest
+ * Divides the reference from @start_ns on into parts of at least @size responses and one second, and returns the lowest
  * median that one of them has. A smaller reference is one part.
  */
-static int64_t lowest_median(const struct samples *s, size_t size)
+static int64_t lowest_median(const struct samples *s, size_t size, int64_t start_ns)
 {
 	_cleanup_free_ struct hist *times = xcalloc(1, sizeof(*times));
 	int64_t lowest = NO_BASELINE, from_ns = 0;
 	size_t left = 0;
 
 	for (size_t i = 0; i < s->n; i++)
-		left += s->v[i].is_reference;
+		left += s->v[i].is_reference && s->v[i].sent_ns >= start_ns;
 	if (left < MIN_SAMPLES)
 		return NO_BASELINE;
 	for (const struct request_sample *x = s->v; left; x++) {
-		if (!x->is_reference)
+		if (!x->is_reference || x->sent_ns < start_ns)
 			continue;
 		from_ns = times->n ? from_ns : x->sent_ns;
 		hist__add(times, x->ns);
@@ -197,12 +198,31 @@ static int64_t median_when_limited(const struct samples *s)
 	return times->n >= MIN_SAMPLES ? hist__quantile(times, 0.5) : 0;
 }
 
+/*
+ * A closed loop uses up that burst at once, and its few requests never fill the queue. Returns the
+ * baseline after the burst if the responses were slow all the time from then on, or 0.
+ */
+static int64_t median_after_burst(const struct samples *s)
+{
+	const int64_t start_ns = s->n ? MAX(s->v[0].sent_ns, 0) : 0;
+	const int64_t end_ns = start_ns + MIN(LIMITED_NS, (first_fault(s->t) - start_ns) / 2);
+	const int64_t ns = lowest_median(s, FEW_SAMPLES, end_ns);
+
+	return ns != NO_BASELINE && slowdown__is_slow(
+					    ns, median_in(s, (struct window){INT64_MIN, end_ns},
+							  FEW_SAMPLES))
+		       ? ns
+		       : 0;
+}
+
 /* ---- episodes ---- */
 
 #define EPISODE_MIN_NS NS_PER_S
 #define EXTEND_MIN_NS (3 * NS_PER_S) /* the last requests of any outage are slow for a moment */
-/* An episode is over once the sum has been below its maximum by this much, and for this long. */
+#define FRACTION_MIN 0.6 /* of slow responses; an episode is assumed to have at least that */
+/* An episode is over once the sum has been below its maximum by more than chance, and for this long. */
 #define PAUSE_SAMPLES 5
+#define PAUSE_SAMPLES_MAX 15
 #define PAUSE_NS NS_PER_S
 /* It also ends when all requests are shed or fail for this long. A rate limiter may do that each second. */
 #define REFUSED_NS (5 * NS_PER_S)
@@ -233,13 +253,15 @@ static void cleanup_episodes(struct episodes *e)
 /*
  * Returns for how long the requests @a to @b were slow. It is the shorter of the times in which they
  * were sent and returned: after one pause, of the server or of this host, all responses arrive at once.
+ * After a fault, the responses to its backlog arrive before that of @a.
  */
 static struct window slow_time(const struct samples *s, const struct request_sample *a,
 			       const struct request_sample *b)
 {
 	const int64_t after_ns = fault_free_around(s->t, a->sent_ns).start_ns + AFTER_NS;
 	const int64_t from_ns = MAX(a->sent_ns, after_ns);
-	const int64_t ns = MIN(b->sent_ns - from_ns, returned(b) - MAX(returned(a), after_ns));
+	const int64_t ns = MIN(b->sent_ns - from_ns,
+			       returned(b) - (a->sent_ns < after_ns ? after_ns : returned(a)));
 
 	return (struct window){from_ns, from_ns + MAX(ns, 0)};
 }
@@ -273,22 +295,54 @@ static void measure(const struct samples *s, int64_t baseline_ns, struct episode
 		*ARRAY_ADD(ret->v, ret->n) = e;
 }
 
-/*
- * Follows the cumulative sum from the slow request @first in the fault-free time @w. The sum is level if
- * the fraction of slow responses is halfway between @usual and 1. Errors and shed requests do not
- * change it.
- */
+/* The cumulative sum of an episode. */
+struct slow_sum {
+	double usual;	 /* the fraction of the responses that are slow in the reference */
+	double fraction; /* the same in the episode, until the maximum */
+	double n, slow;
+	double sum, max;
+};
+
+/* Returns the fraction of slow responses at which the sum is level. */
+static double level_of(const struct slow_sum *c)
+{
+	return fmax(0.5, (c->usual + c->fraction) / 2);
+}
+
+/* Returns whether the sum is at its maximum. */
+static bool slow_sum__add(struct slow_sum *c, bool slow)
+{
+	c->n++;
+	c->slow += slow;
+	c->sum += 2 * (slow - level_of(c));
+	if (c->sum < c->max)
+		return false;
+	c->max = c->sum;
+	c->fraction = fmax(FRACTION_MIN, c->slow / (c->n + 1));
+	return true;
+}
+
+/* A sum that rises with the odds r falls by d with the probability r^-d (the gambler's ruin). */
+static bool slow_sum__has_fallen(const struct slow_sum *c)
+{
+	const double odds = c->fraction * (1 - level_of(c)) / ((1 - c->fraction) * level_of(c));
+
+	return c->max - c->sum >=
+	       CLAMP(-log(P_VALUE) / log(odds), PAUSE_SAMPLES, PAUSE_SAMPLES_MAX);
+}
+
+/* Follows the sum from the slow request @first in the fault-free time @w. Errors and shed requests do not change it. */
 static struct episode follow(const struct samples *s, size_t first, struct window w,
 			     int64_t baseline_ns, double usual)
 {
 	const int64_t idle_ns = MAX(IDLE_NS, IDLE_INTERVALS * s->interval_ns);
 	int64_t busy_ns = returned(&s->v[first]), slow_ns = s->v[first].sent_ns;
 	int64_t others = 0, fast = 0; /* since @slow_ns: all requests, and the accepted ones */
+	struct slow_sum c = {usual, FRACTION_MIN};
 	struct episode e = {first, first};
-	double sum = 0, max = 0;
 	size_t i;
 
-	for (i = first; i < s->n && s->v[i].sent_ns < w.end_ns && sum >= 0; i++) {
+	for (i = first; i < s->n && s->v[i].sent_ns < w.end_ns && c.sum >= 0; i++) {
 		const struct request_sample *x = &s->v[i];
 		/* The next fault explains a request that was not slow yet when it began. */
 		const int64_t ns = MIN(returned(x), w.end_ns) - x->sent_ns;
@@ -297,17 +351,16 @@ static struct episode follow(const struct samples *s, size_t first, struct windo
 			break;
 		busy_ns = MAX(busy_ns, returned(x));
 		if (x->shed || !slowdown__is_slow(ns, baseline_ns)) {
-			sum -= x->accepted && ns == x->ns ? 1 + usual : 0;
+			if (x->accepted && ns == x->ns)
+				slow_sum__add(&c, false);
 			others++;
 			fast += x->accepted;
 		} else if (x->accepted || x->timed_out) {
-			sum += 1 - usual;
+			e.last = slow_sum__add(&c, true) ? i : e.last;
 			slow_ns = x->sent_ns;
 			others = fast = 0;
-			e.last = sum >= max ? i : e.last;
-			max = fmax(max, sum);
 		}
-		if ((max - sum >= PAUSE_SAMPLES && x->sent_ns - s->v[e.last].sent_ns >= PAUSE_NS) ||
+		if ((x->sent_ns - s->v[e.last].sent_ns >= PAUSE_NS && slow_sum__has_fallen(&c)) ||
 		    (others >= PAUSE_SAMPLES && x->sent_ns - slow_ns >= REFUSED_NS))
 			break;
 	}
@@ -344,7 +397,6 @@ static void find_episodes(const struct samples *s, int64_t baseline_ns, double u
 #define EVIDENT_FRACTION 0.9
 /* Without a time before a fault, the rest of the run must be this long to show what is usual. */
 #define REST_MIN_NS (2 * NS_PER_S)
-#define P_VALUE 0.004
 /* Fewer than FEW_SAMPLES slow responses must each be this much above the baseline. */
 #define FEW_MARGIN_NS NS_PER_S
 
@@ -508,7 +560,7 @@ static int64_t upper_baseline(const struct samples *s, int64_t baseline_ns)
 	const struct slow_counts c = count_reference(s, baseline_ns);
 
 	if (!c.n)
-		return lowest_median(s, SIZE_MAX);
+		return lowest_median(s, SIZE_MAX, INT64_MIN);
 	return 4 * c.slow >= c.n ? c.slow_ns : baseline_ns;
 }
 
@@ -519,9 +571,11 @@ static int64_t upper_baseline(const struct samples *s, int64_t baseline_ns)
 static void add_series(const struct history *h, const struct samples *s, size_t series,
 		       struct slowdown *ret)
 {
-	const int64_t limited_ns = median_when_limited(s);
-	const int64_t usual_ns = MAX(lowest_median(s, MANY_SAMPLES), limited_ns);
-	const int64_t lower_ns = MAX(lowest_median(s, FEW_SAMPLES), limited_ns);
+	const struct history_workload *w = &h->workloads[series / 2];
+	const int64_t limited_ns = MAX(median_when_limited(s),
+				       w->closed || w->command.exists ? median_after_burst(s) : 0);
+	const int64_t usual_ns = MAX(lowest_median(s, MANY_SAMPLES, INT64_MIN), limited_ns);
+	const int64_t lower_ns = MAX(lowest_median(s, FEW_SAMPLES, INT64_MIN), limited_ns);
 	const int64_t upper_ns = MAX(upper_baseline(s, usual_ns), usual_ns);
 	const int64_t before_ns = median_in(s, (struct window){INT64_MIN, first_fault(s->t)}, 1);
 
