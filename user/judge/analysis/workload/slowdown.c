@@ -230,7 +230,7 @@ static int64_t median_after_burst(const struct samples *s)
 #define IDLE_NS (3 * NS_PER_S)
 #define IDLE_INTERVALS 60
 
-struct episode {
+struct slow_episode {
 	size_t first, last; /* its first and last slow request */
 	bool at_end;
 	/* measure() sets the rest. */
@@ -240,12 +240,12 @@ struct episode {
 	bool has_timeouts;
 };
 
-struct episodes {
-	struct episode *v;
+struct slow_episodes {
+	struct slow_episode *v;
 	size_t n;
 };
 
-static void cleanup_episodes(struct episodes *e)
+static void cleanup_episodes(struct slow_episodes *e)
 {
 	free(e->v);
 }
@@ -267,8 +267,8 @@ static struct window slow_time(const struct samples *s, const struct request_sam
 }
 
 /* Completes @e, and adds it unless it is too short or most of its responses are fast. */
-static void measure(const struct samples *s, int64_t baseline_ns, struct episode e,
-		    struct episodes *ret)
+static void measure(const struct samples *s, int64_t baseline_ns, struct slow_episode e,
+		    struct slow_episodes *ret)
 {
 	const struct request_sample *first = NULL, *last = NULL;
 	int64_t timeouts = 0;
@@ -332,14 +332,14 @@ static bool slow_sum__has_fallen(const struct slow_sum *c)
 }
 
 /* Follows the sum from the slow request @first in the fault-free time @w. Errors and shed requests do not change it. */
-static struct episode follow(const struct samples *s, size_t first, struct window w,
-			     int64_t baseline_ns, double usual)
+static struct slow_episode follow(const struct samples *s, size_t first, struct window w,
+				  int64_t baseline_ns, double usual)
 {
 	const int64_t idle_ns = MAX(IDLE_NS, IDLE_INTERVALS * s->interval_ns);
 	int64_t busy_ns = returned(&s->v[first]), slow_ns = s->v[first].sent_ns;
 	int64_t others = 0, fast = 0; /* since @slow_ns: all requests, and the accepted ones */
 	struct slow_sum c = {usual, FRACTION_MIN};
-	struct episode e = {first, first};
+	struct slow_episode e = {first, first};
 	size_t i;
 
 	for (i = first; i < s->n && s->v[i].sent_ns < w.end_ns && c.sum >= 0; i++) {
@@ -371,11 +371,11 @@ static struct episode follow(const struct samples *s, size_t first, struct windo
 
 /* @usual is the fraction of the responses that are slow in the reference. */
 static void find_episodes(const struct samples *s, int64_t baseline_ns, double usual,
-			  struct episodes *ret)
+			  struct slow_episodes *ret)
 {
 	for (size_t i = 0; i < s->n; i++) {
 		const struct request_sample *x = &s->v[i];
-		struct episode e;
+		struct slow_episode e;
 		struct window w;
 
 		if (!slowdown__is_slow(x->ns, baseline_ns) || !(x->accepted || x->timed_out))
@@ -406,9 +406,9 @@ struct slow_counts {
 	int64_t slow_ns; /* the median of the slow ones */
 };
 
-static const struct episode *longest_of(const struct episodes *all)
+static const struct slow_episode *longest_of(const struct slow_episodes *all)
 {
-	const struct episode *longest = all->v;
+	const struct slow_episode *longest = all->v;
 
 	for (size_t i = 0; i < all->n; i++)
 		if (window__length(all->v[i].w) > window__length(longest->w))
@@ -420,9 +420,9 @@ static const struct episode *longest_of(const struct episodes *all)
 static struct slow_counts count_reference(const struct samples *s, int64_t baseline_ns)
 {
 	const bool whole_run = !s->t->faults.n || s->n_before < MIN_SAMPLES;
-	_cleanup_(cleanup_episodes) struct episodes all = {0};
+	_cleanup_(cleanup_episodes) struct slow_episodes all = {0};
 	_cleanup_free_ struct hist *times = xcalloc(1, sizeof(*times));
-	const struct episode *longest;
+	const struct slow_episode *longest;
 	struct slow_counts c = {0};
 	bool was_slow = false;
 
@@ -430,7 +430,8 @@ static struct slow_counts count_reference(const struct samples *s, int64_t basel
 	longest = longest_of(&all);
 	for (size_t i = 0, k = 0; i < s->n; i++) {
 		const bool slow = slowdown__is_slow(s->v[i].ns, baseline_ns);
-		const struct episode *e = k < all.n && all.v[k].first == i ? &all.v[k++] : NULL;
+		const struct slow_episode *e =
+			k < all.n && all.v[k].first == i ? &all.v[k++] : NULL;
 
 		if (e && ((whole_run && e == longest) ||
 			  (e->slow >= EVIDENT_SAMPLES && e->slow >= EVIDENT_FRACTION * e->n))) {
@@ -450,7 +451,8 @@ static struct slow_counts count_reference(const struct samples *s, int64_t basel
 }
 
 /* The p-value has a Bonferroni correction for the places where @e could have been. */
-static bool is_slowdown(const struct episode *e, const struct slow_counts *c, int64_t baseline_ns)
+static bool is_slowdown(const struct slow_episode *e, const struct slow_counts *c,
+			int64_t baseline_ns)
 {
 	const struct error_count inside = {e->n, e->slow}, outside = {c->n, c->slow};
 
@@ -459,7 +461,7 @@ static bool is_slowdown(const struct episode *e, const struct slow_counts *c, in
 	       fisher__test(inside, outside) * (1 + c->runs) <= P_VALUE;
 }
 
-static int64_t median_of(const struct samples *s, const struct episode *e)
+static int64_t median_of(const struct samples *s, const struct slow_episode *e)
 {
 	_cleanup_free_ struct hist *times = xcalloc(1, sizeof(*times));
 
@@ -474,11 +476,11 @@ static int64_t find_slowdowns(const struct samples *s, size_t series, int64_t ba
 			      struct slowdown *ret)
 {
 	const struct slow_counts c = count_reference(s, baseline_ns);
-	_cleanup_(cleanup_episodes) struct episodes all = {0};
+	_cleanup_(cleanup_episodes) struct slow_episodes all = {0};
 
 	find_episodes(s, baseline_ns, c.n ? fmin(c.slow / c.n, 0.5) : 0, &all);
 	for (size_t i = 0; i < all.n; i++) {
-		const struct episode *e = &all.v[i];
+		const struct slow_episode *e = &all.v[i];
 
 		if (!is_slowdown(e, &c, baseline_ns))
 			continue;
