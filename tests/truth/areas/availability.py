@@ -669,6 +669,20 @@ def a_backlog_is_slow_until_it_has_drained(t, _):
 
 
 @prop
+def a_backlog_is_no_higher_baseline(t, _):
+    """The response time falls from 2 s to nothing before the fault."""
+    if t.s['family'] != 'degraded' or t.s['seed'] % 16 != 6:
+        return
+    s = one_server(t, 15)
+    add_workload(s, 'http', ['c1'], 'n1', rate=20, clients=50, timeout=5)
+    add_fault(s, 'delay', 5, 2, source='c1', target='n1', latency=0.002)
+    for k in range(9):
+        add_episode(s, 'slow', ['n1'], k / 2, (k + 1) / 2, seconds=2 - k * 0.22)
+    if abs((found := chaos.run_virtual(s)[1].summary['recovery']['goodput_baseline_per_s']) - 20) > 1:
+        yield f'a baseline of {found}/s at a load of 20/s'
+
+
+@prop
 def late_responses_join_no_slowdowns(t, _):
     """They arrive among the fast ones that were sent after them."""
     if t.s['family'] != 'degraded' or t.s['seed'] % 16:

@@ -31,11 +31,17 @@ static bool goodput_time(const struct time_source *m, size_t i, int64_t *ret)
 	       !m->writes->op_lost[i];
 }
 
-/* Adds the rate in @w to @sum, which is negative until a rate is known. */
-static void add_rate(const struct arrivals *a, struct window w, double *sum)
+static bool due_time(const struct time_source *m, size_t i, int64_t *ret)
 {
-	const double per_s = arrivals__per_s(a, w);
+	const struct history_op o = history__op(m->h, i);
 
+	*ret = o.scheduled_ns;
+	return o.workload == m->workload && o.kind != OP_READ;
+}
+
+/* Adds @per_s to @sum. Both are negative while they are unknown. */
+static void add_rate(double per_s, double *sum)
+{
 	if (per_s >= 0)
 		*sum = (*sum > 0 ? *sum : 0) + per_s;
 }
@@ -81,6 +87,23 @@ static struct window without_start_up(const struct arrivals *a, const struct req
 	return arrivals__per_s(a, steady) > per_s + fmax(per_s / 10, noise) ? steady : w;
 }
 
+/*
+ * Returns the goodput of @workload in its baseline @w, of which @served is the part in which responses
+ * can have arrived. A service that warms up also serves its backlog there, which is no higher goodput.
+ */
+static double baseline_rate(const struct history *h, const struct outcomes *x, size_t workload,
+			    const struct arrivals *good, struct window w, struct window served)
+{
+	const struct window steady = without_start_up(good, &x->series[2 * workload], served);
+	const struct time_source source = {h->n_ops, due_time, h, NULL, (int)workload};
+	_cleanup_(arrivals__free) struct arrivals due = {0};
+
+	if (steady.start_ns == w.start_ns || h->workloads[workload].closed)
+		return arrivals__per_s(good, steady);
+	arrivals__collect(&source, &due);
+	return fmin(arrivals__per_s(good, steady), arrivals__per_s(&due, w));
+}
+
 /* A command has no schedule, so its load ends with its demand, unless its requests may hang. */
 static int64_t load_end(const struct history *h, const struct timing *t, const struct demands *d,
 			size_t workload)
@@ -110,16 +133,18 @@ void goodput__compute(const struct history *h, const struct timing *t, const str
 		const struct window active = timing__active(h, t, i);
 		const struct window load = {active.start_ns, load_end(h, t, d, i) + lag(h, i)};
 		const struct window served = window__intersect(active, load);
-		const struct window before = {x->series[2 * i].baseline_start_ns + lag(h, i), cut};
+		const struct window baseline = {x->series[2 * i].baseline_start_ns, cut};
+		const struct window before = {baseline.start_ns + lag(h, i), cut};
 		_cleanup_(arrivals__free) struct arrivals a = {0};
 
 		arrivals__collect(&good, &a);
-		add_rate(&a,
-			 without_start_up(&a, &x->series[2 * i], window__intersect(served, before)),
+		add_rate(baseline_rate(h, x, i, &a, window__intersect(served, baseline),
+				       window__intersect(served, before)),
 			 &g->baseline_per_s);
 		/* For a guard, the run has no last fifth yet. */
 		if (history__clients_stopped(h))
-			add_rate(&a, last_fifth(window__intersect(served, after)), &g->after_per_s);
+			add_rate(arrivals__per_s(&a, last_fifth(window__intersect(served, after))),
+				 &g->after_per_s);
 		if (x->series[2 * i].censored)
 			g->why_no_baseline = BASELINE_CENSORED;
 	}
