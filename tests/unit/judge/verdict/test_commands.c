@@ -971,6 +971,36 @@ static void a_lower_load_is_no_slow_recovery(void **state)
 	assert_verdict(finish(&e, 0, 30000, 0, ""), "pass", "immediately after the heal");
 }
 
+/* From some time after the heal on, three of eight clients wait for their timeout again and again. */
+static void hung_clients_at_the_end_are_no_recovery(void **state)
+{
+	struct ev_record e;
+
+	(void)state;
+	start(&e, COMMAND(""), "", 12000);
+	for (int client = 0; client < 8; client++) {
+		operations(&e, 5 * client, client < 3 ? 23000 : 30000, 40, NULL);
+		if (client < 3)
+			operation(&e, 23000, 7000, "timeout");
+	}
+	assert_verdict(finish(&e, 0, 30100, 0, ""), "unknown", "far fewer successes");
+}
+
+/* It times out during the fault, together with the requests that the fault has hit. */
+static void a_timeout_before_a_fault_counts_once(void **state)
+{
+	struct ev_record e;
+
+	(void)state;
+	start(&e, COMMAND(""), "", 20000);
+	operations(&e, 0, 10000, 50, NULL);
+	operation(&e, 8020, 5000, "timeout");
+	for (int ms = 10000; ms < 15000; ms += 500)
+		operation(&e, ms, 5000, "timeout");
+	operations(&e, 20000, 30000, 50, NULL);
+	assert_verdict(finish(&e, 0, 30000, 0, ""), "pass", "11 of 411 requests failed");
+}
+
 /* One request of an open loop times out long after the others have ended. */
 static void a_last_timeout_holds_nothing_back(void **state)
 {
@@ -998,6 +1028,8 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(a_command_that_misses_the_faults),
 		cmocka_unit_test(late_responses_delay_the_recovery),
+		cmocka_unit_test(hung_clients_at_the_end_are_no_recovery),
+		cmocka_unit_test(a_timeout_before_a_fault_counts_once),
 		cmocka_unit_test(a_lower_load_is_no_slow_recovery),
 		cmocka_unit_test(a_last_timeout_holds_nothing_back),
 		cmocka_unit_test(results_that_cannot_be_parsed),

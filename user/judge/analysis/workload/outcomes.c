@@ -885,6 +885,16 @@ static struct window sending_time(const struct history *h, const struct timing *
 	return w;
 }
 
+/* Returns the start of a fault that ended the successes at @last_ns, before a failure at @failed_ns; or HISTORY_NONE. */
+static int64_t interrupting_fault(const struct timing *t, int64_t last_ns, int64_t failed_ns)
+{
+	const size_t k = windows__after(&t->faults, last_ns);
+
+	if (k == t->faults.n || t->faults.v[k].start_ns > MIN(last_ns + NS_PER_S, failed_ns))
+		return HISTORY_NONE;
+	return t->faults.v[k].start_ns;
+}
+
 /* Finds the runs of failures in series @k of a command. */
 static void measure_failures(const struct history *h, const struct timing *t, struct outcomes *x,
 			     size_t k)
@@ -908,12 +918,17 @@ static void measure_failures(const struct history *h, const struct timing *t, st
 			const int64_t ns = window__length(
 				window__intersect(w, (struct window){from_ns, active.end_ns}));
 
-			run = run ?: ARRAY_ADD(s->failures, s->n_failures);
-			*run = (struct failure_run){o.return_ns, run->waited_ns + ns, run->n + 1};
+			if (!run) {
+				run = ARRAY_ADD(s->failures, s->n_failures);
+				run->fault_ns = interrupting_fault(t, from_ns, o.return_ns);
+			}
+			*run = (struct failure_run){o.return_ns, run->waited_ns + ns, run->n + 1,
+						    run->fault_ns};
 			other_ns -= ns;
 		}
 		from_ns = o.return_ns;
 	}
+	s->load_end_ns = active.end_ns;
 	s->per_s = other_ns > 0 ? served * NS_PER_S / (double)other_ns : 0;
 }
 
@@ -1058,6 +1073,10 @@ double outcomes__weight(const struct outcomes *x, const struct history_op *o)
 	const double ns = (double)(o->return_ns - o->scheduled_ns);
 	const size_t k = LOWER_BOUND(s->n_failures, i, s->failures[i].end_ns < o->return_ns);
 
+	/* The fault has held the others back, not a request that was sent before it. */
+	if (k < s->n_failures && !request__is_served(o) &&
+	    o->scheduled_ns < s->failures[k].fault_ns)
+		return 1;
 	if (k < s->n_failures && !request__is_served(o))
 		return fmax(1, s->per_s * (double)s->failures[k].waited_ns / NS_PER_S /
 				       s->failures[k].n);

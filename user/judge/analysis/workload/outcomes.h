@@ -68,6 +68,7 @@ struct failure_run {
 	int64_t end_ns;	   /* when the last of them ended */
 	int64_t waited_ns; /* the time in which one of them was in flight, and nothing succeeded */
 	double n;
+	int64_t fault_ns; /* see interrupting_fault() */
 };
 
 struct request_series {
@@ -98,6 +99,7 @@ struct request_series {
 	struct failure_run *failures;
 	size_t n_failures;
 	double per_s;
+	int64_t load_end_ns; /* command: when it stopped sending, if that is known; else its end */
 	int64_t warm_ns; /* the first response after a cold start, or HISTORY_NONE if there was none */
 	int64_t baseline_start_ns; /* usually the start of the workload */
 	int64_t baseline_end_ns;   /* usually the start of the first fault */

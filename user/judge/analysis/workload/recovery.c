@@ -1696,6 +1696,43 @@ static bool has_slowed(const struct history *h, size_t workload, struct window b
 }
 
 /*
+ * Returns whether the load of command series @i ends in @after with a low rate, while requests hang.
+ * Its other clients may still reach the @baseline rate now and then.
+ */
+static bool ends_with_hung_clients(const struct history *h, const struct goodput_bins *b, size_t i,
+				   struct window after, double baseline)
+{
+	const int64_t end_ns = MIN(after.end_ns, b->outcomes->series[i].load_end_ns);
+	const struct window w = {MAX(after.start_ns, end_ns - FINAL_NS), end_ns};
+	const double expected = baseline * SECONDS(window__length(w));
+	const double served = sum_bins(b, &b->v[i], w).served;
+	int64_t hung_ns = 0, last_ns = HISTORY_NONE;
+
+	if (window__length(w) < RECOVERY_NEVER_NS || served >= RECOVERED_CLOSED * expected ||
+	    served >= expected - SIGNIFICANT * sqrt(expected))
+		return false;
+	for (size_t k = LOWER_BOUND(h->n_ops, n, history__op(h, n).return_ns < w.start_ns);
+	     k < h->n_ops; k++) {
+		const struct history_op o = history__op(h, k);
+		const struct window waiting = {o.scheduled_ns, o.return_ns};
+
+		if (request__series(&o) != i || o.scheduled_ns < after.start_ns ||
+		    !is_outlier(&b->v[i], &o))
+			continue;
+		hung_ns += window__length(window__intersect(waiting, w));
+		last_ns = MAX(last_ns, o.return_ns);
+	}
+	return hung_ns >= window__length(w) && last_ns >= end_ns - RATE_WINDOW_NS;
+}
+
+static void record_low_rate(struct recovery *r, size_t series, int64_t heal_ns)
+{
+	r->unfinished = (int)(series / 2);
+	r->low_rate = true;
+	record_recovery(r, series, (struct recovery_time){0, true}, heal_ns, RECOVERY_OBSERVED);
+}
+
+/*
  * A command reports only the requests that have ended, so all of them may succeed while most of its
  * clients hang. Its rate shows that, but a command may also lower its load on purpose, so the
  * recovery is only unknown. Tests differ too much in length to have a rate.
@@ -1719,6 +1756,8 @@ static void check_command_rate(const struct history *h, const struct timing *t,
 	after = window__intersect(active, after_fault(t, k));
 	if (!baseline || window__length(after) < RATE_WINDOW_NS)
 		return;
+	if (ends_with_hung_clients(h, b, i, after, baseline))
+		return record_low_rate(r, i, after.start_ns);
 	expected = baseline * (double)window__length(after) / NS_PER_S;
 	/* Random arrivals may fall short by three standard deviations. */
 	if (expected < RATE_REQUESTS || rate_in(b, s, after) > baseline * (1 - 3 / sqrt(expected)))
@@ -1731,9 +1770,7 @@ static void check_command_rate(const struct history *h, const struct timing *t,
 	for (int64_t end = after.end_ns; end - width >= from_ns; end -= width / 6)
 		if (rate_in(b, s, (struct window){end - width, end}) >= RATE_RECOVERED * baseline)
 			return;
-	r->unfinished = (int)(i / 2);
-	r->low_rate = true;
-	record_recovery(r, i, (struct recovery_time){0, true}, after.start_ns, RECOVERY_OBSERVED);
+	record_low_rate(r, i, after.start_ns);
 }
 
 static bool has_final_reads(const struct history_workload *w)
