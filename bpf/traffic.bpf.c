@@ -25,6 +25,8 @@ enum tcp_state {
 	STATE_SYN_SENT = 2,
 	STATE_SYN_RECV = 3,
 	STATE_CLOSE = 7,
+	STATE_CLOSE_WAIT = 8,
+	STATE_LAST_ACK = 9,
 	STATE_LISTEN = 10,
 };
 
@@ -143,6 +145,16 @@ static __always_inline __u16 sock__port(const struct sock *sk)
 	return bpf_ntohs(port);
 }
 
+/* The FIN of the peer ends a connection, because a server that hangs never closes its own side. */
+static __always_inline bool ends_connection(int from, int to)
+{
+	if (to == STATE_CLOSE_WAIT)
+		return from == STATE_ESTABLISHED;
+	return to == STATE_CLOSE && from != STATE_SYN_SENT && from != STATE_SYN_RECV &&
+	       from != STATE_LISTEN && from != STATE_CLOSE && from != STATE_CLOSE_WAIT &&
+	       from != STATE_LAST_ACK;
+}
+
 SEC("tp_btf/inet_sock_set_state")
 int traffic_state(__u64 *ctx)
 {
@@ -157,8 +169,7 @@ int traffic_state(__u64 *ctx)
 	if (!ns || sk->sk_protocol != IPPROTO_TCP)
 		return 0;
 	opened = to == STATE_ESTABLISHED && (from == STATE_SYN_RECV || from == STATE_SYN_SENT);
-	if (!opened && (to != STATE_CLOSE || from == STATE_SYN_SENT || from == STATE_SYN_RECV ||
-			from == STATE_LISTEN || from == STATE_CLOSE))
+	if (!opened && !ends_connection(from, to))
 		return 0;
 	run_ns = run_time__now();
 	if (!run_ns || !ends__of(&sk->__sk_common, ns, sock__port(sk), &e))

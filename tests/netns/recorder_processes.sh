@@ -14,7 +14,7 @@ ip netns add "$netns"
 ip -n "$netns" link set lo up
 
 cat >"$tmp/app.py" <<'END'
-import pathlib, signal, socket, sys, time
+import pathlib, select, signal, socket, sys, time
 
 tmp, role = pathlib.Path(sys.argv[1]), sys.argv[2]
 STUCK, DB = ("127.0.0.2", 7000), ("127.0.0.3", 7000)
@@ -50,6 +50,7 @@ elif role == "app":
     for c in waiting:
         c.setblocking(False)
         c.connect_ex(STUCK)
+    waiting.pop(waiting.index(select.select([], waiting, [])[1][0])).close()
     (tmp / "done").touch()
 signal.pause()
 END
@@ -83,4 +84,5 @@ is "every packet has both of its ends" "app>db app>stuck" \
 is "db: 2 new connections, and 3 older ones closed too" "2 5" "$(service db '.syn, .closed')"
 is "db has its own queue, which did not overflow" "50 0" "$(service db '.backlog, .overflows')"
 is "the other queue on that port did" "6 1 true" "$(service stuck '.syn, .backlog, .overflows >= 4')"
+is "a connection that its client has closed counts, although the server never accepted it" 1 "$(service stuck .closed)"
 finish
