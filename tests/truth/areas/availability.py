@@ -1125,10 +1125,10 @@ def is_shed(o):
     return served(o) and o[-1].status in (429, 503)
 
 
-def goodput(t, part, lag=0):
+def goodput(t, part, phase, lag=0):
     """
     Sums the rates of the workloads, each in `part(start, end)` of its load. A write that was lost later is no goodput. A
-    single server that is never killed loses none.
+    single server that is never killed loses none. A workload that another one follows within `phase` is left out.
     """
     m, rates = margin(t), []
     durable = (len(t.s['servers']) == 1 and not t.entries('killed') and
@@ -1139,7 +1139,11 @@ def goodput(t, part, lag=0):
         start, end = part(*load(t, ops))
         if end <= start:
             continue
-        if end - start - lag <= 4 * m:
+        own_end = min(load(t, ops)[1], phase[1])
+        later = [(max(a, phase[0]) - own_end, min(b, phase[1]) - own_end) for a, b in (load(t, x) for x in by_workload(t) if x)]
+        if any(-0.1 <= a < b and b > 1 for a, b in later):
+            continue
+        if any(-1 < a < b and b > 0.1 for a, b in later) or end - start - lag <= 4 * m:
             return ANY
         low = sum(start + m <= x < end - m for x in successes(t, [o for o in ops if (durable or o[0].op == 'request') and not is_shed(o)]))
         high = sum(served(o) and not is_shed(o) and start - m <= o[-1].ended < end + m for o in ops)
@@ -1152,7 +1156,8 @@ def _(t):
     lag = max((max_goodput_lag(t, ops) for ops in by_workload(t)), default=0)
     if not fault_windows(t) and lag:
         return ANY
-    return goodput(t, lambda start, end: (start, min([end] + [a for a, _ in fault_windows(t)])), lag)
+    return goodput(t, lambda start, end: (start, min([end] + [a for a, _ in fault_windows(t)])),
+                   (0, min([t.end] + [a for a, _ in fault_windows(t)])), lag)
 
 
 @metric('recovery.goodput_after_per_s')
@@ -1163,7 +1168,7 @@ def _(t):
     heal = fault_windows(t)[-1][1]
     if heal >= t.s['duration'] or any(max_goodput_lag(t, ops) for ops in by_workload(t)):
         return ANY
-    return goodput(t, lambda start, end: (end - (end - max(start, heal)) / 5, end))
+    return goodput(t, lambda start, end: (end - (end - max(start, heal)) / 5, end), (heal, t.end))
 
 
 @fact

@@ -1711,6 +1711,7 @@ const struct metric metric_table[] = {
 	 .field = OF(goodput.baseline_per_s),
 	 .why = OF(goodput.why_no_baseline),
 	 .help = "Successful writes and HTTP requests per second before the faults, without writes that were lost later and requests that were shed. "
+		 "Of workloads that follow each other, only the last one counts. "
 		 "If a closed loop had a clearly different rate at first, only the second half of that time counts. "
 		 "The time until the first slow responses arrived is left out if it lowers the rate significantly.",
 	 .needs = {&need_workloads},

@@ -5,7 +5,7 @@
  * Goodput counts successful requests that were not shed, and acknowledged writes that were not lost
  * later. Its baseline is the mean before the first fault, from when a response can have arrived or a closed
  * loop has become steady. Each workload counts for the time in which it ran, without the wait for
- * its last responses.
+ * its last responses. Of workloads that follow each other, only the last one counts.
  */
 #include "judge/analysis/workload/goodput.h"
 #include "judge/analysis/arrivals.h"
@@ -116,6 +116,25 @@ static int64_t load_end(const struct history *h, const struct timing *t, const s
 	return demand__observed(demand, load).end_ns;
 }
 
+/* Workloads whose times overlap by less than this follow each other. */
+#define HANDOVER_NS (500 * NS_PER_MS)
+
+/* Returns whether another workload runs after @workload within @w. Their rates must not be added. */
+static bool is_superseded(const struct history *h, const struct timing *t, const struct demands *d,
+			  size_t workload, struct window w)
+{
+	const struct window own = window__intersect(timing__active(h, t, workload), w);
+
+	for (size_t i = 0; i < h->n_workloads; i++) {
+		const struct window other = window__intersect(timing__active(h, t, i), w);
+
+		if (d->writes[i] && other.start_ns > own.end_ns - HANDOVER_NS &&
+		    other.end_ns > own.end_ns + HANDOVER_NS && window__length(other) > 0)
+			return true;
+	}
+	return false;
+}
+
 void goodput__compute(const struct history *h, const struct timing *t, const struct writes *w,
 		      const struct outcomes *x, const struct demands *d, struct goodput *g)
 {
@@ -138,11 +157,12 @@ void goodput__compute(const struct history *h, const struct timing *t, const str
 		_cleanup_(arrivals__free) struct arrivals a = {0};
 
 		arrivals__collect(&good, &a);
-		add_rate(baseline_rate(h, x, i, &a, window__intersect(served, baseline),
-				       window__intersect(served, before)),
-			 &g->baseline_per_s);
+		if (!is_superseded(h, t, d, i, (struct window){0, cut}))
+			add_rate(baseline_rate(h, x, i, &a, window__intersect(served, baseline),
+					       window__intersect(served, before)),
+				 &g->baseline_per_s);
 		/* For a guard, the run has no last fifth yet. */
-		if (history__clients_stopped(h))
+		if (history__clients_stopped(h) && !is_superseded(h, t, d, i, after))
 			add_rate(arrivals__per_s(&a, last_fifth(window__intersect(served, after))),
 				 &g->after_per_s);
 		if (x->series[2 * i].censored)
