@@ -140,11 +140,14 @@ static void mark_reference(struct samples *s)
 static int64_t lowest_median(const struct samples *s, size_t size, int64_t start_ns)
 {
 	_cleanup_free_ struct hist *times = xcalloc(1, sizeof(*times));
-	int64_t lowest = NO_BASELINE, from_ns = 0;
+	int64_t lowest = NO_BASELINE, from_ns = 0, last_ns = 0;
 	size_t left = 0;
 
 	for (size_t i = 0; i < s->n; i++)
-		left += s->v[i].is_reference && s->v[i].sent_ns >= start_ns;
+		if (s->v[i].is_reference && s->v[i].sent_ns >= start_ns) {
+			left++;
+			last_ns = s->v[i].sent_ns;
+		}
 	if (left < MIN_SAMPLES)
 		return NO_BASELINE;
 	for (const struct request_sample *x = s->v; left; x++) {
@@ -153,10 +156,10 @@ static int64_t lowest_median(const struct samples *s, size_t size, int64_t start
 		from_ns = times->n ? from_ns : x->sent_ns;
 		hist__add(times, x->ns);
 		left--;
-		if (left && (left < size || times->n < size || x->sent_ns - from_ns < NS_PER_S))
+		if (left && (left < size || times->n < size || x->sent_ns - from_ns < NS_PER_S ||
+			     last_ns - x->sent_ns < NS_PER_S))
 			continue;
-		if (x->sent_ns - from_ns >= NS_PER_S || lowest == NO_BASELINE)
-			lowest = MIN(lowest, hist__quantile(times, 0.5));
+		lowest = MIN(lowest, hist__quantile(times, 0.5));
 		*times = (struct hist){0};
 	}
 	return lowest;
