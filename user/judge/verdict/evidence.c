@@ -641,7 +641,7 @@ static void explain_recovery(const struct metric_at *at, struct text *t)
 	if (at->a->recovery.low_rate)
 		return text__add(
 			t,
-			"workload `%s` reported far fewer successes per second after the heal than before the faults, so its requests may hang or be slow; give them a timeout in the command, or set `allow: [recovery.time]` if it lowers its load on purpose",
+			"workload `%s` reported far fewer successes per second after the heal than before the faults, so its requests may hang or be slow; if they have no timeout, give them one in the command, or set `allow: [recovery.time]` if it lowers its load on purpose",
 			w->name);
 	text__add(
 		t,

@@ -971,19 +971,21 @@ static void a_lower_load_is_no_slow_recovery(void **state)
 	assert_verdict(finish(&e, 0, 30000, 0, ""), "pass", "immediately after the heal");
 }
 
-/* From some time after the heal on, three of eight clients wait for their timeout again and again. */
+/* From some time after the heal on, some of seven clients wait for their timeout again and again. */
 static void hung_clients_at_the_end_are_no_recovery(void **state)
 {
-	struct ev_record e;
-
 	(void)state;
-	start(&e, COMMAND(""), "", 12000);
-	for (int client = 0; client < 8; client++) {
-		operations(&e, 5 * client, client < 3 ? 23000 : 30000, 40, NULL);
-		if (client < 3)
-			operation(&e, 23000, 7000, "timeout");
+	for (int hung = 1; hung <= 3; hung += 2) {
+		struct ev_record e;
+
+		start(&e, COMMAND(""), "", 12000);
+		for (int client = 0; client < 7; client++) {
+			operations(&e, 5 * client, client < hung ? 20000 : 30000, 40, NULL);
+			for (int ms = 20000; client < hung && ms < 30000; ms += 5000)
+				operation(&e, ms, 5000, "timeout");
+		}
+		assert_verdict(finish(&e, 0, 30100, 0, ""), "unknown", "far fewer successes");
 	}
-	assert_verdict(finish(&e, 0, 30100, 0, ""), "unknown", "far fewer successes");
 }
 
 /* It times out during the fault, together with the requests that the fault has hit. */

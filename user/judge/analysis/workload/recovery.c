@@ -1706,10 +1706,9 @@ static bool ends_with_hung_clients(const struct history *h, const struct goodput
 	const struct window w = {MAX(after.start_ns, end_ns - FINAL_NS), end_ns};
 	const double expected = baseline * SECONDS(window__length(w));
 	const double served = sum_bins(b, &b->v[i], w).served;
-	int64_t hung_ns = 0, last_ns = HISTORY_NONE;
+	int64_t hung_ns = 0, failures = 0, last_ns = HISTORY_NONE;
 
-	if (window__length(w) < RECOVERY_NEVER_NS || served >= RECOVERED_CLOSED * expected ||
-	    served >= expected - SIGNIFICANT * sqrt(expected))
+	if (window__length(w) < RECOVERY_NEVER_NS || served >= RECOVERED * expected)
 		return false;
 	for (size_t k = LOWER_BOUND(h->n_ops, n, history__op(h, n).return_ns < w.start_ns);
 	     k < h->n_ops; k++) {
@@ -1721,8 +1720,13 @@ static bool ends_with_hung_clients(const struct history *h, const struct goodput
 			continue;
 		hung_ns += window__length(window__intersect(waiting, w));
 		last_ns = MAX(last_ns, o.return_ns);
+		failures += !request__is_served(&o);
 	}
-	return hung_ns >= window__length(w) && last_ns >= end_ns - RATE_WINDOW_NS;
+	if (4 * hung_ns < 3 * window__length(w) || last_ns < end_ns - RATE_WINDOW_NS)
+		return false;
+	/* A low rate may be chance, but not together with timeouts that the baseline did not have. */
+	return (failures >= 2 && b->v[i].served == b->v[i].due) ||
+	       served < fmin(RECOVERED_CLOSED * expected, expected - SIGNIFICANT * sqrt(expected));
 }
 
 static void record_low_rate(struct recovery *r, size_t series, int64_t heal_ns)
@@ -1730,6 +1734,9 @@ static void record_low_rate(struct recovery *r, size_t series, int64_t heal_ns)
 	r->unfinished = (int)(series / 2);
 	r->low_rate = true;
 	record_recovery(r, series, (struct recovery_time){0, true}, heal_ns, RECOVERY_OBSERVED);
+	/* The requests in flight at the heal can explain a shorter time, so it is no lower bound. */
+	if (r->time.ns < DOWN_MIN_NS)
+		r->time.ns = r->by_workload[series / 2].ns = 0;
 }
 
 /*
