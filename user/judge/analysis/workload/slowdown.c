@@ -12,7 +12,7 @@
  * falls with each fast one. An episode lasts from where it begins to rise until its maximum. It is a
  * slowdown if it has significantly more slow responses than the reference. That is the time before the
  * first fault or, without three responses in it, all the time that no fault affects. So a service
- * whose responses are always partly slow, like the misses of a cache, has no slowdown by chance.
+ * whose responses are always partly slow, like the misses of a cache, rarely has one by chance.
  *
  * Timeouts alone are an outage. But next to a slowdown they are its worst part, so they extend it.
  */
