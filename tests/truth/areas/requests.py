@@ -477,6 +477,21 @@ def a_run_that_ends_while_requests_fail_does_not_pass(t, run):
 
 
 @prop
+def only_an_isolated_timeout_of_a_closed_loop_counts_once(t, _):
+    """The server loses one request, or all that arrive within 5 s. Other clients go on in the first case only."""
+    if t.s['family'] != 'comeback' or t.s['seed'] % 4 != 3:
+        return
+    for length, right in ((0.02, 'pass'), (5, 'fail')):
+        s = emptied(t.s, duration=20)
+        add_nodes(s, 1, 1)
+        add_workload(s, 'http', ['c1'], 'n1', mode='closed', clients=4, think=0.08, timeout=5)
+        add_episode(s, 'hang', ['n1'], 5, 5 + length)
+        truth, own = chaos.run_virtual(s)
+        if len(failed(truth)) in (1, 4) and own.summary['verdict'] != right:
+            yield f"{len(failed(truth))} requests timed out; the verdict is {own.summary['verdict']}"
+
+
+@prop
 def unsent_requests_do_not_pass(t, run):
     """A single client is a little too slow for its rate, so that some requests of a run without faults are not sent."""
     if t.s['family'] != 'comeback' or t.s['seed'] % 4 != 1:

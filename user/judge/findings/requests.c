@@ -772,10 +772,12 @@ static void failed_outside_faults(struct finding *f)
 		     : !t->faults.n || e->when.end_ns <= t->first_fault_ns
 			     ? "before the first fault"
 			     : "not counting the failures that a fault of this run explains");
-	if (f->h->workloads[e->workload].closed)
+	if (e->held_back)
 		finding__add(
 			f,
-			" (in a closed loop, a slow failure also counts for the requests that its client could not send meanwhile)");
+			" (%s, and the about %s that the waiting clients could not send meanwhile)",
+			as_plural(e->failed, "failed request", "failed requests").v,
+			as_count(e->held_back).v);
 	describe_firewall_drops(f, e->when);
 }
 

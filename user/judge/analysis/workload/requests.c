@@ -342,6 +342,7 @@ static void count_wrong(const struct history *h, struct requests *r)
 
 struct tally {
 	double n, failed;
+	double held_back; /* those of @failed that were never sent (failure_weight()) */
 	struct censoring censored;
 };
 
@@ -392,6 +393,7 @@ static void tally__add(struct tally *to, struct tally x, int sign)
 {
 	to->n += sign * x.n;
 	to->failed += sign * x.failed;
+	to->held_back += sign * x.held_back;
 	to->censored.n += sign * x.censored.n;
 	to->censored.response_ns += sign * x.censored.response_ns;
 	to->censored.failed_ns += sign * x.censored.failed_ns;
@@ -420,6 +422,8 @@ static void keep_worst(struct error_excess *e, size_t series, struct tally x, st
 	e->workload = (int)(series / 2);
 	e->of_reads = series % 2;
 	e->when = when;
+	e->failed = (int64_t)(x.failed - x.held_back);
+	e->held_back = (int64_t)x.held_back;
 }
 
 /* Seconds without a request, such as those of the faults, are skipped. */
@@ -546,6 +550,47 @@ static bool is_censored(const struct timing *t, const struct recovery *recovery,
 	return k < t->faults.n && o->scheduled_ns < t->faults.v[k].start_ns - IN_FLIGHT_MARGIN_NS;
 }
 
+/* A client with random think times sends again within this many of them, 19 times in 20. */
+#define THINK_TIMES 3
+
+/*
+ * Returns whether the failure @o, operation @i, was an isolated one: a later request succeeded while it
+ * waited, and none failed next to it. The requests that it held back would then have succeeded too.
+ */
+static bool is_isolated(const struct history *h, const struct outcomes *x, size_t i,
+			const struct history_op *o)
+{
+	const int64_t gap_ns = (int64_t)(THINK_TIMES * x->series[request__series(o)].think_ns) +
+			       IN_FLIGHT_MARGIN_NS;
+	const struct window around = {o->scheduled_ns - gap_ns, o->return_ns + gap_ns};
+	bool overtaken = false;
+
+	for (size_t k = LOWER_BOUND(i, n, history__op(h, n).return_ns < around.start_ns);
+	     k < h->n_ops; k++) {
+		const struct history_op other = history__op(h, k);
+
+		if (other.return_ns - around.end_ns > window__length(around))
+			break;
+		if (k == i || other.workload != o->workload || other.scheduled_ns > around.end_ns)
+			continue;
+		if (request__has_failed(x->result[k]))
+			return false;
+		overtaken |= k < i && other.scheduled_ns > o->scheduled_ns &&
+			     request__series(&other) == request__series(o) &&
+			     x->result[k] == REQUEST_SUCCEEDED;
+	}
+	return overtaken;
+}
+
+/* Returns for how many failures @o, operation @i, counts. */
+static double failure_weight(const struct history *h, const struct outcomes *x, size_t i,
+			     const struct history_op *o)
+{
+	const double weight = round(outcomes__weight(x, o));
+
+	return weight <= 1 || is_isolated(h, x, i, o) ? 1 : weight;
+}
+
 static void measure_excess(const struct history *h, const struct timing *t,
 			   const struct outcomes *x, const struct recovery *recovery,
 			   struct error_excess *e)
@@ -574,9 +619,10 @@ static void measure_excess(const struct history *h, const struct timing *t,
 		series[k].dropped += x->result[i] == REQUEST_NO_FREE_CLIENT;
 		series[k].stalled += x->result[i] == REQUEST_STALLED;
 		if (x->result[i] == REQUEST_FAILED)
-			one.n = one.failed = fmax(1, round(outcomes__weight(x, &o)));
+			one.n = one.failed = failure_weight(h, x, i, &o);
 		else if (x->result[i] != REQUEST_SUCCEEDED)
 			continue;
+		one.held_back = one.n - 1;
 		add_response_time(&one.censored, &o, one.failed > 0);
 		add_to_part(&series[k], later, one, o.scheduled_ns);
 		tally__add(second, one, 1);

@@ -39,6 +39,8 @@ struct error_excess {
 	int workload;
 	bool of_reads; /* or of its other requests */
 	struct window when;
+	int64_t failed;
+	int64_t held_back; /* the requests that clients could not send while they waited for those */
 };
 
 struct requests {
