@@ -53,6 +53,21 @@ static void assert_check(const json_t *s, size_t i, const char *name, const char
 	assert_string_at(c, "words", message);
 }
 
+static void a_check_needs_an_acknowledged_write(void **state)
+{
+	_cleanup_json_ json_t *s = NULL;
+	struct ev_record e;
+
+	(void)state;
+	start(&e, WORKLOAD("register"), NULL);
+	op(&e, 1, 1000, 1010, "write", "1", "fail", "");
+	op(&e, 1, 2000, 2010, "read", "null", "ok", "");
+	final_read(&e, "n1", "");
+	final_read(&e, "n2", "");
+	s = finish(&e);
+	assert_check(s, 0, "w", "unknown", -1, "no write was acknowledged");
+}
+
 /* A final read that lacks a write is a violation only if the system had settled. */
 static void unsettled_final_reads(void **state)
 {
@@ -827,6 +842,7 @@ int main(void)
 		cmocka_unit_test(a_lock_that_nobody_gets),
 		cmocka_unit_test(a_read_of_an_invalid_value_is_wrong),
 		cmocka_unit_test(lost_update),
+		cmocka_unit_test(a_check_needs_an_acknowledged_write),
 		cmocka_unit_test(unrecorded_writes_explain_their_values),
 		cmocka_unit_test(unrecorded_operations_may_explain_a_lock),
 		cmocka_unit_test(lock_held_twice),

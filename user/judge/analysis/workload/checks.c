@@ -568,6 +568,22 @@ static int64_t count_if_all_failed(const struct checks *c, enum op_verb verb)
 	return n;
 }
 
+/* Reads of the initial state alone are valid under any model. */
+static bool all_writes_failed(const struct checks *c)
+{
+	struct history_op o;
+	bool any = false;
+
+	for (size_t i = 0; i < c->n_attempts; i++) {
+		if (!read_op(c, i, &o) || o.kind == OP_READ)
+			continue;
+		if (o.outcome == OP_OK)
+			return false;
+		any = true;
+	}
+	return any;
+}
+
 ORDER_BY(by_start, struct window, start_ns, end_ns);
 
 /*
@@ -1623,6 +1639,8 @@ static void check_workload(const struct history *h, size_t w, const struct claim
 			"only one client tried to get the lock, so mutual exclusion was not tested; use several `clients`";
 	else if (lists && checker != CHECKER_SET && count_if_all_failed(&c, VERB_POP) > 0)
 		untested = "no pop succeeded";
+	else if (!untested && all_writes_failed(&c))
+		untested = "no write was acknowledged";
 	if (untested == too_long)
 		return add_result(&c, "", h->workloads[w].check, "unknown", NULL, too_long, out);
 	finals__compute(h, w, claims, &f);
