@@ -62,6 +62,50 @@ static void a_series_of_fetches_is_no_stampede(void **state)
 	}
 }
 
+static int at_heal, open_for;
+
+static int deferred(int i)
+{
+	return i == 200 ? at_heal : i % 2 == 0 && (i < 100 || i > 210);
+}
+
+static int deferred_end(int i)
+{
+	return i == 200 + open_for ? at_heal : i != 200 && deferred(i);
+}
+
+/* An application without a cache calls its database 5 times a second, and none in a cut of 10 s. */
+static void deferred_calls_are_no_stampede(void **state)
+{
+	static const struct {
+		int at_heal, open_for;
+		bool is_stampede;
+	} cases[] = {{50, 2, false}, {150, 2, true}, {150, 0, false}};
+
+	(void)state;
+	for (size_t k = 0; k < ARRAY_SIZE(cases); k++) {
+		_cleanup_json_ json_t *s = NULL;
+		struct ev_record e;
+
+		at_heal = cases[k].at_heal;
+		open_for = cases[k].open_for;
+		ev__run(&e, (struct ev_run){.faults = "{\"name\":\"cut\"}", .workloads = HTTP});
+		ev__armed(&e, "cut", 10000);
+		ev__cleared(&e, "cut", 19900, 5);
+		bins(&e, (struct herd_series){"n1", "n2", 80, 100, 300, downstream, downstream,
+					      downstream});
+		bins(&e, (struct herd_series){"n2", "n3", 8080, 100, 300, deferred, deferred,
+					      deferred_end});
+		for (int i = 0; i < 100; i++)
+			request(&e, i, 0, 100 * i, 100 * i, 100 * i + 5, "ok", "");
+		for (int i = 0; i < 150; i++)
+			request(&e, 100 + i, 0, 19950, 19950, 20250, "ok", "");
+		s = ev__until(&e, 30000, "end");
+		assert_int_equal(any_contains(at(s, "herd.evidence"), "words", "open at once"),
+				 cases[k].is_stampede);
+	}
+}
+
 static void a_cache_stampede(void **state)
 {
 	struct ev_record e;
@@ -536,6 +580,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(a_cache_stampede),
+		cmocka_unit_test(deferred_calls_are_no_stampede),
 		cmocka_unit_test(a_series_of_fetches_is_no_stampede),
 		cmocka_unit_test(the_backlog_of_the_clients_is_not_a_stampede),
 		cmocka_unit_test(a_load_balancer_is_not_a_cache),

@@ -26,6 +26,8 @@
  * The backlog of chaos's own clients is no stampede: requests that they sent late, or that a fault
  * kept from the cache until it ended, arrive at once. Each of those may explain one fetch.
  *
+ * Nor are the usual calls of an application a stampede if a fault has deferred them until its end.
+ *
  * An idle connection would count as a fetch. So the lowest number of open connections before the
  * peak is subtracted. Connections that stay open may only refill a pool. They count if the keys are
  * known, if they carried requests, if about as many clients were waiting for the cache, and if most
@@ -63,7 +65,7 @@
 struct conn_series {
 	int64_t *opened, *closed, *bytes, *data;
 	int64_t *retransmits;
-	int64_t *responded, *waited_us; /* BINS_FIRST_BYTE_N and BINS_FIRST_BYTE_US */
+	int64_t *waited_us; /* BINS_FIRST_BYTE_US */
 	size_t n;
 	int64_t width_ns;
 };
@@ -75,7 +77,6 @@ static void conn_series__free(struct conn_series *f)
 	free(f->bytes);
 	free(f->data);
 	free(f->retransmits);
-	free(f->responded);
 	free(f->waited_us);
 }
 
@@ -99,7 +100,6 @@ static void conn_series__collect(const struct history *h, const struct timing *t
 	f->bytes = xcalloc(f->n, sizeof(*f->bytes));
 	f->data = xcalloc(f->n, sizeof(*f->data));
 	f->retransmits = xcalloc(f->n, sizeof(*f->retransmits));
-	f->responded = xcalloc(f->n, sizeof(*f->responded));
 	f->waited_us = xcalloc(f->n, sizeof(*f->waited_us));
 	for (size_t i = 0; i < h->n_bins; i++) {
 		const struct history_bins *b = &h->bins[i];
@@ -111,7 +111,6 @@ static void conn_series__collect(const struct history *h, const struct timing *t
 		bins__add(b, BINS_BYTES, f->width_ns, f->bytes, f->n);
 		bins__add(b, BINS_DATA_PACKETS, f->width_ns, f->data, f->n);
 		bins__add(b, BINS_RETRANSMITS, f->width_ns, f->retransmits, f->n);
-		bins__add(b, BINS_FIRST_BYTE_N, f->width_ns, f->responded, f->n);
 		bins__add(b, BINS_FIRST_BYTE_US, f->width_ns, f->waited_us, f->n);
 	}
 }
@@ -222,7 +221,7 @@ static bool are_peers(const struct history *h, int cache, int origin,
 }
 
 struct open_peak {
-	int64_t open;	/* the most that were open at the same time */
+	int64_t open;	/* the most that were open within one bin */
 	int64_t median; /* median over all bins */
 	int64_t min;	/* the minimum before the peak */
 	size_t bin;
@@ -432,10 +431,11 @@ static double spike_ratio(const struct conn_series *up, const struct conn_series
 }
 
 /*
- * Returns whether more fetches led to the peak than the rate of @baseline explains, by 4 standard
- * deviations. Otherwise they only took longer (Little's law), and the node may have no cache at all.
+ * Returns whether the fetches in the bins from @first to before @end are more than the rate of @baseline
+ * explains, by 4 standard deviations. Otherwise they only took longer (Little's law) or came later, and
+ * the node may have no cache at all.
  */
-static bool fetched_more(const struct conn_series *up, const struct open_peak *c,
+static bool fetched_more(const struct conn_series *up, size_t first, size_t end,
 			 struct window baseline)
 {
 	const size_t from = (size_t)(baseline.start_ns / up->width_ns),
@@ -448,26 +448,47 @@ static bool fetched_more(const struct conn_series *up, const struct open_peak *c
 	/* A pool needs no new connection for a fetch. */
 	if (sum(up->data, from, to, up->n) > SPIKE * sum(up->opened, from, to, up->n))
 		usual = up->data;
-	expected = (double)sum(usual, from, to, up->n) / (double)(to - from) *
-		   (double)(c->bin - c->rise_bin);
-	return (double)sum(up->opened, c->rise_bin + 1, c->bin + 1, up->n) >=
-	       expected + 4 * sqrt(expected);
+	expected =
+		(double)sum(usual, from, to, up->n) / (double)(to - from) * (double)(end - first);
+	return (double)sum(up->opened, first, end, up->n) >= expected + 4 * sqrt(expected);
+}
+
+/* Returns whether the peak may be only the usual fetches of the last fault, which that has deferred. */
+static bool may_be_deferred(const struct timing *t, const struct conn_series *up,
+			    const struct open_peak *c, struct window baseline)
+{
+	const size_t k = LOWER_BOUND(t->faults.n, i,
+				     t->faults.v[i].start_ns <= (int64_t)c->bin * up->width_ns);
+	const size_t first = k ? (size_t)(MAX(t->faults.v[k - 1].start_ns, 0) / up->width_ns) : 0;
+	const int64_t usual = sum(up->opened, (size_t)(MAX(baseline.start_ns, 0) / up->width_ns),
+				  (size_t)(MAX(baseline.end_ns, 0) / up->width_ns), up->n);
+
+	return k && first < c->rise_bin && usual &&
+	       !fetched_more(up, first, c->bin + 1, baseline) &&
+	       2 * sum(up->opened, first, c->rise_bin, up->n) * window__length(baseline) <
+		       usual * (int64_t)(c->rise_bin - first) * up->width_ns;
 }
 
 /*
- * Connections that open and close within one bin may have followed each other. Returns whether
- * that explains the peak: few were open at its edges, and the waits for their responses fit
- * into it.
+ * Connections that open and close within one bin may have followed each other. Returns how many were
+ * certainly open at once: those at an edge of the bin of the peak, or as many as the waits for their
+ * responses need to fit into it. A wait that began in an earlier bin says nothing about that.
  */
-static bool may_be_sequential(const struct conn_series *up, const struct open_peak *c)
+static int64_t certainly_open(const struct conn_series *up, const struct open_peak *c)
 {
 	const int64_t at_start = c->open - up->opened[c->bin],
 		      at_end = c->open - up->closed[c->bin];
-	const int64_t waited_ns = up->waited_us[c->bin] * NS_PER_US;
+	const int64_t waiting = howmany(up->waited_us[c->bin] * NS_PER_US, up->width_ns);
 
-	return at_start - c->min < FETCHES_MIN && at_end - c->min < FETCHES_MIN && waited_ns &&
-	       2 * up->responded[c->bin] > up->opened[c->bin] &&
-	       waited_ns < (FETCHES_MIN - 1) * up->width_ns;
+	return MAX(MAX(at_start, at_end),
+		   at_start <= c->min ? MIN(at_start + waiting, c->open) : 0);
+}
+
+/* Returns whether the @open connections of the peak are too many for @keys, or for the usual number if those are unknown. */
+static bool are_too_many(const struct open_peak *c, int64_t open, int64_t keys)
+{
+	return open - c->min >= FETCHES_MIN &&
+	       (keys > 0 ? open - c->min >= 2 * keys : open >= SPIKE * MAX(c->median, 1));
 }
 
 /*
@@ -666,15 +687,21 @@ static void evaluate(const struct history *h, const struct timing *t, const stru
 	     !has_hits(h, edge->client, &up, baseline)))
 		return;
 	times = spike_ratio(&up, &in, &c, baseline);
-	if (keys > 0 ? fetches < 2 * keys || !fetched_more(&up, &c, baseline)
-		     : c.open < SPIKE * (c.median ? c.median : 1) || (times >= 0 && times < SPIKE))
+	if (!are_too_many(&c, c.open, keys) ||
+	    (keys > 0 ? !fetched_more(&up, c.rise_bin + 1, c.bin + 1, baseline)
+		      : times >= 0 && times < SPIKE))
 		return;
 	if (is_fallback(h, x, edge, service, peak.start_ns)) {
 		best->doubt =
 			"a service was used while another was failing, and the traffic does not show whether that was a failover or the loss of a cache";
 		return;
 	}
-	if (may_be_sequential(&up, &c)) {
+	if (may_be_deferred(t, &up, &c, baseline)) {
+		best->doubt =
+			"a service got many connections at once, but no more than a fault had kept from it, so they may be a backlog";
+		return;
+	}
+	if (!are_too_many(&c, certainly_open(&up, &c), keys)) {
 		best->doubt =
 			"a service got many connections in a short time, but they were so brief that they may have followed each other";
 		return;
@@ -695,6 +722,7 @@ static void evaluate(const struct history *h, const struct timing *t, const stru
 		return;
 	}
 	stampede__free(best);
+	c.open = certainly_open(&up, &c);
 	*best = (struct stampede){.fetches = fetches, .peak = c};
 	describe(h, edge->client, up_name, &c, peak.start_ns, keys, times, &best->text);
 }
