@@ -106,6 +106,33 @@ static void deferred_calls_are_no_stampede(void **state)
 	}
 }
 
+/* The requests of a workload that starts at the peak may be of a kind that is never cached. */
+static void a_late_workload_is_no_stampede(void **state)
+{
+	_cleanup_json_ json_t *s = NULL;
+	struct ev_record e;
+
+	(void)state;
+	ev__run(&e,
+		(struct ev_run){
+			.faults = "{\"name\":\"cut\"}",
+			.workloads = HTTP
+			",{\"name\":\"late\",\"system\":\"http\",\"check\":\"none\",\"nodes\":[\"n1\"],"
+			"\"target\":\"n2\",\"at_ns\":14900" MS_JSON "}"});
+	ev__armed(&e, "cut", 14000);
+	ev__cleared(&e, "cut", 16000, 5);
+	bins(&e,
+	     (struct herd_series){"n1", "n2", 80, 100, 300, downstream, downstream, downstream});
+	bins(&e,
+	     (struct herd_series){"n2", "n3", 8080, 100, 300, upstream, upstream, upstream_end});
+	for (int i = 0; i < 100; i++)
+		request(&e, i, 0, 100 * i, 100 * i, 100 * i + 5, "ok", "");
+	for (int i = 0; i < 16; i++)
+		attempt(&e, "late", "request", i, 0, "null", 14950, 14950, 15250, "ok", "");
+	s = ev__until(&e, 30000, "end");
+	assert_false(any_contains(at(s, "herd.evidence"), "words", "open at once"));
+}
+
 static void a_cache_stampede(void **state)
 {
 	struct ev_record e;
@@ -580,6 +607,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(a_cache_stampede),
+		cmocka_unit_test(a_late_workload_is_no_stampede),
 		cmocka_unit_test(deferred_calls_are_no_stampede),
 		cmocka_unit_test(a_series_of_fetches_is_no_stampede),
 		cmocka_unit_test(the_backlog_of_the_clients_is_not_a_stampede),

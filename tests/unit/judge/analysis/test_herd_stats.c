@@ -206,6 +206,25 @@ static void a_single_burst_has_no_period(void **state)
 	}
 }
 
+/* A backlog and its echo, among small flushes every 0.3 s, have no period of their own. */
+static void a_backlog_has_no_period(void **state)
+{
+	(void)state;
+	for (uint64_t k = 0; k < 10; k++) {
+		_cleanup_(arrivals__free) struct arrivals a = {0};
+		uint64_t seed = 1 + k;
+		struct synchrony s;
+
+		burst(&a, &seed, 0.1, 0.05, 400);
+		burst(&a, &seed, 0.8 + 0.03 * (double)k, 0.05, 38);
+		for (double t = 1.3; t < 8.9; t += 0.3)
+			burst(&a, &seed, t, 0.01, 12);
+		sort(&a);
+		synchrony__find(&a, window(0, 9), &s);
+		assert_true(s.period_ns < 310 * NS_PER_MS);
+	}
+}
+
 /* Bursts so short that T/2, T/3 ... are as strong: the period is T. */
 static void a_harmonic_is_not_the_period(void **state)
 {
@@ -269,6 +288,7 @@ int main(void)
 		cmocka_unit_test(a_planted_period_is_found),
 		cmocka_unit_test(no_period_in_poisson_arrivals),
 		cmocka_unit_test(a_single_burst_has_no_period),
+		cmocka_unit_test(a_backlog_has_no_period),
 		cmocka_unit_test(a_harmonic_is_not_the_period),
 		cmocka_unit_test(bins_are_as_good_as_timestamps),
 		cmocka_unit_test(few_or_no_arrivals),

@@ -647,6 +647,20 @@ static bool is_peak_of_backlog(const struct history *h, int cache, const struct 
 	       fmax(FETCHES_MIN, (double)fetches / 2);
 }
 
+/* Returns whether workloads that the @baseline does not have had @n requests in flight during @w. */
+static bool has_new_requests(const struct history *h, struct window baseline, struct window w,
+			     int64_t n)
+{
+	struct history_op a;
+
+	for (size_t i = 0; i < h->n_attempts && n > 0 && window__exists(baseline); i++)
+		n -= history__attempt(h, i, &a) && a.invoke_ns < w.end_ns &&
+		     a.return_ns >= w.start_ns &&
+		     h->workloads[a.workload].active.start_ns >
+			     baseline.end_ns - HERD_BASELINE_MIN_NS;
+	return n <= 0;
+}
+
 static void evaluate(const struct history *h, const struct timing *t, const struct herd *x,
 		     const struct herd_metric *down, const struct history_bins *edge,
 		     const char *up_name, struct stampede *best)
@@ -694,6 +708,11 @@ static void evaluate(const struct history *h, const struct timing *t, const stru
 	if (is_fallback(h, x, edge, service, peak.start_ns)) {
 		best->doubt =
 			"a service was used while another was failing, and the traffic does not show whether that was a failover or the loss of a cache";
+		return;
+	}
+	if (has_new_requests(h, baseline, peak, (fetches + 1) / 2)) {
+		best->doubt =
+			"a service got many connections at once while a workload ran that began too late to show whether a cache serves its requests";
 		return;
 	}
 	if (may_be_deferred(t, &up, &c, baseline)) {

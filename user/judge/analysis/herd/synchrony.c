@@ -20,7 +20,7 @@
  * produces the harmonics T/2, T/3 and so on. So a period counts only if its cycles agree: at least
  * 3 cycles, and two thirds of those between the first and the last of them, must have their
  * arrivals in the half cycle around the mean phase (3 standard deviations more than in the other
- * half). Among such periods with an R of at least 0.8 of the highest, the longest is the
+ * half). Half of its R must also remain without the largest burst. Among such periods with an R of at least 0.8 of the highest, the longest is the
  * fundamental.
  */
 #include "judge/analysis/herd/synchrony.h"
@@ -175,6 +175,25 @@ static bool repeats(const struct spectrum *s, double bins)
 	return n >= CYCLES_MIN && 3 * n >= 2 * (last - first + 1);
 }
 
+/* Returns R for a period of @bins bins, without the cycle that has the most arrivals. */
+static double r_without_largest(const struct spectrum *s, double bins)
+{
+	const size_t length = (size_t)llround(bins);
+	double sum = 0, most = 0;
+	double complex z = 0;
+	size_t last = 0;
+
+	for (size_t i = 0; i < s->n_bins; i++) {
+		sum += s->bins[i] - (i >= length ? s->bins[i - length] : 0);
+		last = sum > most ? i : last;
+		most = fmax(most, sum);
+	}
+	for (size_t i = 0; i < s->n_bins; i++)
+		if (i > last || i + length <= last)
+			z += s->bins[i] * cexp(2 * M_PI * I * (double)i / bins);
+	return s->total > most ? cabs(z) / (s->total - most) : 0;
+}
+
 static bool is_peak(const struct spectrum *s, size_t lo, size_t hi, size_t k)
 {
 	double r = r_at(s, k);
@@ -235,7 +254,8 @@ static void select_period(const struct spectrum *s, const size_t *candidates, si
 			.r = fmin(1, r * width / sin(width)),
 			.p = bonferroni_p(s, r, tested),
 		};
-		if (valid[n_valid].r < SYNCHRONY_R || !repeats(s, bins))
+		if (valid[n_valid].r < SYNCHRONY_R || !repeats(s, bins) ||
+		    2 * r_without_largest(s, bins) < r)
 			continue;
 		best = fmax(best, valid[n_valid++].r);
 	}
