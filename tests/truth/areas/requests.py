@@ -492,6 +492,50 @@ def only_an_isolated_timeout_of_a_closed_loop_counts_once(t, _):
 
 
 @prop
+def a_client_that_hangs_until_the_end_does_not_pass(t, _):
+    """One of six servers never responds again, and the timeout outlasts the run."""
+    if t.s['family'] != 'comeback' or t.s['seed'] % 8 != 0:
+        return
+    s = emptied(t.s, duration=25)
+    add_nodes(s, 6)
+    add_workload(s, 'http', s['servers'], mode='closed', think=0.1, timeout=25)
+    add_fault(s, 'pause', 4, 2, target='n6')
+    add_episode(s, 'hang', ['n6'], random.Random(t.s['seed']).choice([3.99, 7, 14]))
+    if chaos.run_virtual(s)[1].summary['verdict'] == 'pass':
+        yield 'the verdict is pass'
+
+
+@prop
+def the_backoff_of_the_clients_is_no_outage_of_the_service(t, _):
+    """All clients wait to retransmit for some 12 s after a long partition. Only a server that stays down fails."""
+    if t.s['family'] != 'comeback' or t.s['seed'] % 8 != 4:
+        return
+    for duration, down in ((26, 0), (40, 0), (45, 45)):
+        s = emptied(t.s, duration=duration)
+        add_nodes(s, 1, 1)
+        add_workload(s, 'http', ['c1'], 'n1', mode='closed', clients=2, think=0.05, timeout=40)
+        add_fault(s, 'partition', 4, 14, sides=[['n1'], ['c1']])
+        add_episode(s, 'hang', ['n1'], 5, max(5, down))
+        if ((verdict := chaos.run_virtual(s)[1].summary['verdict']) == 'fail') != bool(down):
+            yield f'a run of {duration} s with a server that is down until {down} s gives {verdict}'
+
+
+@prop
+def a_relapse_belongs_to_the_last_heal(t, _):
+    """The service recovers at once from a partition within a delay, and fails for a second after that has ended too."""
+    if t.s['family'] != 'comeback' or t.s['seed'] % 8 != 6:
+        return
+    s = emptied(t.s, duration=25, expect=['recovery.time <= 3s'])
+    add_nodes(s, 1, 1)
+    add_workload(s, 'http', ['c1'], 'n1', rate=20)
+    add_fault(s, 'delay', 3, 9, source='c1', target='n1', latency=0.02)
+    add_fault(s, 'partition', 5, 2, sides=[['n1'], ['c1']])
+    add_episode(s, 'errors', ['n1'], 12.5, 13.5)
+    if (verdict := chaos.run_virtual(s)[1].summary['verdict']) != 'pass':
+        yield f'the verdict is {verdict}'
+
+
+@prop
 def unsent_requests_do_not_pass(t, run):
     """A single client is a little too slow for its rate, so that some requests of a run without faults are not sent."""
     if t.s['family'] != 'comeback' or t.s['seed'] % 4 != 1:

@@ -1296,9 +1296,11 @@ const struct metric metric_table[] = {
 		 "An outage counts if it is as long as ten requests take to be due, or two failed in it. "
  "Two requests also suffice if it lasts 1 s, and ten times the lower quartile of the service time. "
 		 "It is a lower bound if a fault began or the load ended after 5 s or more of an outage. Requests that time out after the end of the load do not extend it; the load of a command ends when it exits. "
+		 "It is an upper bound if all clients waited for 5 s or more after a heal, and TCP's retransmission backoff can explain that. "
 		 "If even the fastest write or request took 100 ms or more, a gap begins no earlier than that long after a heal, because no response can arrive sooner.",
 	 .needs = {&need_workloads},
 	 .if_absent = "no write or request succeeded",
+	 .if_at_most = "the clients may not have asked the service in that time, as when all of them wait for TCP to retransmit (set a shorter `timeout`), could not run, or are a command that reported nothing",
 	 .optional = true,
 	 .worse = WORSE_HIGHER,
 	 .by_default = "<= 10s"},
@@ -1554,7 +1556,7 @@ const struct metric metric_table[] = {
 	 .if_absent =
 		 "every request was hit by a fault, or requests failed after a heal and the next fault or the end came within 5 to 10 s",
 	 .if_at_least =
-		 "requests were not sent because all clients were busy (see `max_clients`), or were still failing when the run ended or the next faults began; failures count only from 5 to 10 s after a heal, so a longer `duration` or more time between the faults may decide it",
+		 "requests were not sent because all clients were busy (see `max_clients`) or one of a closed loop hung (see `timeout`), or were still failing when the run ended or the next faults began; failures count only from 5 to 10 s after a heal, so a longer `duration` or more time between the faults may decide it",
 	 .optional = true,
 	 .worse = WORSE_HIGHER,
 	 .why_no_phase = "it covers the time outside of the faults",

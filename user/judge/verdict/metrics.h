@@ -186,6 +186,7 @@ struct metric {
 	/* Without this, a value above 0 may be too low, so it does not prove an upper limit. */
 	const struct evidence *limit_needs;
 	const char *if_at_least; /* the reason if the value is only a lower bound, or NULL */
+	const char *if_at_most;	 /* likewise for an upper bound */
 	const char *if_absent;	 /* the reason if there is no value nevertheless */
 	struct metric_field why; /* a string in which the analyzer may give a better reason */
 	bool optional; /* @if_absent means that it does not apply, not that it is missing */

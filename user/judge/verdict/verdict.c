@@ -759,8 +759,8 @@ static void evaluate(const struct judgement *x, const char *text, const json_t *
 		add_once(j->own, missing);
 	} else if (met < 0) {
 		_cleanup_free_ char *found = expect__format(j->e, j->value);
-		const char *why =
-			j->value.kind == VALUE_AT_LEAST ? j->e->metric->if_at_least : NULL;
+		const char *why = j->value.kind == VALUE_AT_LEAST ? j->e->metric->if_at_least
+								  : j->e->metric->if_at_most;
 
 		add_reason(j->own, "", "only a bound is known for `%s`: %s%s%s", j->path.v, found,
 			   why ? ": " : "", why ?: "");

@@ -42,6 +42,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 /* A smaller fraction of requests in flight at the start of a phase hardly changes its numbers. */
 #define IN_FLIGHT_MIN 0.02
@@ -336,10 +337,15 @@ static void set_outage(const struct clients *whole, const struct windows *s, str
 {
 	const struct window outage = {whole->outage_from_ns,
 				      whole->outage_from_ns + whole->outage_ns};
+	const struct window possible = {whole->max_outage_from_ns,
+					whole->max_outage_from_ns + whole->max_outage_ns};
 
 	ret->outage_ns = HISTORY_NONE;
 	ret->max_outage_ns = ret->outage_cut_ns = 0;
 	ret->stalled |= whole->stalled;
+	for (size_t k = 0; k < s->n; k++)
+		ret->max_outage_ns =
+			MAX(ret->max_outage_ns, window__length(clip(&possible, &s->v[k])));
 	for (size_t k = 0; k < s->n && whole->outage_ns > 0; k++) {
 		const struct window w = clip(&outage, &s->v[k]);
 

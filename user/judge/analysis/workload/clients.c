@@ -9,7 +9,8 @@
  *                the end of the run. Only its part that is certain counts (demand.h), only if the
  *                workload had a success, and only if it is as long as ten requests (see min_hang())
  *                or two failed in it.
- *                If the clients themselves could not send, nothing is known about the server.
+ *                If the clients themselves could not send, nothing is known about the server, nor
+ *                while all of them may be waiting to retransmit (demand__may_be_backoff()).
  *                Clients that set their own pace have one only if a request failed or stalled.
  *                If a fault begins or the load ends after 5 s or more of an outage, the result is
  *                a lower bound, because that hides the rest. Closer faults act as one, because a
@@ -70,10 +71,17 @@ static void add_outage(const struct windows *faults, int workload, int64_t from,
 		bool fault = i < faults->n && faults->v[i].start_ns < to;
 		int64_t until = fault ? faults->v[i].start_ns : to;
 		const struct window part = {from, until > from ? until : from};
+		const bool backoff =
+			healed && window__length(part) >= HANG_MIN_NS &&
+			demand__may_be_backoff(x->demand->h, (size_t)workload,
+					       (struct window){faults->v[i - 1].end_ns, until});
 		const struct unserved u = demand__unserved(x->demand, part);
-		const int64_t ns = window__length(u.certain);
+		const int64_t ns = backoff ? 0 : window__length(u.certain);
 		const int64_t silent_ns =
 			window__length(window__intersect(x->demand->silent, part));
+		const int64_t most_ns = backoff	    ? window__length(part)
+					: silent_ns ? window__length(u.span) + silent_ns
+						    : 0;
 		const bool counts = ns >= x->min_hang_ns || (u.failures >= 2 && !x->tests);
 		const bool is_cut =
 			x->last || (fault && window__length(demand__observed(
@@ -86,8 +94,10 @@ static void add_outage(const struct windows *faults, int workload, int64_t from,
 			s->outage_from_ns = u.certain.start_ns;
 			s->outage_workload = workload;
 		}
-		if (silent_ns && window__length(u.span) + silent_ns > s->max_outage_ns)
-			s->max_outage_ns = window__length(u.span) + silent_ns;
+		if (most_ns > s->max_outage_ns) {
+			s->max_outage_ns = most_ns;
+			s->max_outage_from_ns = part.end_ns - most_ns;
+		}
 		if (ns >= NS_PER_S && ns >= x->min_ns && !healed && !x->tail) {
 			x->sum_ns += ns;
 			x->longest_ns = ns > x->longest_ns ? ns : x->longest_ns;

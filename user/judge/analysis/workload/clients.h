@@ -15,7 +15,8 @@
 struct clients {
 	int64_t outage_ns; /* longest time without a success while no fault was active */
 	int64_t outage_from_ns;
-	int64_t max_outage_ns; /* if the requests of a silent command hung (demand.h) */
+	int64_t max_outage_from_ns;
+	int64_t max_outage_ns; /* with the silence of a command, and a backoff (demand.h) */
 	/* When a fault or the end first cut a long outage short, or 0. @outage_ns is then a lower bound. */
 	int64_t outage_cut_ns;
 	int outage_workload;

@@ -17,6 +17,8 @@
 #include "lib/clock.h"
 #include "lib/memory.h"
 
+#include <sys/param.h>
+
 /* A longer time without a request is idle. A shorter one is the resolution of the measurement. */
 #define IDLE_NS (250 * NS_PER_MS)
 /* A service that has a success this close to the end of the load is up when that ends. */
@@ -294,6 +296,49 @@ int64_t demand__unserved_since(const struct demand *d, struct window w)
 {
 	w = demand__observed(d, w);
 	return window__length(w) - demand__last_idle(d, w);
+}
+
+/* A shorter backoff is part of any recovery. */
+#define BACKOFF_MIN_NS (5 * NS_PER_S)
+
+/* Returns the window of a fault that dropped packets until about @heal_ns, or NULL. */
+static const struct window *dropping_until(const struct history *h, int64_t heal_ns)
+{
+	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++) {
+		const size_t k = windows__after(&f->actual, heal_ns - NS_PER_S);
+
+		if ((f->partition || f->severe) && k < f->actual.n &&
+		    f->actual.v[k].end_ns <= heal_ns)
+			return &f->actual.v[k];
+	}
+	return NULL;
+}
+
+bool demand__may_be_backoff(const struct history *h, size_t workload, struct window w)
+{
+	const int64_t heal_ns = w.start_ns;
+	const struct window *fault = dropping_until(h, heal_ns);
+	int64_t ns = INT64_MAX;
+	bool waits = false;
+
+	for (size_t i = LOWER_BOUND(h->n_ops, k, history__op(h, k).return_ns < heal_ns);
+	     fault && i < h->n_ops && ns >= BACKOFF_MIN_NS; i++) {
+		const struct history_op o = history__op(h, i);
+
+		if ((size_t)o.workload != workload || o.invoke_ns == HISTORY_NONE)
+			continue;
+		waits |= o.invoke_ns < heal_ns;
+		/* Each retransmission timeout is about as long as all before it (RFC 6298, 5.5). */
+		if (o.invoke_ns >= heal_ns)
+			ns = MIN(ns, o.invoke_ns - heal_ns);
+		else if (o.attempt)
+			ns = 0;
+		else
+			ns = MIN(ns, heal_ns - MAX(o.invoke_ns, fault->start_ns) + NS_PER_S);
+		if (o.outcome == OP_OK)
+			ns = MIN(ns, o.return_ns - heal_ns);
+	}
+	return waits && ns >= BACKOFF_MIN_NS && window__length(w) - NS_PER_S < ns;
 }
 
 bool demand__is_coarse(int64_t min_ns, int64_t max_ns)

@@ -71,6 +71,11 @@ struct window demand__observed(const struct demand *d, struct window w);
 int64_t demand__last_idle(const struct demand *d, struct window w);
 /* Returns for how long from the start of @w on requests that stay unserved in it prove an outage. */
 int64_t demand__unserved_since(const struct demand *d, struct window w);
+/*
+ * Returns whether all clients of @workload may only have waited to retransmit during @w, which begins
+ * at a heal. Nothing has reached the service then, so it may have been up.
+ */
+bool demand__may_be_backoff(const struct history *h, size_t workload, struct window w);
 /* Returns whether a time of @min_ns to @max_ns is so uncertain that @max_ns is only an upper bound. */
 bool demand__is_coarse(int64_t min_ns, int64_t max_ns);
 

@@ -1299,6 +1299,16 @@ static struct recovery_time review_closed(const struct goodput_bins *b, size_t i
 	return upper_bound(2 * ns);
 }
 
+/* The time in which the clients may only have waited to retransmit does not count towards "never". */
+static struct recovery_time review_backoff(const struct history *h, const struct goodput_bins *b,
+					   size_t i, struct window seen, struct recovery_time x)
+{
+	seen.end_ns = MIN(seen.end_ns, b->v[i].load_end_ns);
+	if (x.ns == HISTORY_NEVER && demand__may_be_backoff(h, i / 2, seen))
+		return (struct recovery_time){window__length(seen), true};
+	return x;
+}
+
 static void analyze_heal(const struct history *h, const struct timing *t,
 			 const struct goodput_bins *b, size_t k, struct recovery *r)
 {
@@ -1327,6 +1337,7 @@ static void analyze_heal(const struct history *h, const struct timing *t,
 		if (ends)
 			x = review_trend(h, b, i, seen, x);
 		x = review_closed(b, i, seen, x);
+		x = review_backoff(h, b, i, seen, x);
 		stall = command_stall(h, t, b, i, seen);
 		r->stall_ns = MAX(r->stall_ns, stall.is_bound ? shortest(stall) : stall.ns);
 		if (stall.ns && is_recovered(x))
@@ -1416,7 +1427,11 @@ static void analyze_inner_heal(const struct history *h, const struct timing *t,
 						RECOVERY_OBSERVED);
 			continue;
 		}
-		x = recovery_under(h, t, b, i, before, w);
+		/* A relapse after the end of the background belongs to that heal. */
+		x = recovery_under(h, t, b, i, before,
+				   (struct window){w.start_ns, MIN(w.end_ns, heal->clear_ns)});
+		if (!is_recovered(x) || w.start_ns + x.ns + INTERVAL_MIN_NS > heal->clear_ns)
+			x = recovery_under(h, t, b, i, before, w);
 		if (is_recovered(x) && w.start_ns + x.ns < heal->clear_ns)
 			record_recovery(r, i, x, w.start_ns, RECOVERY_OBSERVED);
 		if (x.ns == HISTORY_NONE ||

@@ -16,7 +16,8 @@
  *               after a heal, and a fault explains all that were due, the baseline alone does not
  *               make it 0. If they still fail at the end, 0 is only a lower bound. So it is if
  *               faults in quick succession explain failures that last for over 10 s between them,
- *               or requests were not sent because too few clients waited for successful responses
+ *               or requests were not sent because too few clients waited for successful responses,
+ *               or a client of a closed loop waited for long outside of the faults
  */
 #include "judge/analysis/workload/requests.h"
 #include "judge/analysis/format.h"
@@ -28,6 +29,7 @@
 #include "systems/system.h"
 
 #include <math.h>
+#include <sys/param.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -554,8 +556,8 @@ static bool is_censored(const struct timing *t, const struct recovery *recovery,
 #define THINK_TIMES 3
 
 /*
- * Returns whether the failure @o, operation @i, was an isolated one: a later request succeeded while it
- * waited, and none failed next to it. The requests that it held back would then have succeeded too.
+ * Returns whether the failure @o, operation @i, was an isolated one: a later request of its node succeeded
+ * while it waited, and none failed next to it. The requests that it held back would then have succeeded too.
  */
 static bool is_isolated(const struct history *h, const struct outcomes *x, size_t i,
 			const struct history_op *o)
@@ -576,6 +578,7 @@ static bool is_isolated(const struct history *h, const struct outcomes *x, size_
 		if (request__has_failed(x->result[k]))
 			return false;
 		overtaken |= k < i && other.scheduled_ns > o->scheduled_ns &&
+			     other.node == o->node &&
 			     request__series(&other) == request__series(o) &&
 			     x->result[k] == REQUEST_SUCCEEDED;
 	}
@@ -588,7 +591,49 @@ static double failure_weight(const struct history *h, const struct outcomes *x, 
 {
 	const double weight = round(outcomes__weight(x, o));
 
-	return weight <= 1 || is_isolated(h, x, i, o) ? 1 : weight;
+	return weight <= 1 || (h->workloads[o->workload].closed && is_isolated(h, x, i, o))
+		       ? 1
+		       : weight;
+}
+
+/*
+ * Returns whether @o kept a client of a closed loop waiting for long at a time that no fault explains.
+ * Its server may have been down then, and a client that fails fast would have counted that.
+ */
+static bool hides_failures(const struct history *h, const struct timing *t,
+			   const struct outcomes *x, const struct recovery *recovery,
+			   const struct history_op *o)
+{
+	const int64_t load_end_ns = timing__load_end(h, t, (size_t)o->workload);
+	struct window w = {o->scheduled_ns, MIN(o->return_ns, load_end_ns)};
+	int64_t ns = 0;
+
+	if (!h->workloads[o->workload].closed || window__length(w) < EFFECT_MIN_NS ||
+	    window__length(w) / 2 < outcomes__max_in_flight(x, o))
+		return false;
+	/* The recovery time has it if most clients waited. */
+	if (recovery->by_workload[o->workload].ns >= window__length(w) / 2)
+		return false;
+	for (size_t k = LOWER_BOUND(t->faults.n, i, recovery->effect_end_ns[i] <= w.start_ns);
+	     k < t->faults.n && t->faults.v[k].start_ns < w.end_ns; k++) {
+		ns += MAX(0, t->faults.v[k].start_ns - w.start_ns);
+		w.start_ns = recovery->effect_end_ns[k];
+	}
+	ns += MAX(0, w.end_ns - w.start_ns);
+	/* Before the end of the load, the next request of that client shows whether it still fails. */
+	return o->return_ns >= load_end_ns ? ns >= EFFECT_MIN_NS : ns > EFFECT_MAX_NS;
+}
+
+/* Returns @one, the tally of @o, without the requests that it held back after the time of one burst. */
+static struct tally within_burst(struct tally one, const struct history_op *o)
+{
+	const double seconds = SECONDS(o->return_ns - o->scheduled_ns);
+
+	if (one.held_back && seconds > BURST_SECONDS) {
+		one.held_back = round(one.held_back * BURST_SECONDS / seconds);
+		one.n = one.failed = one.held_back + 1;
+	}
+	return one;
 }
 
 static void measure_excess(const struct history *h, const struct timing *t,
@@ -611,6 +656,7 @@ static void measure_excess(const struct history *h, const struct timing *t,
 
 		if (x->result[i] == REQUEST_REPLICA_REFUSED || may_be_explained(h, t, &o))
 			continue;
+		e->at_least |= hides_failures(h, t, x, recovery, &o);
 		if (is_explained(t, x, recovery, &o)) {
 			series[k].part[later].censored.n += is_censored(t, recovery, &o);
 			second->censored.n += is_censored(t, recovery, &o);
@@ -625,7 +671,7 @@ static void measure_excess(const struct history *h, const struct timing *t,
 		one.held_back = one.n - 1;
 		add_response_time(&one.censored, &o, one.failed > 0);
 		add_to_part(&series[k], later, one, o.scheduled_ns);
-		tally__add(second, one, 1);
+		tally__add(second, within_burst(one, &o), 1);
 	}
 	for (size_t k = 0; k < n_series; k++) {
 		judge_series(&series[k], k, e);
