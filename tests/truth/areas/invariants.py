@@ -43,15 +43,25 @@ def is_violated(r, at):
     return any(start <= at < end for start, end in [(r['from'], r['to']), *r.get('again', [])])
 
 
+def foreground(s):
+    """Returns the windows of the faults, except for those within which another one lies."""
+    every = [(f['at'], f['at'] + f['for']) for f in s['faults']]
+    return [(a, b) for a, b in every if not any(a < x and y < b for x, y in every)]
+
+
 @extension
 def evaluate(world):
     """A model of the probes that evaluate the invariants, and of the supervisor of the command."""
     s = world.s
     for r in rules_of(s):
         world.header['probes'].append({'name': r['name'], 'nodes': ['c1'], 'failures': 3, 'successes': 0, 'purpose': r['name'],
-                                       'until_ns': ns(s['duration']), 'within_ns': ns(r['within'])})
+                                       'until_ns': ns(s['duration']), 'within_ns': ns(r['within']),
+                                       'every_ns': ns(r.get('every', EVERY))})
         at = {'end': s['duration'] + 1, 'always': 0, 'within': r.get('since', heal(s))}[r['name']] + 0.01
         while at < s['duration'] + QUIET:
+            if r['name'] == 'within' and any(a <= at < b for a, b in foreground(s)):
+                at += EVERY
+                continue
             cause = {'false': 'wrong_response', 'silent': 'connection'}[r['state']] if is_violated(r, at) else None
             hangs_from, hangs_to = r.get('hangs', (0, 0))
             took = hangs_to - at if hangs_from <= at < hangs_to else r.get('took', TOOK)
@@ -250,6 +260,18 @@ def within_needs_results_after_its_time(t, run):
     s['invariants'] = [{'name': 'within', 'within': 1, 'state': 'silent', 'from': 5, 'to': s['duration'] - 0.5, 'since': 4}]
     if (found := chaos.run_virtual(s)[1].summary['invariants'][0])['verdict'] is not UNKNOWN:
         yield f'{found}'
+
+
+@prop
+def within_passes_with_several_faults(t, run):
+    """The rule is always true, but is not evaluated during a second fault of 5 s."""
+    if t.s['family'] != 'rules' or t.s['seed'] % 2 or not t.s['faults'] or not t.s['invariants']:
+        return
+    s = copy.deepcopy(t.s)
+    s['duration'], s['invariants'] = 16, [{'name': 'within', 'within': 2, 'state': 'false', 'from': 0, 'to': 0, 'since': 4}]
+    add_fault(s, 'partition', 7, 5, sides=isolate(s, 'n1'))
+    if (found := chaos.run_virtual(s)[1].summary['invariants'][0]['verdict']) != 'pass':
+        yield f'the verdict of the invariant is {found}'
 
 
 @prop

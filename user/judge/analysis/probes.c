@@ -86,6 +86,23 @@ const struct history_fault *probes__missed_fault(const struct history *h,
 	return NULL;
 }
 
+/* Returns the part of @idle before the first fault in it, during which `within` is not evaluated, or after the last. */
+static struct window outside_faults(const struct history *h, struct window idle)
+{
+	struct window before = idle, after = idle;
+
+	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++)
+		for (size_t k = windows__after(&f->actual, idle.start_ns);
+		     k < f->actual.n && f->actual.v[k].start_ns < idle.end_ns; k++) {
+			/* A background fault began before the last evaluation, and goes on. */
+			if (f->actual.v[k].start_ns < idle.start_ns - NS_PER_S)
+				continue;
+			before.end_ns = MIN(before.end_ns, f->actual.v[k].start_ns);
+			after.start_ns = MAX(after.start_ns, f->actual.v[k].end_ns);
+		}
+	return window__length(before) > window__length(after) ? before : after;
+}
+
 struct window probes__stall(const struct history *h, const struct history_probe *p,
 			    const struct history_probe_result *v, size_t n)
 {
@@ -95,8 +112,10 @@ struct window probes__stall(const struct history *h, const struct history_probe 
 							: MIN(timing__end(h), v[n - 1].t_ns));
 
 	for (size_t i = 1; i <= n && p->every_ns > 0; i++) {
-		const struct window idle = {v[i - 1].t_ns,
-					    i < n ? MIN(v[i].send_ns, end_ns) : end_ns};
+		const struct window gap = {v[i - 1].t_ns,
+					   i < n ? MIN(v[i].send_ns, end_ns) : end_ns};
+		const struct window idle =
+			p->purpose == PURPOSE_WITHIN ? outside_faults(h, gap) : gap;
 		const int64_t late_ns = window__length(idle) - p->every_ns;
 		const bool outside_phase = i < n ? v[i].after_gap : v[i - 1].has_later;
 

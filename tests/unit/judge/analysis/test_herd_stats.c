@@ -210,17 +210,15 @@ static void a_single_burst_has_no_period(void **state)
 static void a_backlog_has_no_period(void **state)
 {
 	(void)state;
-	for (uint64_t k = 0; k < 10; k++) {
-		_cleanup_(arrivals__free) struct arrivals a = {0};
-		uint64_t seed = 1 + k;
+	for (int length = 5; length <= 9; length++) {
+		_cleanup_(arrivals__free) struct arrivals a = {.bin_ns = 100 * NS_PER_MS};
 		struct synchrony s;
 
-		burst(&a, &seed, 0.1, 0.05, 400);
-		burst(&a, &seed, 0.8 + 0.03 * (double)k, 0.05, 38);
-		for (double t = 1.3; t < 8.9; t += 0.3)
-			burst(&a, &seed, t, 0.01, 12);
-		sort(&a);
-		synchrony__find(&a, window(0, 9), &s);
+		push(&a, 0.35, 221);
+		push(&a, 1.15, 38);
+		for (int i = 14; i < 10 * length; i += 3)
+			push(&a, 0.1 * i + 0.05, 12);
+		synchrony__find(&a, window(0, length), &s);
 		assert_true(s.period_ns < 310 * NS_PER_MS);
 	}
 }
