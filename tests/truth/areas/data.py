@@ -526,6 +526,8 @@ def set_violations(t, w):
         return ANY
     if not any(a.workload == w['name'] and a.outcome != 'fail' for a in t.attempts):
         return ANY  # every operation was refused, so there may be nothing to check
+    if not any(a.workload == w['name'] and a.op == 'add' and a.outcome == 'ok' for a in t.attempts):
+        return sum(k[0] == w['name'] for name in ('unexpected', 'failed_present') for k in classes(t)[name]) or UNKNOWN
     lost, wrong = (sum(k[0] == w['name'] for name in names for k in classes(t)[name])
                    for names in (['lost'], ['unexpected', 'failed_present']))
     return (wrong or UNKNOWN) if lost and (f.changing or f.unread) else lost + wrong

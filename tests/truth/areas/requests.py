@@ -511,7 +511,7 @@ def the_backoff_of_the_clients_is_no_outage_of_the_service(t, _):
     if t.s['family'] != 'comeback' or t.s['seed'] % 8 != 4:
         return
     for duration, down in ((26, 0), (40, 0), (45, 45)):
-        s = emptied(t.s, duration=duration)
+        s = emptied(t.s, duration=duration, expect=['recovery.time <= 3s'] * (duration == 40))
         add_nodes(s, 1, 1)
         add_workload(s, 'http', ['c1'], 'n1', mode='closed', clients=2, think=0.05, timeout=40)
         add_fault(s, 'partition', 4, 14, sides=[['n1'], ['c1']])
@@ -533,6 +533,21 @@ def a_relapse_belongs_to_the_last_heal(t, _):
     add_episode(s, 'errors', ['n1'], 12.5, 13.5)
     if (verdict := chaos.run_virtual(s)[1].summary['verdict']) != 'pass':
         yield f'the verdict is {verdict}'
+
+
+@prop
+def a_delay_that_outlasts_a_partition_hides_no_slow_recovery(t, _):
+    if t.s['family'] != 'comeback' or t.s['seed'] % 8 != 2:
+        return
+    for down in (0, 10):
+        s = emptied(t.s, duration=28, expect=['recovery.time <= 2s'])
+        add_nodes(s, 1, 1)
+        add_workload(s, 'http', ['c1'], 'n1', rate=20)
+        add_fault(s, 'partition', 4, 3, sides=[['n1'], ['c1']])
+        add_fault(s, 'delay', 6, 15, source='c1', target='n1', latency=0.01)
+        add_episode(s, 'errors', ['n1'], 7, 7 + down)
+        if ((verdict := chaos.run_virtual(s)[1].summary['verdict']) == 'pass') != (not down):
+            yield f'a recovery of {down} s gives {verdict}'
 
 
 @prop

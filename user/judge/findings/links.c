@@ -81,7 +81,7 @@ static void no_timeout(struct finding *f)
 	if (finding__is_true(f, ".hangs"))
 		finding__add(
 			f,
-			"Users hang: %s waits for %s as long as the %s lasts, and users wait with it. Any timeout that it has is longer, with its retries. The last response came %.1f s after the end of the fault",
+			"Users hang: %s waits for %s as long as the %s lasts, and users wait with it. No timeout ended their requests as a whole. The last response came %.1f s after the end of the fault",
 			json__text(f->element, "from", ""), json__text(f->element, "to", ""),
 			json__text(trial, "fault", ""), json__number(trial, "until_s", 0));
 	if (json_is_true(json_object_get(trial, "in_connect")) &&

@@ -223,7 +223,8 @@ static void recovered(struct finding *f)
 	if (has_command_results(f->h) || baseline_has_losses(f->a) ||
 	    (f->a->requests.all.declined && ns >= IMMEDIATE_NS))
 		return finding__add(f, "The %s %s after the heal",
-				    f->a->requests.excess.rate > 0
+				    !f->a->requests.all.failed ? "service kept up with its load"
+				    : f->a->requests.excess.rate > 0
 					    ? "success rate was near its baseline"
 					    : "error rate was back to normal",
 				    ns < IMMEDIATE_NS ? "immediately"
@@ -723,11 +724,13 @@ static void failed_requests(struct finding *f)
 
 	if (!failed)
 		return;
-	finding__add(f, "%s of %s failed (%s%.1f %%%s)", as_count(failed).v,
-		     as_plural(finding__count(f, "requests.due"), "request", "requests").v,
-		     percent < 0.05 ? "<" : "", percent < 0.05 ? 0.1 : percent,
-		     f->a->requests.all.would_fail ? " with those that replicas declined meanwhile"
-						   : "");
+	finding__add(
+		f, "%s of %s failed (%s%.1f %%%s)", as_count(failed).v,
+		as_plural(finding__count(f, "requests.due"), "request", "requests").v,
+		percent < 0.05 ? "<" : "", percent < 0.05 ? 0.1 : percent,
+		f->a->requests.all.would_fail
+			? ", including writes that a replica declined and the primary would have failed"
+			: "");
 	describe_causes(f);
 	describe_unretried(f);
 	if (f->a->requests.only_unmatched)

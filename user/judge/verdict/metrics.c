@@ -1697,7 +1697,7 @@ const struct metric metric_table[] = {
 	 .is_finite = has_recovered,
 	 .so_far = unrecovered_for,
 	 .help = "Longest time from a heal until a workload's goodput was back at 90 % of its baseline, or 80 % in a closed loop, and stayed there for 10 s. With a rate, that is the share of the requests that succeed and are not lost, not counting those that replicas declined. For a command, it also lasts while late responses clearly lower its rate. Significantly more shed requests than usual count too, and so do conflicts that cost a quarter of the transfers or half of other writes; if they last, or a closed loop has slowed down again at the end, it is a lower bound. "
-		 "Faults that overlap are healed together, unless one lies within another. "
+		 "Faults that overlap are healed together, unless one lies within another; a recovery under a delay or a loss that outlasts an outage is an upper bound. So is one in which all clients may only have waited for TCP to retransmit. "
 		 "It is a lower bound if the next fault began first, at least 1 s after the heal, and an upper bound if requests are too rare or the clients could not run. "
 		 "It is `never` if goodput was still lower at the end of the run, after at least 5 s without a fault; intervals of 2 s or more between faults add up.",
 	 .needs = {&need_faults, &need_workloads},

@@ -144,7 +144,7 @@ static void a_command_whose_requests_hang(void **state)
 	assert_verdict(slows_down(75, "", ""), "unknown", "its requests may hang");
 	assert_verdict(slows_down(9000, "", ""), "unknown", "its requests may hang");
 	assert_verdict(slows_down(55, "", ""), "pass",
-		       "The error rate was back to normal immediately");
+		       "The service kept up with its load immediately");
 	assert_verdict(slows_down(250, ",\"allow\":[\"recovery.time\"]", ""), "pass", "");
 	assert_verdict(slows_down(250, "", JUNIT), "pass", "");
 

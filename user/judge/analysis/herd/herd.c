@@ -518,9 +518,6 @@ static void add_workload(const struct history *h, const struct timing *t, const 
 	m->offered = op_rates(h, m, was_scheduled);
 	m->served = op_rates(h, m, succeeded);
 	m->goodput = op_rates(h, m, was_accepted);
-	/* A service that warms up also serves its backlog in the baseline. */
-	m->served.baseline = fmin(m->served.baseline, m->offered.baseline);
-	m->goodput.baseline = fmin(m->goodput.baseline, m->offered.baseline);
 	m->recovery_time = r->by_workload[w];
 	arrivals__collect(&all, &attempts);
 	m->load = rates(&attempts, m->windows);

@@ -1299,11 +1299,16 @@ static struct recovery_time review_closed(const struct goodput_bins *b, size_t i
 	return upper_bound(2 * ns);
 }
 
-/* The time in which the clients may only have waited to retransmit does not count towards "never". */
+/* While the clients only wait to retransmit, the service may have been back at any time. */
 static struct recovery_time review_backoff(const struct history *h, const struct goodput_bins *b,
 					   size_t i, struct window seen, struct recovery_time x)
 {
 	seen.end_ns = MIN(seen.end_ns, b->v[i].load_end_ns);
+	if (is_recovered(x) && !x.is_bound &&
+	    demand__may_be_backoff(h, i / 2,
+				   (struct window){seen.start_ns, seen.start_ns + x.ns}) &&
+	    x.ns >= RECOVERY_NEVER_NS)
+		return upper_bound(x.ns);
 	if (x.ns == HISTORY_NEVER && demand__may_be_backoff(h, i / 2, seen))
 		return (struct recovery_time){window__length(seen), true};
 	return x;
@@ -1438,6 +1443,47 @@ static void analyze_inner_heal(const struct history *h, const struct timing *t,
 		    (is_recovered(x) && w.start_ns + shortest(x) - AT_ONCE_NS < heal->clear_ns))
 			continue;
 		record_masked(r, i, w.start_ns, last && x.ns == HISTORY_NEVER);
+	}
+}
+
+/* Returns whether any fault begins in @w, or one that may put a server out of service is active in it. */
+static bool has_new_fault_or_outage(const struct history *h, struct window w)
+{
+	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++)
+		for (size_t k = windows__after(&f->actual, w.start_ns);
+		     k < f->actual.n && f->actual.v[k].start_ns < w.end_ns; k++)
+			if (history_fault__is_outage(f) || f->actual.v[k].start_ns > w.start_ns)
+				return true;
+	return false;
+}
+
+/*
+ * A fault on packets may begin during an outage, and outlast it. If the service comes back in that time,
+ * the last heal does not show how long it took. Either fault may have kept it down, so that is an upper bound.
+ */
+static void check_outlasted_heal(const struct history *h, const struct timing *t,
+				 const struct goodput_bins *b, int64_t heal_ns, struct recovery *r)
+{
+	const size_t k = windows__after(&t->foreground, heal_ns);
+	struct window w;
+
+	if (k == t->foreground.n || t->foreground.v[k].start_ns > heal_ns)
+		return;
+	w = (struct window){heal_ns, MIN(t->foreground.v[k].end_ns, t->end_ns)};
+	if (window__length(w) < INTERVAL_MIN_NS ||
+	    has_new_fault_or_outage(h, (struct window){heal_ns + IN_FLIGHT_MARGIN_NS, w.end_ns}))
+		return;
+	for (size_t i = 0; i < b->n; i++) {
+		const struct window active = timing__active(h, t, i / 2);
+		struct recovery_time x;
+
+		if (!b->v[i].bins || active.start_ns > w.start_ns || active.end_ns < w.end_ns)
+			continue;
+		x = recovery_in(h, t, b, i, w, false);
+		if (is_recovered(x) && x.ns >= DOWN_MIN_NS &&
+		    x.ns + AT_ONCE_NS <= window__length(w) &&
+		    has_failures(b, i, (struct window){heal_ns, heal_ns + x.ns}))
+			record_recovery(r, i, upper_bound(x.ns), heal_ns, RECOVERY_OBSERVED);
 	}
 }
 
@@ -1956,6 +2002,9 @@ void recovery__compute(const struct history *h, const struct timing *t, const st
 		analyze_heal(h, t, &b, k, ret);
 	for (size_t k = 0; k < t->n_inner_heals; k++)
 		analyze_inner_heal(h, t, &b, &t->inner_heals[k], ret);
+	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++)
+		for (size_t k = 0; history_fault__is_outage(f) && k < f->actual.n; k++)
+			check_outlasted_heal(h, t, &b, f->actual.v[k].end_ns, ret);
 	check_masked_heal(h, t, &b, ret);
 	for (size_t i = 0; i < b.n; i++) {
 		if (b.v[i].bins && recovery__stops_early(h, t, i / 2))
