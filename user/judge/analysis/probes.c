@@ -86,8 +86,11 @@ const struct history_fault *probes__missed_fault(const struct history *h,
 	return NULL;
 }
 
-/* Returns the part of @idle before the first fault in it, during which `within` is not evaluated, or after the last. */
-static struct window outside_faults(const struct history *h, struct window idle)
+/*
+ * An invariant with `within` is not evaluated during a fault. Returns the part of @idle before or after
+ * the faults in it, whichever is longer. The last evaluation before it began at @send_ns.
+ */
+static struct window outside_faults(const struct history *h, struct window idle, int64_t send_ns)
 {
 	struct window before = idle, after = idle;
 
@@ -95,7 +98,7 @@ static struct window outside_faults(const struct history *h, struct window idle)
 		for (size_t k = windows__after(&f->actual, idle.start_ns);
 		     k < f->actual.n && f->actual.v[k].start_ns < idle.end_ns; k++) {
 			/* A background fault began before the last evaluation, and goes on. */
-			if (f->actual.v[k].start_ns < idle.start_ns - NS_PER_S)
+			if (f->actual.v[k].start_ns < send_ns - NS_PER_S)
 				continue;
 			before.end_ns = MIN(before.end_ns, f->actual.v[k].start_ns);
 			after.start_ns = MAX(after.start_ns, f->actual.v[k].end_ns);
@@ -114,8 +117,9 @@ struct window probes__stall(const struct history *h, const struct history_probe 
 	for (size_t i = 1; i <= n && p->every_ns > 0; i++) {
 		const struct window gap = {v[i - 1].t_ns,
 					   i < n ? MIN(v[i].send_ns, end_ns) : end_ns};
-		const struct window idle =
-			p->purpose == PURPOSE_WITHIN ? outside_faults(h, gap) : gap;
+		const struct window idle = p->purpose == PURPOSE_WITHIN
+						   ? outside_faults(h, gap, v[i - 1].send_ns)
+						   : gap;
 		const int64_t late_ns = window__length(idle) - p->every_ns;
 		const bool outside_phase = i < n ? v[i].after_gap : v[i - 1].has_later;
 

@@ -777,8 +777,7 @@ static void failed_outside_faults(struct finding *f)
 			     : "not counting the failures that a fault of this run explains");
 	if (e->held_back)
 		finding__add(
-			f,
-			" (%s, and the about %s that the waiting clients could not send meanwhile)",
+			f, " (%s, and about %s that the waiting clients could not send meanwhile)",
 			as_plural(e->failed, "failed request", "failed requests").v,
 			as_count(e->held_back).v);
 	describe_firewall_drops(f, e->when);

@@ -1551,7 +1551,7 @@ const struct metric metric_table[] = {
 		 "Requests during a fault and in the 5 to 10 s after it are excluded. "
 		 "It is measured for each workload's reads and writes separately: over the baseline, over the rest of the run, and over every 10 s window. "
 		 "Isolated failures count as 0: up to two, or up to 0.3 times the square root of the number of requests. "
-		 "In a closed loop or a command, a slow failure also counts for the requests that its client could not send meanwhile, unless later requests succeeded in that time and none failed.",
+		 "In a closed loop or a command, a slow failure also counts for the requests that its client could not send meanwhile, unless other requests of its node succeeded in that time and none failed.",
 	 .needs = NEEDS_REQUESTS,
 	 .if_absent =
 		 "every request was hit by a fault, or requests failed after a heal and the next fault or the end came within 5 to 10 s",

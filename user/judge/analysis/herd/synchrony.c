@@ -20,8 +20,8 @@
  * produces the harmonics T/2, T/3 and so on. So a period counts only if its cycles agree: at least
  * 3 cycles, and two thirds of those between the first and the last of them, must have their
  * arrivals in the half cycle around the mean phase (3 standard deviations more than in the other
- * half). Half of its R must also remain without the largest burst. Among such periods with an R of at least 0.8 of the highest, the longest is the
- * fundamental.
+ * half). Half of its R must also remain without the largest burst. Among such periods with an R of
+ * at least 0.8 of the highest, the longest is the fundamental.
  */
 #include "judge/analysis/herd/synchrony.h"
 #include "judge/analysis/intervals.h"
