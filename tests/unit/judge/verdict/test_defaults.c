@@ -489,7 +489,7 @@ static void a_new_epoch_is_no_stepdown(void **state)
 }
 
 /* A guard ended the run 2 s into its fault. */
-static void goodput_until_the_abort(void **state)
+static void an_abort_leaves_no_goodput_after(void **state)
 {
 	_cleanup_json_ json_t *s = NULL;
 	struct ev_record e;
@@ -501,10 +501,10 @@ static void goodput_until_the_abort(void **state)
 		ev__add(&e, "n1", i, i * 10 + (i > 1000 ? (i - 1000) * 10 : 0),
 			i * 10 + (i > 1000 ? (i - 1000) * 10 : 0) + 5, "ok");
 	ev__cleared(&e, "cut", 12000, 5);
-	ev__end(&e, 12000, "aborted", 0);
+	ev__end(&e, 12010, "aborted", 0);
 	s = ev__summary(&e);
 	assert_number(s, "recovery.goodput_baseline_per_s", 100);
-	assert_number(s, "recovery.goodput_after_per_s", 50);
+	assert_null_at(s, "recovery.goodput_after_per_s");
 }
 
 static void nothing_was_observed(void **state)
@@ -580,7 +580,7 @@ int main(void)
 		cmocka_unit_test(a_cut_port_may_leave_the_quorum),
 		cmocka_unit_test(a_reelected_leader_is_not_a_failover),
 		cmocka_unit_test(a_new_epoch_is_no_stepdown),
-		cmocka_unit_test(goodput_until_the_abort),
+		cmocka_unit_test(an_abort_leaves_no_goodput_after),
 		cmocka_unit_test(nothing_was_observed),
 		cmocka_unit_test(silent_before_the_start),
 		cmocka_unit_test(names_that_may_be_allowed),

@@ -140,11 +140,10 @@ void goodput__compute(const struct history *h, const struct timing *t, const str
 {
 	const int64_t cut = t->first_fault_ns == HISTORY_NONE ? t->end_ns : t->first_fault_ns;
 	const int64_t heal = t->last_clear_ns;
-	/* After the planned duration, only the requests that were in flight end. */
-	const bool no_time_left = h->duration_ns > 0 && heal >= h->duration_ns;
-	/* If the run was aborted during the fault, the end of the fault is used. */
-	const int64_t from = heal == HISTORY_NONE || heal >= t->end_ns ? cut : heal;
-	const struct window after = {no_time_left ? t->end_ns : from, t->end_ns};
+	/* After an abort or the planned duration, only the requests that were in flight end. */
+	const bool no_time_left = heal == HISTORY_NONE || heal > t->end_ns - IN_FLIGHT_MARGIN_NS ||
+				  (h->duration_ns > 0 && heal >= h->duration_ns);
+	const struct window after = {no_time_left ? t->end_ns : heal, t->end_ns};
 
 	g->baseline_per_s = g->after_per_s = -1;
 	for (size_t i = 0; i < h->n_workloads && (w->attempted || w->requests); i++) {
