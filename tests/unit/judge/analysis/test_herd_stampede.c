@@ -194,8 +194,8 @@ static void cluster_members_are_not_caches(void **state)
 	assert_string_at(s, "herd.kind", "none");
 }
 
-/* With as many fetches as distinct keys, each key may have had only one. */
-static void many_keys_are_not_a_stampede(void **state)
+/* With as many fetches as distinct keys, each key may have had only one, or all may need one object. */
+static void many_keys_prove_no_stampede(void **state)
 {
 	struct ev_record e;
 	_cleanup_json_ json_t *s = NULL;
@@ -203,6 +203,32 @@ static void many_keys_are_not_a_stampede(void **state)
 	(void)state;
 	fetches(&e, true, 16);
 	s = ev__summary(&e);
+	assert_null_at(s, "herd.kind");
+}
+
+/* Three workloads request four pages each. Each page has one fetch, for which four requests wait. */
+static void the_keys_of_workloads_may_differ(void **state)
+{
+	static const char *const names[] = {"a", "b", "c"};
+	_cleanup_json_ json_t *s = NULL;
+	struct ev_record e;
+	char key[32];
+
+	(void)state;
+#define PAGES(name)         \
+	"{\"name\":\"" name \
+	"\",\"system\":\"http\",\"check\":\"none\",\"nodes\":[\"n1\"],\"target\":\"n2\"}"
+	ev__run(&e, (struct ev_run){.faults = "",
+				    .workloads = PAGES("a") "," PAGES("b") "," PAGES("c")});
+	bins(&e,
+	     (struct herd_series){"n1", "n2", 80, 100, 300, downstream, downstream, downstream});
+	bins(&e,
+	     (struct herd_series){"n2", "n3", 8080, 100, 300, upstream, upstream, upstream_end});
+	for (int i = 0; i < 48; i++) {
+		snprintf(key, sizeof(key), ",\"key\":%d", i % 4);
+		attempt(&e, names[i % 3], "request", i, 0, "null", 14950, 14950, 15250, "ok", key);
+	}
+	s = ev__until(&e, 30000, "end");
 	assert_string_at(s, "herd.kind", "none");
 }
 
@@ -613,7 +639,8 @@ int main(void)
 		cmocka_unit_test(the_backlog_of_the_clients_is_not_a_stampede),
 		cmocka_unit_test(a_load_balancer_is_not_a_cache),
 		cmocka_unit_test(cluster_members_are_not_caches),
-		cmocka_unit_test(many_keys_are_not_a_stampede),
+		cmocka_unit_test(many_keys_prove_no_stampede),
+		cmocka_unit_test(the_keys_of_workloads_may_differ),
 		cmocka_unit_test(a_request_may_need_several_keys),
 		cmocka_unit_test(misses_with_several_calls_are_no_retries),
 		cmocka_unit_test(writes_have_no_key),

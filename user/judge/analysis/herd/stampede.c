@@ -8,7 +8,8 @@
  * a proof: with more fetches in flight than distinct keys, some key has two. The keys are those of
  * the whole time in which the fetches began, since one may outlast its request. The fetches must
  * also have been more frequent than usual, and no more than the requests, each of which may otherwise
- * need several keys of the origin.
+ * need several keys of the origin. Distinct keys are no proof of the opposite: requests for different
+ * keys may all have needed one object of the origin.
  * Without keys, the evidence is a spike. At its peak, 5
  * times as many fetches are in flight as in the baseline, and in the surrounding second 5 times as
  * many are opened, relative to the downstream traffic, as in the baseline. So the cache
@@ -305,7 +306,8 @@ static int64_t most_reads_waiting(const struct history *h, struct window w)
 
 /*
  * Counts the distinct keys that were requested from @server during @w. A request without a key, or a
- * write, may differ from all others. Returns -1 if there are only such requests.
+ * write, may differ from all others. Returns -1 if there are only such requests. The same key of two
+ * workloads counts twice, because their URLs may differ. So the result is an upper bound.
  */
 static int64_t distinct_keys(const struct history *h, int server, struct window w)
 {
@@ -321,7 +323,7 @@ static int64_t distinct_keys(const struct history *h, int server, struct window 
 		if (a.key == HISTORY_KEY_NONE || h->workloads[a.workload].writes)
 			distinct++;
 		else
-			keys[n++] = a.key;
+			keys[n++] = (int64_t)a.key * (int64_t)h->n_workloads + a.workload;
 	}
 	if (!n)
 		return -1;
@@ -612,7 +614,8 @@ static void describe(const struct history *h, int cache, const char *origin,
 	text__add(text, "%s had %lld connections to %s open at once at %s", history__node(h, cache),
 		  (long long)c->open, origin, as_time(at).v);
 	if (keys > 0)
-		text__add(text, ", while its clients requested %lld %s", (long long)keys,
+		text__add(text, ", while its clients requested %s%lld %s",
+			  h->n_workloads > 1 && keys > 1 ? "at most " : "", (long long)keys,
 			  keys == 1 ? "key" : "distinct keys");
 	else if (c->median > 0)
 		text__add(text, ", usually %lld", (long long)c->median);
@@ -661,6 +664,22 @@ static bool has_new_requests(const struct history *h, struct window baseline, st
 	return n <= 0;
 }
 
+/*
+ * Returns whether the peak may be a stampede that the @keys of the clients do not prove: more fetches began
+ * in its last second than usual, and either there was over one for each key, or few waiting requests shared a key.
+ */
+static bool may_share_object(const struct history *h, int cache, const struct conn_series *up,
+			     const struct open_peak *c, int64_t keys, struct window baseline)
+{
+	const int64_t open = certainly_open(up, c), fetches = open - c->min;
+	const int64_t waiting = count_in_flight(h, cache, peak_window(up, c));
+	const size_t bins = MIN(c->bin - c->rise_bin, (size_t)howmany(NS_PER_S, up->width_ns));
+
+	return fetches >= 2 * SPIKE && 2 * waiting >= fetches &&
+	       (fetches > keys || 2 * distinct_keys(h, cache, peak_window(up, c)) > waiting) &&
+	       fetched_more(up, c->bin + 1 - bins, c->bin + 1, baseline);
+}
+
 static void evaluate(const struct history *h, const struct timing *t, const struct herd *x,
 		     const struct herd_metric *down, const struct history_bins *edge,
 		     const char *up_name, struct stampede *best)
@@ -703,8 +722,12 @@ static void evaluate(const struct history *h, const struct timing *t, const stru
 	times = spike_ratio(&up, &in, &c, baseline);
 	if (!are_too_many(&c, c.open, keys) ||
 	    (keys > 0 ? !fetched_more(&up, c.rise_bin + 1, c.bin + 1, baseline)
-		      : times >= 0 && times < SPIKE))
+		      : times >= 0 && times < SPIKE)) {
+		if (keys > 0 && may_share_object(h, edge->client, &up, &c, keys, baseline))
+			best->doubt =
+				"a cache sent many more fetches at once than usual, and the keys of its clients do not show whether they were for one object";
 		return;
+	}
 	if (is_fallback(h, x, edge, service, peak.start_ns)) {
 		best->doubt =
 			"a service was used while another was failing, and the traffic does not show whether that was a failover or the loss of a cache";
