@@ -3,6 +3,7 @@
 #include "judge/verdict/compare.h"
 #include "judge/analysis/format.h"
 #include "judge/analysis/intervals.h"
+#include "judge/analysis/overlaps.h"
 #include "judge/analysis/timing.h"
 #include "judge/analysis/workload/outcomes.h"
 #include "judge/verdict/expect.h"
@@ -240,6 +241,8 @@ static bool is_active(const struct history_fault *f, int64_t t_ns)
 	return k < f->actual.n && f->actual.v[k].start_ns <= t_ns;
 }
 
+#define ROUNDING_S 0.001
+
 /* A phase may have several parts: it is the time in which exactly its faults are active. */
 static bool is_in_phase(const struct history *h, const json_t *phase, int64_t t_ns)
 {
@@ -248,8 +251,9 @@ static bool is_in_phase(const struct history *h, const json_t *phase, int64_t t_
 	uint32_t active = 0; /* a bit for each of @faults */
 	size_t i;
 
-	if (s < 0 || !json_array_size(faults))
-		return s >= 0 && s < json__number(phase, "duration_s", 0);
+	/* The times of a phase are rounded, and requests in flight count at its very start. */
+	if (s < -ROUNDING_S || !json_array_size(faults))
+		return s >= 0 && s < json__number(phase, "duration_s", 0) - ROUNDING_S;
 	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++) {
 		if (!is_active(f, t_ns))
 			continue;
@@ -261,11 +265,12 @@ static bool is_in_phase(const struct history *h, const json_t *phase, int64_t t_
 	return active == (1U << json_array_size(faults)) - 1;
 }
 
+/* @o counts for the phase that has @due_ns. */
 static bool is_in_scope(const struct history *h, const struct statistic *w,
-			const struct history_op *o)
+			const struct history_op *o, int64_t due_ns)
 {
 	return (!w->workload || !strcmp(h->workloads[o->workload].name, w->workload)) &&
-	       (!w->phase || is_in_phase(h, w->phase, o->scheduled_ns));
+	       (!w->phase || is_in_phase(h, w->phase, due_ns));
 }
 
 static bool has_given_rate(const struct history *h)
@@ -280,13 +285,14 @@ static bool has_given_rate(const struct history *h)
 static bool fill_blocks(const struct history *h, const struct statistic *w, struct blocks *b)
 {
 	_cleanup_(outcomes__free) struct outcomes x = {0};
-	struct timing t = {0};
+	_cleanup_(fault_intervals__free) struct fault_intervals intervals = {0};
+	_cleanup_(timing__free) struct timing t = {0};
 	size_t at;
 
 	timing__compute(h, &t);
 	outcomes__compute(h, &t, &x);
+	fault_intervals__compute(h, &intervals);
 	divide_run(h, &t, &x, w, b);
-	timing__free(&t);
 	/* The baseline goodput at a given rate varies no more than a Poisson count, which needs no blocks. */
 	if (b->all < (w->only == 0 && has_given_rate(h) ? 1 : BLOCKS_MIN))
 		return false;
@@ -296,12 +302,15 @@ static bool fill_blocks(const struct history *h, const struct statistic *w, stru
 		b->buckets = xcalloc(b->all * BUCKETS, sizeof(*b->buckets));
 	for (size_t i = 0; i < h->n_ops; i++) {
 		const struct history_op op = history__op(h, i), *o = &op;
+		/* As in the table of phases, a request in flight may count for the next fault. */
+		const int64_t due_ns =
+			fault_intervals__time(&intervals, o, outcomes__time(&x, &t, o));
 
-		if (!is_in_scope(h, w, o))
+		if (!is_in_scope(h, w, o, due_ns))
 			continue;
 		b->requests++;
 		if (!is_sample(w, o, x.result[i]) ||
-		    !block_at(b, w->stat == STAT_COUNT ? o->return_ns : o->scheduled_ns, &at))
+		    !block_at(b, w->stat == STAT_COUNT ? o->return_ns : due_ns, &at))
 			continue;
 		b->count[at]++;
 		b->counted++;
@@ -789,7 +798,7 @@ static double shed_fraction(const struct compare_row *row, const struct compare_
 		for (size_t i = 0; i < s->h[run]->n_ops; i++) {
 			const struct history_op o = history__op(s->h[run], i);
 
-			if (!is_in_scope(s->h[run], &scope, &o))
+			if (!is_in_scope(s->h[run], &scope, &o, o.scheduled_ns))
 				continue;
 			n++;
 			shed += request__is_shed(&o);
@@ -879,7 +888,8 @@ static void add_latencies(const struct compare_side *s, const struct statistic *
 		for (size_t i = 0; i < s->h[run]->n_ops; i++) {
 			const struct history_op o = history__op(s->h[run], i);
 
-			if (latency_of(w, &o) == HISTORY_NONE || !is_in_scope(s->h[run], w, &o))
+			if (latency_of(w, &o) == HISTORY_NONE ||
+			    !is_in_scope(s->h[run], w, &o, o.scheduled_ns))
 				continue;
 			x->n[after]++;
 			x->buckets[after][bucket_of(latency_of(w, &o))]++;

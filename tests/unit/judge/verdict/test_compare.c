@@ -210,6 +210,34 @@ static void errors_in_one_phase(void **state)
 	assert_outcome(c, "requests.error_rate in fault cut", "regression", NULL);
 }
 
+/* Of 20 requests per second, one is in flight when a fault begins. It may fail. */
+static void add_request_in_flight(struct compared_runs *r, bool fails)
+{
+	struct ev_record e;
+
+	ev__run(&e, (struct ev_run){.resources = ""});
+	ev__armed(&e, "cut", 10000);
+	ev__cleared(&e, "cut", 15000, 5);
+	for (int ms = 45; ms < 30000; ms += 50)
+		ev__add(&e, "n1", ms, ms, ms + 10, fails && ms == 9995 ? "fail" : "ok");
+	ev__end(&e, 30000, "complete", 0);
+	r->h[r->n] = ev__history(&e);
+	r->s[r->n] = judge__summary_with_phases(r->h[r->n]);
+	r->n++;
+}
+
+static void one_failure_in_flight_is_noise(void **state)
+{
+	_cleanup_(cleanup_runs) struct compared_runs a = {0}, b = {0};
+	_cleanup_json_ json_t *c = NULL;
+
+	(void)state;
+	add_request_in_flight(&a, false);
+	add_request_in_flight(&b, true);
+	c = compare(&a, &b);
+	assert_outcome(c, "requests.error_rate in fault cut", "noise", NULL);
+}
+
 /* A fault from 10 s to 11 s. Of 100 requests per second, @n in a row fail from 20 s on. */
 static void add_late_outage(struct compared_runs *r, int n)
 {
@@ -739,6 +767,7 @@ int main(void)
 		cmocka_unit_test(one_run_each),
 		cmocka_unit_test(rise_in_one_phase),
 		cmocka_unit_test(errors_in_one_phase),
+		cmocka_unit_test(one_failure_in_flight_is_noise),
 		cmocka_unit_test(one_outage_is_not_noise),
 		cmocka_unit_test(errors_and_small_changes),
 		cmocka_unit_test(failing_fast_is_no_regression),
