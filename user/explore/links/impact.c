@@ -109,6 +109,7 @@ struct link_episode {
 	bool degraded_at_end; /* a request failed, or was slow, in the final interval or after it */
 	int64_t timeout_ns;   /* the longest wait that the service itself ended during the fault */
 	int64_t until_ns;     /* when the last pending request completed */
+	bool unanswered;      /* the client gave up a pending request */
 	int64_t longest_pending_ns;
 	struct hist usual; /* the latencies of the control run */
 	int64_t slowest_usual_ns;
@@ -181,6 +182,7 @@ static void count_request(struct link_episode *x, const struct history_op *o)
 	if (!(ok && is_delay(x->h->faults)) && o->return_ns > x->w.end_ns &&
 	    x->w.end_ns - o->invoke_ns > x->timeout_ns + SLOWER_NS && early) {
 		x->pending++;
+		x->unanswered |= o->cause == CAUSE_TIMEOUT;
 		x->longest_pending_ns = MAX(x->longest_pending_ns, latency);
 		x->last_pending_ns = MAX(x->last_pending_ns, o->invoke_ns);
 		x->until_ns = o->return_ns > x->until_ns ? o->return_ns : x->until_ns;
@@ -825,7 +827,7 @@ static void describe_impact(struct link_episode *x, enum link_impact impact, str
 		text__seconds(t, median(&x->failed));
 		break;
 	case IMPACT_HANGS:
-		text__add(t, "hangs until ");
+		text__add(t, "hangs until %s", x->unanswered ? "at least " : "");
 		text__seconds(t, x->until_ns - x->w.end_ns);
 		text__add(t, " after it");
 		break;
@@ -935,6 +937,8 @@ static json_t *describe(struct link_episode *x, size_t fault)
 	if (x->pending)
 		json_object_set_new(o, "until_s",
 				    json_real((double)(x->until_ns - x->w.end_ns) / NS_PER_S));
+	if (x->unanswered)
+		json_object_set_new(o, "unanswered", json_true());
 	if (x->pending && x->timeout_ns > 2 * usual_time(x) + SLOWER_NS)
 		json_object_set_new(o, "timeout_s", json_real((double)x->timeout_ns / NS_PER_S));
 	if (retried)

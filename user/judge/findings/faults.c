@@ -32,11 +32,14 @@ static void process_fault(struct finding *f)
 	    fault__hit_nothing(h, f->index))
 		return;
 	finding__add(f, "Fault %s: ", x->name);
+	if (x->process)
+		finding__add(f, "%s in ", x->process);
 	for (size_t i = 0; i < x->processes_of.n; i++)
 		finding__add(f, "%s%s", i ? ", " : "", history__node(h, x->processes_of.v[i]));
 	for (size_t i = 0; i < ARRAY_SIZE(phrases); i++)
 		if (!strcmp(x->types.v[0], phrases[i][0]))
-			finding__add(f, " %s", phrases[i][x->processes_of.n > 1 ? 2 : 1]);
+			finding__add(f, " %s",
+				     phrases[i][x->processes_of.n > 1 && !x->process ? 2 : 1]);
 	for (size_t i = 0; i < x->actual.n && x->actual.n <= OCCURRENCES_MAX; i++) {
 		finding__add(f, "%s at %s, until %s", i ? ", and" : "",
 			     as_time(x->actual.v[i].start_ns).v, as_time(x->actual.v[i].end_ns).v);

@@ -68,22 +68,28 @@ static void no_recovery(struct finding *f)
 static void no_timeout(struct finding *f)
 {
 	const json_t *trial = trial_with(f, "hangs");
+	const bool unanswered = json_is_true(json_object_get(trial, "unanswered"));
 
 	/* The service has a timeout, so the others may have waited for a worker. */
 	if (finding__is_true(f, ".hangs") && json_object_get(trial, "timeout_s")) {
 		name_trial(f, "Users wait: in", trial);
 		finding__add(
 			f,
-			", some requests ended after up to %.1f s, but others only %.1f s after the end of the fault",
-			json__number(trial, "timeout_s", 0), json__number(trial, "until_s", 0));
+			", some requests ended after up to %.1f s, but others %s %.1f s after the end of the fault",
+			json__number(trial, "timeout_s", 0),
+			unanswered ? "had no response when the clients gave up," : "only",
+			json__number(trial, "until_s", 0));
 		return;
 	}
 	if (finding__is_true(f, ".hangs"))
 		finding__add(
 			f,
-			"Users hang: %s waits for %s as long as the %s lasts, and users wait with it. No timeout ended their requests as a whole. The last response came %.1f s after the end of the fault",
+			"Users hang: %s waits for %s as long as the %s lasts, and users wait with it. No timeout ended their requests as a whole. %s %.1f s after the end of the fault",
 			json__text(f->element, "from", ""), json__text(f->element, "to", ""),
-			json__text(trial, "fault", ""), json__number(trial, "until_s", 0));
+			json__text(trial, "fault", ""),
+			unanswered ? "Some had no response when the clients gave up,"
+				   : "The last response came",
+			json__number(trial, "until_s", 0));
 	if (json_is_true(json_object_get(trial, "in_connect")) &&
 	    !strcmp(json__text(trial, "fault", ""), "cut"))
 		finding__add(f,
