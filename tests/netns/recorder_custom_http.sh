@@ -62,12 +62,23 @@ spec:
     workloads: [{name: set, system: set, check: set, endpoints: [n1], clients: 8, rate: 10/s, reads: 0, timeout: 30s}]
 END
 (cd "$tmp" && "$CHAOS" run late.yaml --out late >late.out 2>&1)
+sed 's,/commit/,/add/,; s,8080/list,8080/page/20,; s/duration: 10s/duration: 4s\n  settle: 1s/' "$tmp/late.yaml" >"$tmp/page.yaml"
+(cd "$tmp" && "$CHAOS" run page.yaml --out page >page.out 2>&1)
+{
+	sed 's,/commit/,/defer/,; s/duration: 10s/duration: 2s/' "$tmp/late.yaml"
+	echo '  invariants: [{name: drained, http: "http://${n1.ip}:8080/deferred", expect: "== 0"}]'
+} >"$tmp/defer.yaml"
+(cd "$tmp" && "$CHAOS" run defer.yaml --out defer >defer.out 2>&1)
 summary() { jq "$1" "$tmp/run/summary.json"; }
 events() { jq -s "$1" "$tmp/run/events.jsonl"; }
 
 is "the replicas converge only with their last shard" true "$(summary '.availability.replicas_equal_s >= 3')" || diag "$(cat "$tmp/out")"
 check "single writes that later ones overtake are stale" jq -e '.reads.max_staleness_s > 2.5' "$tmp/late/summary.json" ||
 	diag "$(cat "$tmp/late.out")"
+is "the values beyond the first page of a list are not lost" '"unknown"' "$(jq .verdict "$tmp/page/summary.json")" ||
+	diag "$(cat "$tmp/page.out")"
+is "writes that arrive while an invariant settles are not lost" 0 "$(jq .writes.lost "$tmp/defer/summary.json")" ||
+	diag "$(cat "$tmp/defer.out")"
 is "a group in \`ok\` may list the responses that mean yes" true \
 	"$(events 'map(select(.type == "replica")) | any(.has_until_ns > 8e9)')"
 is "a custom system counts its statuses" "$(events 'map(select(.type == "op" and .workload == "broken")) | length')" \

@@ -280,7 +280,7 @@ bool observer__read_final(struct observer *o)
 	struct journal *j = o->cfg.journal;
 	const bool commands = command_set__finish(o->commands);
 	const bool data = workload_set__stores_data(o->workloads);
-	int64_t stopped_ns;
+	int64_t stopped_ns, read_ns;
 
 	/* The clients of other machines may still change the state of the system. */
 	if (!await_machines(o, FINAL_CLIENTS_STOPPED))
@@ -293,8 +293,12 @@ bool observer__read_final(struct observer *o)
 			probe_set__await_recovery(o->probes);
 		workload_set__read_final(o->workloads, sampler__backoff_end(o->sampler));
 	}
+	read_ns = clock__now();
 	if (o->cfg.e->n_invariants && !*o->cfg.cancel && !settle_invariants(o, stopped_ns))
 		return false;
+	/* What kept an invariant false, such as a queue that drains late, may have held writes. */
+	if (data && !o->cfg.e->has_settle && !*o->cfg.cancel && clock__now() - read_ns >= NS_PER_S)
+		workload_set__read_incomplete(o->workloads);
 	return commands || data || o->cfg.e->n_invariants;
 }
 

@@ -519,6 +519,15 @@ void workload_set__read_final(struct workload_set *ws, int64_t backoff_end_ns)
 			load__drain(loads[i], since_ns, settle_ns, ws->cfg->cancel);
 }
 
+void workload_set__read_incomplete(struct workload_set *ws)
+{
+	_cleanup_free_ struct load **loads = xcalloc(ws->n + 1, sizeof(*loads));
+
+	for (size_t i = 0; i < ws->n; i++)
+		loads[i] = ws->v[i].load;
+	load__settle(loads, ws->n, -1, 0, ws->cfg->cancel);
+}
+
 void workload_set__free(struct workload_set *ws)
 {
 	for (size_t i = 0; i < ws->n; i++)

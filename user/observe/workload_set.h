@@ -42,6 +42,8 @@ void workload_set__stop(struct workload_set *ws);
 bool workload_set__stores_data(const struct workload_set *ws);
 /* @backoff_end_ns is from sampler__backoff_end(). */
 void workload_set__read_final(struct workload_set *ws, int64_t backoff_end_ns);
+/* Repeats those final reads that lacked writes, or whose replicas differed. */
+void workload_set__read_incomplete(struct workload_set *ws);
 
 /* The getter returns {workload: load__last_acked()}. The setter takes that of other machines. */
 json_t *workload_set__last_acked(const struct workload_set *ws);

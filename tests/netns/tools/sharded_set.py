@@ -3,6 +3,7 @@
 
 /flaky/ID fails the first attempt of each ID, and /status/N responds with that status.
 /commit/V adds to the local set in groups, twice a second. The first value of three groups is visible only 5 s later.
+/defer/V adds a value that is visible only after a request for /deferred. /page/N lists the first N values.
 """
 import http.server
 import sys
@@ -10,7 +11,7 @@ import threading
 import time
 import urllib.request
 
-values, unsent, attempted = set(), set(), set()
+values, unsent, attempted, deferred = set(), set(), set(), set()
 groups = {}
 
 
@@ -50,6 +51,14 @@ class Handler(http.server.BaseHTTPRequestHandler):
             body = str(argument in values).lower()
         elif verb == "list":
             body = "\n".join(set(values))
+        elif verb == "defer":
+            deferred.add(argument)
+        elif verb == "deferred":
+            # An invariant asks this only after the final reads have given up.
+            values.update(deferred)
+            body = str(len(deferred - values))
+        elif verb == "page":
+            body = "\n".join(sorted(values, key=int)[:int(argument)])
         elif verb == "flaky" and argument not in attempted:
             attempted.add(argument)
             status = 503

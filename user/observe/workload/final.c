@@ -14,6 +14,7 @@
  *   - while a server does not respond, for as long as the longest fault, from 10 to 30 s;
  *   - until 3 s after the last heal, since a server may discard writes when it rejoins the others;
  *   - or else for the time that the experiment has as `settle`.
+ * If the run then waits for its invariants, what was incomplete is read again in the same way.
  * An address may be a load balancer, so a state is confirmed by further reads, for at most a second
  * unless it is known to be one. If reads alternate between states, those count as replicas that differ.
  * A node of a cluster cannot compare its replicas with those of other nodes. It waits 30 s for the
@@ -237,6 +238,37 @@ static void check_old_values(const struct final_reader *rd, struct response *res
 		response__error(resp, OUTCOME_FAIL, FINAL_OLD_VALUES_DUPLICATED);
 }
 
+/* The page size of an API is a power of two, or a round number such as 25, 100 or 1500. */
+static bool is_page_size(size_t n)
+{
+	if (n < 10 || __builtin_popcountl(n) == 1)
+		return n >= 10;
+	while (n >= 100 && n % 10 == 0)
+		n /= 10;
+	return n < 100 && n % 5 == 0;
+}
+
+/*
+ * The `list` of a custom system may return only the first page of the values. A read that finds a
+ * missing one shows that, unless it comes from a cache; so the number of values must fit too.
+ */
+static void check_pagination(struct final_reader *rd, struct store *s)
+{
+	const struct load *l = rd->load;
+	struct request rq = {.action = ACTION_FIND, .object = OBJECT_SET};
+	struct response resp;
+
+	if (!l->cfg.custom || l->object != OBJECT_SET || !is_page_size(rd->values.n))
+		return;
+	rq.value = ledger__first_missing(l->ledger, &rd->values);
+	if (rq.value == NO_VALUE)
+		return;
+	resp = store__execute(s, &rq, clock__now() + IDLE_TIMEOUT_NS);
+	if (resp.outcome == OUTCOME_OK && resp.found)
+		rd->values.hidden =
+			"`read` finds a value that `list` lacks, so that may return only one page; raise its limit";
+}
+
 static struct response read_store(struct final_reader *rd)
 {
 	const struct load *l = rd->load;
@@ -254,6 +286,8 @@ static struct response read_store(struct final_reader *rd)
 		resp = consumers__subscribe(rd->owner, rd->deadline_ns);
 	if (resp.outcome == OUTCOME_OK && !l->cfg.log && !is_empty)
 		resp = object__list(l, s, rd->deadline_ns, &rd->values);
+	if (resp.outcome == OUTCOME_OK && rd->attempt)
+		check_pagination(rd, s);
 	if (l->object == OBJECT_BANK && resp.found && resp.value < 0)
 		rd->negative_total = resp.value;
 	rd->checksum = resp.checksum;
@@ -497,13 +531,12 @@ struct read_history {
 };
 
 struct settling {
-	const struct load *load;
+	struct load *load;
 	struct final_reader *readers; /* NULL: it has ended */
 	struct read_history *reads;   /* by reader */
 	size_t confirmations;	      /* the reads of needs_confirmation() */
 	int64_t confirming_ns;	      /* when the first of them began */
-	int popped_fd;
-	int64_t first_ns;	  /* when the first attempt ended; the limits count from then */
+	int64_t first_ns;	      /* when the first attempt ended; the limits count from then */
 	int64_t changed_ns;	  /* when the last attempt ended that saw a change; 0: none did */
 	int64_t longest_pause_ns; /* before a change that delivered values */
 	int64_t backoff_end_ns;	  /* see load__settle() */
@@ -702,30 +735,30 @@ static void settling__end(struct settling *s)
 {
 	if (!s->readers)
 		return;
-	if (s->popped_fd > 0)
-		close(s->popped_fd);
+	/* Other machines do not read again, so they would be awaited in vain. */
+	s->load->incomplete = (s->state.missing || s->state.differ) && !s->state.remote;
 	free_readers(s->readers, count_readers(s->load));
 	free(s->reads);
 	s->readers = NULL;
 }
 
-static int settling__init(struct settling *s, const struct load *l, int64_t backoff_end_ns)
+static int settling__init(struct settling *s, struct load *l, int64_t backoff_end_ns)
 {
 	struct store_spec spec;
 
-	if (!load__has_state(l))
+	if (!load__has_state(l) || (l->final_attempts && !l->incomplete))
 		return 0;
 	s->load = l;
 	s->backoff_end_ns = backoff_end_ns;
 	s->readers = alloc_readers(count_readers(l));
 	s->reads = xcalloc(count_readers(l), sizeof(*s->reads));
-	if (l->object != OBJECT_QUEUE || !l->ops->drains || !l->n_instances)
+	if (l->object != OBJECT_QUEUE || !l->ops->drains || !l->n_instances || l->popped_fd)
 		return 0;
 	spec = load__spec(l, l->instances, -1);
 	if (!l->ops->drains(&spec))
 		return 0;
-	s->popped_fd = memfd_create("popped", MFD_CLOEXEC);
-	return s->popped_fd < 0 || fcntl(s->popped_fd, F_SETFL, O_APPEND) < 0 ? -errno : 0;
+	l->popped_fd = memfd_create("popped", MFD_CLOEXEC);
+	return l->popped_fd < 0 || fcntl(l->popped_fd, F_SETFL, O_APPEND) < 0 ? -errno : 0;
 }
 
 /* Return whether the state that the attempt at @ns has shown may be that of only some servers. */
@@ -757,7 +790,7 @@ static enum next_read settling__update(struct settling *s, int64_t ns, int64_t s
 	if (!s->readers->confirms || state.responded >= s->state.responded || state.changed ||
 	    state.differ)
 		s->state = state;
-	add_peers(s->load, s->popped_fd > 0, &s->state);
+	add_peers(s->load, s->load->popped_fd > 0, &s->state);
 	s->first_ns = s->first_ns ?: now;
 	if (s->state.changed) {
 		if (s->state.delivered && now - last_change(s) > s->longest_pause_ns)
@@ -792,7 +825,8 @@ static enum next_read read_unsettled(struct settling *v, size_t n, int attempt, 
 		const struct settling *s = &v[(i + (size_t)attempt - 1) % n];
 
 		if (s->readers)
-			start_all(s->load, s->readers, attempt, s->popped_fd, timeout, stop);
+			start_all(s->load, s->readers, ++s->load->final_attempts,
+				  s->load->popped_fd, timeout, stop);
 	}
 	for (struct settling *s = v; s < v + n; s++)
 		if (s->readers)

@@ -636,6 +636,8 @@ void load__free(struct load *l)
 	if (!l)
 		return;
 	load__stop(l);
+	if (l->popped_fd > 0)
+		close(l->popped_fd);
 	keyspace__reset(&l->keys);
 	consumers__reset(l);
 	ledger__free(l->ledger);

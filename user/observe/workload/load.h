@@ -182,6 +182,7 @@ void load__signal_stop(struct load *l);
  * @settle_ns is how long to wait, or -1 to wait as long as necessary. Writes a "final" event for
  * each instance and attempt, and a "settle" event for each workload. Returns 0 if the replicas of
  * each workload agree, -ETIMEDOUT if not, or -EINTR if *@stop (may be NULL) is non-zero.
+ * A further call reads only the workloads that lacked writes, or whose replicas differed.
  * Until @backoff_end_ns (CLOCK_MONOTONIC, or 0), TCP may still have to retransmit missing writes.
  */
 int load__settle(struct load *const *loads, size_t n, int64_t settle_ns, int64_t backoff_end_ns,

@@ -128,6 +128,10 @@ struct load {
 	/* its server did not respond before the start, or NULL */
 	const struct load_worker *unresponsive;
 	char unresponsive_why[128];
+
+	int final_attempts; /* how often its final state has been read */
+	bool incomplete;    /* the last of those reads lacked writes, or the replicas differed */
+	int popped_fd;	    /* see struct final_reader */
 };
 
 /* Return whether the clients of @p are on another machine, which relays their writes. */
