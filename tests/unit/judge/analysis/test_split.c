@@ -290,6 +290,36 @@ static void a_frozen_server_claims_nothing(void **state)
 	}
 }
 
+/* The only leader is paused for 1.9 s. One probe times out, and the next waits for the end of the pause. */
+static void a_paused_leader_returns_with_its_response(void **state)
+{
+	_cleanup_json_ json_t *s = NULL;
+	struct ev_record e;
+
+	(void)state;
+	ev__run(&e,
+		(struct ev_run){
+			.faults =
+				"{\"name\":\"cut\",\"parts\":[\"pause\"],\"processes_of\":[\"n1\"]}",
+			.workloads = ""});
+	ev__roles(&e, "n1", 0, 1000, 1, 5);
+	ev__roles(&e, "n2", 0, 5000, 0, 5);
+	ev__armed(&e, "cut", 1000);
+	ev__line(&e,
+		 "{\"t_ns\":2000" MS_JSON
+		 ",\"type\":\"role\",\"resource\":\"db\",\"node\":\"n1\",\"send_ns\":1000" MS_JSON
+		 ",\"recv_ns\":2000" MS_JSON
+		 ",\"role\":\"error\",\"claim\":false,\"cause\":\"timeout\"}");
+	ev__cleared(&e, "cut", 2900, 5);
+	ev__line(&e,
+		 "{\"t_ns\":2910" MS_JSON
+		 ",\"type\":\"role\",\"resource\":\"db\",\"node\":\"n1\",\"send_ns\":2000" MS_JSON
+		 ",\"recv_ns\":2910" MS_JSON ",\"role\":\"leader\",\"claim\":true,\"epoch\":5}");
+	ev__roles(&e, "n1", 2920, 5000, 1, 5);
+	s = ev__complete(&e, 5000);
+	assert_number(s, "split_brain.resources.0.leaderless_in_fault_s", 1.9);
+}
+
 static void failed_probe(struct ev_record *e, int ms, const char *cause)
 {
 	ev__line(e,
@@ -956,6 +986,7 @@ int main(void)
 		cmocka_unit_test(a_split_brain_ends_with_the_run),
 		cmocka_unit_test(a_short_gap_is_a_bound),
 		cmocka_unit_test(a_frozen_server_claims_nothing),
+		cmocka_unit_test(a_paused_leader_returns_with_its_response),
 		cmocka_unit_test(a_killed_leader_steps_down_at_once),
 		cmocka_unit_test(a_returning_leader_is_the_older_one),
 		cmocka_unit_test(a_claim_does_not_span_a_short_death),

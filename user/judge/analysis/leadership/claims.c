@@ -160,6 +160,14 @@ bool roles__claims_around(const struct history *h, size_t r, int node, const str
 /* The longest time that a server may need to start. */
 #define START_NS (10 * NS_PER_S)
 
+static bool has_processes_of(const struct history *h, const struct history_fault *f, int node)
+{
+	for (size_t i = 0; i < f->processes_of.n; i++)
+		if (f->processes_of.v[i] == node || f->processes_of.v[i] == h->endpoint_of[node])
+			return true;
+	return false;
+}
+
 /* Returns a fault that ended processes of @node during @w, preferably all; or NULL. */
 static const struct history_fault *find_kill(const struct history *h, int node, struct window w)
 {
@@ -169,11 +177,8 @@ static const struct history_fault *find_kill(const struct history *h, int node, 
 		if (!f->types.n || !system__has("kill restart", f->types.v[0]) ||
 		    !windows__overlap(&f->actual, w))
 			continue;
-		for (size_t i = 0; i < f->processes_of.n; i++)
-			if ((f->processes_of.v[i] == node ||
-			     f->processes_of.v[i] == h->endpoint_of[node]) &&
-			    (!found || found->process))
-				found = f;
+		if (has_processes_of(h, f, node) && (!found || found->process))
+			found = f;
 	}
 	return found;
 }
@@ -490,6 +495,24 @@ static bool was_down(const struct history *h, const struct history_role *last,
 	return false;
 }
 
+/*
+ * The probe @s, which followed others without a response, may have waited for the end of a pause.
+ * Returns that end, or else when it was sent.
+ */
+static int64_t resume_time(const struct history *h, const struct history_role *s)
+{
+	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++) {
+		const size_t k = windows__after(&f->actual, s->send_ns);
+
+		if (f->types.n && !strcmp(f->types.v[0], "pause") &&
+		    has_processes_of(h, f, s->node) && k < f->actual.n &&
+		    f->actual.v[k].start_ns <= s->send_ns &&
+		    f->actual.v[k].end_ns < s->recv_ns + h->resources[s->resource].every_ns)
+			return MIN(f->actual.v[k].end_ns, s->recv_ns);
+	}
+	return s->send_ns;
+}
+
 /* Scans the samples of one node, in order. They should cover run time 0 to t->end_ns. */
 static void scan_samples(struct claim_builder *b, const struct history_role *s, size_t n,
 			 const struct timing *t)
@@ -533,6 +556,8 @@ static void scan_samples(struct claim_builder *b, const struct history_role *s, 
 				until = silence.start_ns;
 			if (unresponsive && silence.end_ns > since)
 				since = silence.end_ns;
+			if (unresponsive && resume_time(b->h, &s[i]) > s[i].send_ns)
+				since = resume_time(b->h, &s[i]);
 			if (open)
 				end_claim(open, until,
 					  !s[i].claim				? CLAIM_OTHER_ROLE
