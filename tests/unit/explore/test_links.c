@@ -49,6 +49,7 @@ struct scenario {
 	bool stops;    /* web makes no call after the fault */
 	bool cut_short; /* the heal spares the last requests three calls in all */
 	int fallback; /* the calls per request from web to disk, which has none without the fault */
+	bool heartbeat; /* a closed loop sends a fifth of the requests in the fault, and disk gets constant calls */
 	bool control; /* the fault has no effect */
 };
 
@@ -114,7 +115,9 @@ static struct history *record(const struct scenario *x)
 		"\"event\":\"armed\"}\n",
 		BEGIN_MS);
 	for (int i = 1; i < DURATION_MS / 100; i += x->every ?: 1)
-		write_request(f, x, i * 100, i);
+		if (!x->heartbeat || x->control || i < BEGIN_MS / 100 || i >= END_MS / 100 ||
+		    i % 5 == 0)
+			write_request(f, x, i * 100, i);
 	if (x->rare_latency_ms) {
 		write_rare_request(f, 100, 20);
 		write_rare_request(f, BEGIN_MS + 100, x->control ? 20 : x->rare_latency_ms);
@@ -148,6 +151,10 @@ static struct history *record(const struct scenario *x)
 		fprintf(f, "],\"bytes\":[900,1000,%1$d,%1$d,%1$d,1000,1000,1000,1000",
 			x->control ? 1000 : 900 + 100 * x->calls);
 	fputs("]}\n", f);
+	if (x->heartbeat)
+		fputs("{\"t_ns\":9000000000,\"type\":\"bins\",\"client\":\"web\",\"server\":\"disk\",\"proto\":\"tcp\","
+		      "\"port\":1,\"start_ns\":0,\"bin_ns\":1000000000,\"n\":9,\"syn\":[9,9,9,9,9,9,9,9,9]}\n",
+		      f);
 	if (x->fallback && !x->control)
 		fprintf(f,
 			"{\"t_ns\":9000000000,\"type\":\"bins\",\"client\":\"web\",\"server\":\"disk\",\"proto\":\"tcp\","
@@ -225,6 +232,8 @@ static void impact_is_classified(void **state)
 		 .cut_short = true, .retries_at_most = 3.2},
 		{"a standby", 20, "ok", 1, false, "unaffected", 1, .fallback = 1},
 		{"a costly fallback", 20, "ok", 1, false, "unaffected", 8, .fallback = 8},
+		{"a heartbeat beside a closed loop", 499, "fail", 0, false, "errors", 1,
+		 .heartbeat = true, .retries_at_most = 4.5},
 		{"a periodic job", 20, "ok", 5, false, "unaffected", 1, .periodic = true},
 		{"retries of slow requests", 1200, "fail", 6, false, "errors", 6, .work_ms = 1200},
 		{"no timeout beside a slow route", 0, "ok", 1, false, "unknown", 1, .route = true,

@@ -641,6 +641,21 @@ struct link_load {
 	struct link_calls usual, fault;
 };
 
+static bool have_slowed_down(const struct link_load *l)
+{
+	return 2 * l->fault.requests * l->usual.seconds < l->usual.requests * l->fault.seconds;
+}
+
+/* Returns the calls per user request in the fault that are beyond the usual rate of the link. */
+static double added_calls(const struct link_load *l)
+{
+	const double scale = l->fault.seconds / l->usual.seconds;
+
+	return fmax(l->fault.connections - l->usual.connections * scale,
+		    l->fault.segments - l->usual.segments * scale) /
+	       fmax(1, l->fault.requests);
+}
+
 /*
  * Returns the calls per user request, @in_fault relative to @usual. One call for each of the @share of
  * the requests that need the link is never amplification: a cache may just have stopped hiding them.
@@ -655,7 +670,7 @@ static double calls_per_request(const struct link_load *l, double usual, double 
 		return 0;
 	factor = in_fault / fmax(share, usual / l->usual.requests) / l->fault.requests;
 	/* If the users have slowed down, calls that the service makes by itself weigh more. */
-	if (2 * l->fault.requests < l->usual.requests * scale)
+	if (have_slowed_down(l))
 		factor = fmin(factor,
 			      (in_fault - (usual - l->usual.requests) * scale) / l->fault.requests);
 	return factor;
@@ -717,6 +732,9 @@ static struct amplification amplification(const struct link_episode *x,
 			a.least = fmax(a.least, by_segments * full_size_fraction(&l));
 	}
 	a.most = fmax(a.most, a.least);
+	/* While users wait for another link, a heartbeat on this one has more calls per request too. */
+	if (!is_fallback && !is_faulted(x->h, link) && have_slowed_down(&l))
+		a.least = fmin(a.least, added_calls(&l));
 	/* A service that only the fallback uses may always make that many calls. */
 	if (is_fallback && replaced_link(x->h, link)->client != link->client)
 		a.least = 0;

@@ -742,6 +742,42 @@ static bool are_complete(const struct compare_side *s)
 	return true;
 }
 
+/* Returns the mean rate at which writes were due in the time that goodput @w is measured in. */
+static double offered_rate(const struct compare_side *s, const struct statistic *w)
+{
+	double per_s = 0;
+
+	for (size_t run = 0; run < s->n; run++) {
+		_cleanup_(outcomes__free) struct outcomes x = {0};
+		_cleanup_(timing__free) struct timing t = {0};
+		const struct history *h = s->h[run];
+		struct blocks b = {0};
+		double n = 0;
+		size_t at;
+
+		timing__compute(h, &t);
+		outcomes__compute(h, &t, &x);
+		divide_run(h, &t, &x, w, &b);
+		for (size_t i = 0; i < h->n_ops; i++)
+			n += history__op(h, i).kind != OP_READ &&
+			     block_at(&b, history__op(h, i).scheduled_ns, &at);
+		per_s += n ? to_unit(&b, w, n) / (double)s->n : 0;
+	}
+	return per_s;
+}
+
+/* At a given rate, goodput also follows the arrivals and the share of writes that each seed has drawn. */
+static bool follows_load(const struct compare_row *row, const struct compare_side *before,
+			 const struct compare_side *after, const struct comparison *c)
+{
+	struct statistic w;
+
+	return find_statistic(row->metric, &w) && w.per_s && has_given_rate(before->h[0]) &&
+	       has_given_rate(after->h[0]) && fmin(c->before, c->after) > 0 &&
+	       log(offered_rate(after, &w) / offered_rate(before, &w)) / log(c->after / c->before) >
+		       0.5;
+}
+
 static struct comparison compare_row(const struct compare_row *row,
 				     const struct compare_side *before,
 				     const struct compare_side *after)
@@ -770,7 +806,8 @@ static struct comparison compare_row(const struct compare_row *row,
 		compare_groups(row, a, n, b, m, &c);
 		compare_closest(row, before, a, after, b, &c);
 	}
-	if (is_directed(&c) && fmax(fabs(c.before), fabs(c.after)) < row->metric->neutral_up_to)
+	if (is_directed(&c) && (fmax(fabs(c.before), fabs(c.after)) < row->metric->neutral_up_to ||
+				follows_load(row, before, after, &c)))
 		c.call = "changed";
 	check_evidence(row, before, after, &c);
 	return c;

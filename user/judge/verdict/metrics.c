@@ -1915,7 +1915,7 @@ const struct metric metric_table[] = {
 	 .worse = WORSE_LOWER, .by_default = "== true"},
 	{LINK("retries"), .unit = UNIT_RATIO,
 	 .help = "Calls to a service per request, relative to the run without faults, or to one call if that has fewer. A link that is otherwise unused is compared with the one that has the fault.",
-	 .if_at_least = "the traffic rose, but does not show whether by retries, reconnects or cache misses",
+	 .if_at_least = "the traffic per request rose, but does not show whether by retries, reconnects, cache misses or a timer",
 	 .worse = WORSE_HIGHER, .by_default = "< 3"},
 	{LINK("killed"), .help = "Servers that exited after a fault on the link had begun.",
 	 .worse = WORSE_HIGHER, .by_default = "== 0"},

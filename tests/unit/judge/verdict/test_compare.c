@@ -210,6 +210,44 @@ static void errors_in_one_phase(void **state)
 	assert_outcome(c, "requests.error_rate in fault cut", "regression", NULL);
 }
 
+/* A write is due every @ms. If @nth is set, each @nth one fails. */
+static void add_load(struct compared_runs *r, int ms, int nth)
+{
+	struct ev_record e;
+	char all[40];
+
+	ev__run(&e, (struct ev_run){.resources = ""});
+	ev__armed(&e, "cut", 10000);
+	ev__cleared(&e, "cut", 11000, 5);
+	for (int i = 1; i * ms < 30000; i++)
+		ev__add(&e, "n1", i, i * ms, i * ms + 2, nth && i % nth == 0 ? "unknown" : "ok");
+	ev__phase(&e, 30000, "final");
+	snprintf(all, sizeof(all), "[1,%d]", 29999 / ms);
+	ev__final(&e, "n1", 1, 30100, true, all);
+	ev__final(&e, "n2", 1, 30100, true, all);
+	ev__end(&e, 31000, "complete", 0);
+	r->h[r->n] = ev__history(&e);
+	r->s[r->n] = judge__summary(r->h[r->n]);
+	r->n++;
+}
+
+static void fewer_writes_are_no_regression(void **state)
+{
+	(void)state;
+	for (int fails = 0; fails < 2; fails++) {
+		_cleanup_(cleanup_runs) struct compared_runs a = {0}, b = {0};
+		_cleanup_json_ json_t *c = NULL;
+
+		for (int i = 0; i < 4; i++) {
+			add_load(&a, 40, 0);
+			add_load(&b, fails ? 40 : 50, fails ? 5 : 0);
+		}
+		c = compare(&a, &b);
+		assert_outcome(c, "recovery.goodput_baseline_per_s",
+			       fails ? "regression" : "changed", NULL);
+	}
+}
+
 /* Of 20 requests per second, one is in flight when a fault begins. It may fail. */
 static void add_request_in_flight(struct compared_runs *r, bool fails)
 {
@@ -767,6 +805,7 @@ int main(void)
 		cmocka_unit_test(one_run_each),
 		cmocka_unit_test(rise_in_one_phase),
 		cmocka_unit_test(errors_in_one_phase),
+		cmocka_unit_test(fewer_writes_are_no_regression),
 		cmocka_unit_test(one_failure_in_flight_is_noise),
 		cmocka_unit_test(one_outage_is_not_noise),
 		cmocka_unit_test(errors_and_small_changes),
