@@ -66,7 +66,8 @@ sed 's,/commit/,/add/,; s,8080/list,8080/page/20,; s/duration: 10s/duration: 4s\
 (cd "$tmp" && "$CHAOS" run page.yaml --out page >page.out 2>&1)
 {
 	sed 's,/commit/,/defer/,; s/duration: 10s/duration: 2s/' "$tmp/late.yaml"
-	echo '  invariants: [{name: drained, http: "http://${n1.ip}:8080/deferred", expect: "== 0"}]'
+	echo '  invariants: [{name: drained, http: "http://${n1.ip}:8080/deferred", expect: "== 0"},'
+	echo '    {name: empty, http: "http://${n1.ip}:8080/depths", expect: "== 0"}]'
 } >"$tmp/defer.yaml"
 (cd "$tmp" && "$CHAOS" run defer.yaml --out defer >defer.out 2>&1)
 summary() { jq "$1" "$tmp/run/summary.json"; }
@@ -79,6 +80,8 @@ is "the values beyond the first page of a list are not lost" '"unknown"' "$(jq .
 	diag "$(cat "$tmp/page.out")"
 is "writes that arrive while an invariant settles are not lost" 0 "$(jq .writes.lost "$tmp/defer/summary.json")" ||
 	diag "$(cat "$tmp/defer.out")"
+is "an invariant has not settled while any of its numbers changes" pass \
+	"$(jq -r '.invariants[] | select(.name == "empty").verdict' "$tmp/defer/summary.json")"
 is "a group in \`ok\` may list the responses that mean yes" true \
 	"$(events 'map(select(.type == "replica")) | any(.has_until_ns > 8e9)')"
 is "a custom system counts its statuses" "$(events 'map(select(.type == "op" and .workload == "broken")) | length')" \

@@ -108,7 +108,8 @@ static void compare(const struct health_probe *probe, const struct match_result 
 	const bool is_text = !probe->value && x->via != VIA_SQL;
 	const struct text response = without_crs(match->response);
 	_cleanup_free_ char *non_number = NULL, *owned = response.v;
-	bool found = false;
+	bool found = false, violated = false;
+	uint64_t hash = s->hash;
 	long double number;
 	size_t at = 0;
 
@@ -118,23 +119,28 @@ static void compare(const struct health_probe *probe, const struct match_result 
 		_cleanup_free_ char *text = NULL;
 		const int r = next_value(probe, &response, &at, &text);
 
-		if (r < 0)
+		if (r < 0 && !violated)
 			return sample__fail(s, CAUSE_OTHER, PATTERN_TOO_SLOW);
-		if (!r)
+		if (r <= 0)
 			break;
 		if (!comparison__number(text, &number)) {
 			if (!non_number && !(is_text && !text[strspn(text, " \t\r")]))
 				non_number = TAKE_PTR(text);
 			continue;
 		}
-		if (comparison__apply(x->comparison, number) <= 0)
-			return sample__fail(s, CAUSE_WRONG_RESPONSE, "expected %s, found %.19Lg",
-					    x->comparison, number);
+		if (!violated && comparison__apply(x->comparison, number) <= 0) {
+			violated = true;
+			sample__fail(s, CAUSE_WRONG_RESPONSE, "expected %s, found %.19Lg",
+				     x->comparison, number);
+		}
 		found = true;
-		/* A number that still changes may yet violate an invariant of the end. */
-		if (probe->role.config->purpose == PURPOSE_END)
-			s->hash = hash__update(s->hash, text, strlen(text));
+		hash = hash__update(hash, text, strlen(text));
 	}
+	/* While any number changes, a violation may yet end, or one of an invariant of the end begin. */
+	if (violated || probe->role.config->purpose == PURPOSE_END)
+		s->hash = hash;
+	if (violated)
+		return;
 	if (non_number)
 		sample__fail(s, CAUSE_OTHER, "a %s of the response is not a number%s: %.70s",
 			     is_text ? "line" : "value",

@@ -4,6 +4,7 @@
 /flaky/ID fails the first attempt of each ID, and /status/N responds with that status.
 /commit/V adds to the local set in groups, twice a second. The first value of three groups is visible only 5 s later.
 /defer/V adds a value that is visible only after a request for /deferred. /page/N lists the first N values.
+/depths gives two numbers: the first is 1 until the second, which falls with each request, is 0.
 """
 import http.server
 import sys
@@ -13,6 +14,7 @@ import urllib.request
 
 values, unsent, attempted, deferred = set(), set(), set(), set()
 groups = {}
+countdown = iter(range(12, 0, -1))
 
 
 def replicate():
@@ -57,6 +59,9 @@ class Handler(http.server.BaseHTTPRequestHandler):
             # An invariant asks this only after the final reads have given up.
             values.update(deferred)
             body = str(len(deferred - values))
+        elif verb == "depths":
+            depth = next(countdown, 0)
+            body = f"{min(depth, 1)}\n{depth}"
         elif verb == "page":
             body = "\n".join(sorted(values, key=int)[:int(argument)])
         elif verb == "flaky" and argument not in attempted:
