@@ -92,7 +92,7 @@ static void try_custom(const uint8_t *data, size_t size)
 		MUST(!pattern__compile("^(epoch|term)[ :=]+([0-9]+)$|^([0-9]+)$", &pattern, &err));
 	n = custom__clean(reply, size);
 	MUST(n <= size && strlen(reply) == n && !strchr(reply, '\r'));
-	MUST(custom__epoch(pattern, reply) >= -1);
+	MUST(custom__epoch(pattern, reply) >= -ERANGE);
 	free(reply);
 }
 

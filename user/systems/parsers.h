@@ -117,8 +117,8 @@ int vrrp__on_address(const struct nlmsghdr *h, void *data);
  */
 size_t custom__clean(char *response, size_t len);
 /*
- * Return the first group of the match, or the whole match, as a number; -1 if there is none or it
- * is too large.
+ * Return the first group of the match, or the whole match, as a number; -1 if there is none, and
+ * -ERANGE if it is too large.
  */
 int64_t custom__epoch(const struct pattern *pattern, const char *response);
 

@@ -237,6 +237,7 @@ void values__reset(struct values *s)
 {
 	free_subset(&s->duplicates);
 	free_subset(&s->hidden_after);
+	free(s->sequence);
 	free_chunks(s);
 	*s = (struct values){0};
 }

@@ -22,6 +22,9 @@ struct values {
 	bool may_lag; /* the server shows a value only once its replicas have it, or are given up */
 	/* Each hidden value was stored after one of these. NULL: any value may be hidden. */
 	struct values *hidden_after;
+	/* Of registers: the value of each key, or -1. Of a queue: the values in the order of their pops. */
+	int64_t *sequence;
+	size_t n_sequence;
 	/*
 	 * The idle timeout of a long list: each page with new values extends the deadline by this
 	 * much. 0 means one deadline for the whole list.

@@ -143,6 +143,23 @@ static void test_conflicts_and_invalid_values(void **state)
 	close_world(&o);
 }
 
+static void test_token_in_nanoseconds(void **state)
+{
+	struct world o = {.spec.object = OBJECT_LOCK,
+			  .x = {{.check = "lock",
+				 .action = "acquire",
+				 .via = VIA_COMMAND,
+				 .text = P("echo 1799000000000000001"),
+				 .patterns = {[CUSTOM_OK] = P("^([0-9]+)")}}}};
+	const struct request rq = {.action = ACTION_ACQUIRE, .object = OBJECT_LOCK};
+
+	(void)state;
+	open_world(&o);
+	assert_int_equal(store__execute(o.store, &rq, clock__now() + TIMEOUT_NS).token,
+			 1799000000000000001);
+	close_world(&o);
+}
+
 /* Two processes of one client: the second is started after the first died. */
 static void test_ids_never_repeat(void **state)
 {
@@ -334,6 +351,8 @@ static void test_queue_without_list(void **state)
 	assert_int_equal(OUTCOME_OK, store__list(o.store, clock__now() + TIMEOUT_NS, &v).outcome);
 	assert_int_equal(3, v.n);
 	assert_true(values__has(&v, 4) && values__has(&v, 6) && values__has(&v, 9));
+	assert_int_equal(3, v.n_sequence);
+	assert_memory_equal(((int64_t[]){4, 9, 6}), v.sequence, 3 * sizeof(*v.sequence));
 	values__reset(&v);
 	close_world(&o);
 }
@@ -443,6 +462,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_commands),
 		cmocka_unit_test(test_conflicts_and_invalid_values),
+		cmocka_unit_test(test_token_in_nanoseconds),
 		cmocka_unit_test(test_descendants_die_with_the_caller),
 		cmocka_unit_test(test_ids_never_repeat),
 		cmocka_unit_test(test_no_such_program),

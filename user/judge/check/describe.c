@@ -220,7 +220,7 @@ static bool unwritten(const struct description *t, const struct check_op *r)
 	if (write)
 		put(t, ", which was not written before %s", write->invoke_ns);
 	else
-		put(t, ", which was never written, or whose write failed");
+		put(t, ", which was never written to it, or whose write failed");
 	return true;
 }
 

@@ -121,6 +121,15 @@ static const char *node_of(const struct final_reader *rd)
 	return w->target && !strcmp(own, w->read_from ?: "") ? w->target : own;
 }
 
+static json_t *sequence_json(const struct values *v)
+{
+	json_t *list = json_array();
+
+	for (size_t i = 0; i < v->n_sequence; i++)
+		json_array_append_new(list, json_integer(v->sequence[i]));
+	return list;
+}
+
 static void record(const struct final_reader *rd, const char *why, bool no_replica)
 {
 	const struct load *l = rd->load;
@@ -140,6 +149,8 @@ static void record(const struct final_reader *rd, const char *why, bool no_repli
 		fields__redacted(o, "error", why);
 	if ((!why || popped) && rd->values.duplicates)
 		json_object_set_new_nocheck(o, "duplicates", values__ranges(rd->values.duplicates));
+	if (!why && rd->values.n_sequence && (l->object != OBJECT_QUEUE || l->cfg.w.ordered))
+		json_object_set_new_nocheck(o, "sequence", sequence_json(&rd->values));
 	if (!why && rd->values.hidden)
 		fields__string(o, "hidden", rd->values.hidden);
 	if (!why && rd->values.hidden_after)
@@ -209,11 +220,14 @@ static struct response check_http(const struct final_reader *rd)
 /* Add the values that @rd has popped to the file, and replace them by all values in it. */
 static int share_popped(struct final_reader *rd)
 {
-	int r = values__write(&rd->values, rd->popped_fd);
+	const int r = values__write(&rd->values, rd->popped_fd);
+	struct values own = {.n_sequence = rd->values.n_sequence};
 
 	if (r)
 		return r;
+	own.sequence = TAKE_PTR(rd->values.sequence);
 	values__reset(&rd->values);
+	rd->values = own;
 	return values__read(&rd->values, rd->popped_fd);
 }
 

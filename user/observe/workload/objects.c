@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /* objects.c: generates and performs the operations on each data type of a store. */
+#include "lib/array.h"
 #include "lib/clock.h"
 #include "lib/algo/rng.h"
 #include "record/fields.h"
@@ -220,6 +221,11 @@ void object__attempt(struct load_client *c, struct operation *op, const struct r
 	op->invoke_ns = clock__now();
 	op->response = store__execute(s, rq, op->invoke_ns + c->load->cfg.w.timeout_ns);
 	op->return_ns = clock__now();
+	/* A resource may compare tokens in floating point, as the scripts of Redis do. */
+	if (rq->action == ACTION_ACQUIRE && c->aux_store && op->response.outcome == OUTCOME_OK &&
+	    op->response.token > VALUE_MAX)
+		response__fail(&op->response, OUTCOME_UNKNOWN, CAUSE_OTHER,
+			       "with a resource, a fencing token may have at most 15 digits");
 	update_view(c, rq, op);
 	if (ledger)
 		ledger__record(ledger, (size_t)(c->owner - c->load->instances), rq, &op->response,
@@ -260,6 +266,8 @@ struct response object__list(const struct load *l, struct store *s, int64_t dead
 		if (resp.outcome == OUTCOME_OK && resp.value != NO_VALUE &&
 		    values__add(ret, resp.value))
 			response__errno(&resp, -EMSGSIZE, true);
+		if (keys > 1)
+			*ARRAY_ADD(ret->sequence, ret->n_sequence) = resp.value;
 	}
 	return resp;
 }

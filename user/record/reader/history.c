@@ -33,6 +33,7 @@ void history__free(struct history *h)
 	}
 	for (size_t i = 0; i < h->n_finals; i++) {
 		free(h->finals[i].ranges);
+		free(h->finals[i].sequence);
 		free(h->finals[i].duplicates);
 		free(h->finals[i].hidden_after);
 	}

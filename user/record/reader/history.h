@@ -354,6 +354,9 @@ struct history_final {
 	size_t n_ranges;
 	struct history_range *duplicates; /* the values that it has more than once */
 	size_t n_duplicates;
+	int64_t *
+		sequence; /* of registers: by key, -1 for none; of a queue: what it popped, in order */
+	size_t n_sequence;
 	const char *hidden; /* why the server may have more values than it showed, or NULL */
 	struct history_range *hidden_after; /* each hidden value was stored after one of these */
 	size_t n_hidden_after;

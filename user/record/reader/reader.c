@@ -923,6 +923,7 @@ static struct history_range *parse_ranges(const json_t *values, size_t *ret_n)
 static void parse_final(struct event_parser *ep, struct history *h, const json_t *o)
 {
 	struct history_final *f = ARRAY_ADD(h->finals, h->n_finals);
+	const json_t *sequence;
 	int64_t total;
 
 	f->t_ns = ep->t_ns;
@@ -940,6 +941,9 @@ static void parse_final(struct event_parser *ep, struct history *h, const json_t
 	f->from_ns = event__int(ep, o, "from_ns");
 	f->ranges = parse_ranges(event__json(ep, o, "values"), &f->n_ranges);
 	f->duplicates = parse_ranges(event__json(ep, o, "duplicates"), &f->n_duplicates);
+	sequence = event__json(ep, o, "sequence");
+	for (size_t i = 0; i < json_array_size(sequence); i++)
+		*ARRAY_ADD(f->sequence, f->n_sequence) = int_at(sequence, i);
 	f->hidden = event__string(ep, o, "hidden");
 	f->hidden_after = parse_ranges(event__json(ep, o, "hidden_after"), &f->n_hidden_after);
 	f->checksum = event__int(ep, o, "checksum");

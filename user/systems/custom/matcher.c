@@ -41,6 +41,16 @@ static bool parse_integer(const char *text, size_t len, int64_t *ret)
 	return value__parse(text, n && text[n - 1] == '.' ? n - 1 : len, ret);
 }
 
+static bool parse_token(const char *text, size_t len, int64_t *ret)
+{
+	*ret = 0;
+	for (size_t i = 0; i < len; i++)
+		if (text[i] < '0' || text[i] > '9' || __builtin_mul_overflow(*ret, 10, ret) ||
+		    __builtin_add_overflow(*ret, text[i] - '0', ret))
+			return false;
+	return true;
+}
+
 /* One balance that cannot be read makes the sum meaningless, even if the others can. */
 static void add_value(const char *text, size_t len, struct match_result *match)
 {
@@ -75,7 +85,8 @@ static void parse_value(const char *line, const struct pattern_span m[2],
 		return;
 	if (match->sums)
 		return add_value(line + m[1].from, m[1].to - m[1].from, match);
-	if (!parse_integer(line + m[1].from, m[1].to - m[1].from, &v)) {
+	if (!parse_integer(line + m[1].from, m[1].to - m[1].from, &v) &&
+	    !(match->is_token && parse_token(line + m[1].from, m[1].to - m[1].from, &v))) {
 		match->bad_value = match->bad_value || !match->has_value;
 		return;
 	}

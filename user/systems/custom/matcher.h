@@ -25,6 +25,7 @@ struct match_result {
 	int64_t value;
 	struct values *all; /* collects all values; NULL = only the first one is needed */
 	bool sums;	    /* @value is the sum of all values, which may be negative */
+	bool is_token; /* set by the caller: @value may be above VALUE_MAX, as a time in ns is */
 	size_t n_summed;
 	uint32_t checksum; /* of those values, in any order */
 	double fraction;   /* what the sum has beyond @value, from -0.5 to 0.5 */

@@ -198,10 +198,11 @@ int64_t custom__epoch(const struct pattern *pattern, const char *response)
 	end = response + m[1].to;
 	if (at == end)
 		return -1;
+	if (strspn(at, "0123456789") < (size_t)(end - at))
+		return -1;
 	for (; at < end; at++)
-		if (*at < '0' || *at > '9' || __builtin_mul_overflow(v, 10, &v) ||
-		    __builtin_add_overflow(v, *at - '0', &v))
-			return -1;
+		if (__builtin_mul_overflow(v, 10, &v) || __builtin_add_overflow(v, *at - '0', &v))
+			return -ERANGE;
 	return v;
 }
 
@@ -379,6 +380,11 @@ static void custom_query(void *state, int64_t deadline_ns, struct sample *s)
 	s->epoch = custom__epoch(p->epoch, p->system->kind == EXCHANGE_HTTP
 						   ? strchrnul(p->response, '\n')
 						   : p->response);
+	if (s->epoch == -ERANGE) {
+		s->epoch = -1;
+		s->claim = s->unmatched = false;
+		sample__fail(s, CAUSE_OTHER, "the epoch does not fit into 63 bits");
+	}
 }
 
 const struct system system_custom = {

@@ -3,6 +3,7 @@
  * workload.c: the workload driver of custom systems. Each operation is one exchange
  * (exchange.c), whose response this file interprets.
  */
+#include "lib/array.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 #include "lib/memory.h"
@@ -83,8 +84,8 @@ static const struct custom_exchange *prepare(struct custom_store *s, const struc
 static void custom_execute(void *store, const struct request *rq, struct response *resp)
 {
 	const struct custom_exchange *x = prepare(store, rq, action_names[rq->action], resp);
-	struct match_result match = {.sums = rq->object == OBJECT_BANK &&
-					     rq->action == ACTION_READ};
+	struct match_result match = {.sums = rq->object == OBJECT_BANK && rq->action == ACTION_READ,
+				     .is_token = rq->action == ACTION_ACQUIRE};
 	const bool unchecked = ((struct store *)store)->spec.unchecked;
 	bool none, reads;
 
@@ -139,6 +140,9 @@ static void custom_execute(void *store, const struct request *rq, struct respons
 	}
 }
 
+/* The order of a longer backlog is not checked. */
+#define SEQUENCE_MAX 100000
+
 /* Read all values of a queue by popping them. */
 static void drain(struct custom_store *s, struct values *ret, struct response *resp)
 {
@@ -156,6 +160,8 @@ static void drain(struct custom_store *s, struct values *ret, struct response *r
 			return;
 		if (values__add(ret, resp->value))
 			return response__errno(resp, -EMSGSIZE, false);
+		if (ret->n_sequence < SEQUENCE_MAX)
+			*ARRAY_ADD(ret->sequence, ret->n_sequence) = resp->value;
 		s->store.deadline_ns =
 			values__deadline(ret, before, s->store.deadline_ns, clock__now());
 	}

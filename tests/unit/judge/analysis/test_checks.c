@@ -473,6 +473,51 @@ static void fifo_order_is_optional(void **state)
 	}
 }
 
+static void final_sequence(struct ev_record *e, const char *node, const char *sequence)
+{
+	ev__line(e,
+		 "{\"t_ns\":25000000000,\"type\":\"final\",\"workload\":\"w\",\"node\":\"%s\","
+		 "\"ok\":true,\"values\":[[1,2]],\"sequence\":[%s],\"attempt\":1}",
+		 node, sequence);
+}
+
+static void the_final_read_pops_in_order(void **state)
+{
+	(void)state;
+	for (int swapped = 0; swapped < 2; swapped++) {
+		struct ev_record e;
+		_cleanup_json_ json_t *s = NULL;
+
+		start(&e,
+		      "{\"name\":\"w\",\"system\":\"mine\",\"check\":\"queue\","
+		      "\"ordered\":true,\"nodes\":[\"n1\",\"n2\"]}",
+		      NULL);
+		op(&e, 1, 1000, 1001, "push", "1", "ok", "");
+		op(&e, 1, 2000, 2001, "push", "2", "ok", "");
+		final_sequence(&e, "n1", swapped ? "2,1" : "1,2");
+		final_sequence(&e, "n2", "");
+		s = finish(&e);
+		assert_string_at(s, "checks.0.verdict", swapped ? "fail" : "pass");
+	}
+}
+
+static void a_final_value_must_be_in_its_key(void **state)
+{
+	(void)state;
+	for (int swapped = 0; swapped < 2; swapped++) {
+		struct ev_record e;
+		_cleanup_json_ json_t *s = NULL;
+
+		start(&e, WORKLOAD("register"), NULL);
+		op(&e, 1, 1000, 1001, "write", "1", "ok", ",\"key\":0");
+		op(&e, 1, 2000, 2001, "write", "2", "ok", ",\"key\":1");
+		final_sequence(&e, "n1", swapped ? "2,1,-1" : "1,2,-1");
+		final_sequence(&e, "n2", swapped ? "2,1,-1" : "1,2,-1");
+		s = finish(&e);
+		assert_string_at(s, "checks.0.verdict", swapped ? "fail" : "pass");
+	}
+}
+
 #define TRY(intent, attempt) ",\"intent\":" #intent ",\"attempt\":" #attempt
 
 /* The first attempt timed out, but took effect after the write of 6. */
@@ -853,6 +898,8 @@ int main(void)
 		cmocka_unit_test(a_message_may_be_redelivered),
 		cmocka_unit_test(lost_messages_are_counted),
 		cmocka_unit_test(fifo_order_is_optional),
+		cmocka_unit_test(the_final_read_pops_in_order),
+		cmocka_unit_test(a_final_value_must_be_in_its_key),
 		cmocka_unit_test(each_attempt_may_take_effect),
 		cmocka_unit_test(a_refused_attempt_starts_no_lease),
 		cmocka_unit_test(final_reads_and_refusals),

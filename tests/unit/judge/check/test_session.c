@@ -79,7 +79,7 @@ static void test_cases(void **state)
 		 2,
 		 {OP(WRITE, 0, 1, FAIL), R(1, 1)},
 		 1,
-		 "read of key 0 by c1 at 2.000 s returned 1, which was never written, or whose write failed"},
+		 "read of key 0 by c1 at 2.000 s returned 1, which was never written to it, or whose write failed"},
 	};
 
 	(void)state;

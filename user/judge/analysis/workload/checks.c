@@ -365,9 +365,9 @@ static void add_ops(struct checks *c)
 /*
  * Final reads are added as operations that come after all others. For a register, cas or counter,
  * the last final read of each node is a read of all keys. For a queue, the remaining values are
- * popped and the queue is then found empty. For a set, each value is either found or not. The
- * writes determine which key a value belongs to; a value that was never written is assigned to a
- * key for which the node has no other value.
+ * popped and the queue is then found empty. For a set, each value is either found or not. In
+ * older records, the writes determine which key a value belongs to; a value that was never written is
+ * assigned to a key for which the node has no other value.
  */
 
 /* Returns a final operation at @node (-1 for all nodes), just after the last operation. */
@@ -408,6 +408,34 @@ static void pop_all(struct checks *c, const struct history_range *v, size_t n)
 		}
 }
 
+/*
+ * Pops the values one after the other, if the final reads have popped them and have the order of all.
+ * The clocks of several hosts may not show that. Returns false otherwise.
+ */
+static bool pop_in_order(struct checks *c)
+{
+	const struct history *h = c->h;
+	const struct history_final *const end = h->n_finals ? h->finals + h->n_finals : NULL;
+	int64_t n = 0;
+
+	for (const struct history_final *f = h->finals; f != end; f++) {
+		if (f->workload != (int)c->workload)
+			continue;
+		/* A pop without a response may have put its message back, behind later ones. */
+		if (!f->ok)
+			return false;
+		n += (int64_t)f->n_sequence;
+	}
+	if (!n || n != range_set__size(&c->finals->any) || c->finals->duplicates.n || h->n_hosts)
+		return false;
+	for (const struct history_final *f = h->finals; f != end; f++)
+		for (size_t i = 0; f->workload == (int)c->workload && i < f->n_sequence; i++) {
+			c->after_ns++;
+			append_op(c, -1, final_op(c, -1, CHECK_POP, f->sequence[i]));
+		}
+	return true;
+}
+
 /* Returns the final read of the node that acknowledged the last write, or NULL. */
 static const struct history_final *last_writer(const struct checks *c)
 {
@@ -430,7 +458,9 @@ static void add_final_queue(struct checks *c)
 	if (!primary && f->differ && !f->overlapped)
 		primary = last_writer(c);
 	advance_to_final_reads(c);
-	pop_all(c, primary ? primary->ranges : f->all.v, primary ? primary->n_ranges : f->all.n);
+	if (!pop_in_order(c))
+		pop_all(c, primary ? primary->ranges : f->all.v,
+			primary ? primary->n_ranges : f->all.n);
 	pop_all(c, f->duplicates.v, f->duplicates.n);
 	empty = final_op(c, -1, CHECK_POP, CHECK_NIL);
 	empty.invoke_ns = empty.complete_ns = c->after_ns + 1;
@@ -517,6 +547,22 @@ static void read_keys(struct checks *c, const struct history_final *f, struct ke
 	}
 }
 
+/* A key that nobody wrote needs no read, unless it has a value. */
+static void read_sequence(struct checks *c, const struct history_final *f,
+			  const struct key_index *h)
+{
+	for (size_t key = 0, k = 0; key < f->n_sequence && key < CHECK_KEYS; key++) {
+		const bool written = k < h->n_keys && h->keys[k] == key;
+		struct check_op op = final_op(c, f->node, CHECK_READ,
+					      f->sequence[key] < 0 ? CHECK_NIL : f->sequence[key]);
+
+		op.key = (uint32_t)key;
+		k += written;
+		if (written || op.value != CHECK_NIL)
+			append_op(c, -1, op);
+	}
+}
+
 static void add_final_registers(struct checks *c)
 {
 	const struct history_final *const *last = c->finals->last;
@@ -525,7 +571,9 @@ static void add_final_registers(struct checks *c)
 	build_key_index(c, &key_map);
 	advance_to_final_reads(c);
 	for (size_t i = 0; i < c->h->nodes.n; i++)
-		if (last[i] && last[i]->ok)
+		if (last[i] && last[i]->ok && last[i]->n_sequence)
+			read_sequence(c, last[i], &key_map);
+		else if (last[i] && last[i]->ok)
 			read_keys(c, last[i], &key_map);
 }
 
