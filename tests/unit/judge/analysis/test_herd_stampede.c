@@ -194,6 +194,19 @@ static void cluster_members_are_not_caches(void **state)
 	assert_string_at(s, "herd.kind", "none");
 }
 
+/* The origin purges the cache now and then. */
+static void a_purge_hides_no_stampede(void **state)
+{
+	_cleanup_json_ json_t *s = NULL;
+	struct ev_record e;
+
+	(void)state;
+	fetches(&e, true, 1);
+	bins(&e, (struct herd_series){"n3", "n2", 80, 100, 100, upstream, upstream, upstream_end});
+	s = ev__summary(&e);
+	assert_null_at(s, "herd.kind");
+}
+
 /* With as many fetches as distinct keys, each key may have had only one, or all may need one object. */
 static void many_keys_prove_no_stampede(void **state)
 {
@@ -639,6 +652,7 @@ int main(void)
 		cmocka_unit_test(the_backlog_of_the_clients_is_not_a_stampede),
 		cmocka_unit_test(a_load_balancer_is_not_a_cache),
 		cmocka_unit_test(cluster_members_are_not_caches),
+		cmocka_unit_test(a_purge_hides_no_stampede),
 		cmocka_unit_test(many_keys_prove_no_stampede),
 		cmocka_unit_test(the_keys_of_workloads_may_differ),
 		cmocka_unit_test(a_request_may_need_several_keys),

@@ -22,7 +22,8 @@
  * if it fails over to another replica or balances its load over several. If the baseline has almost
  * no traffic, the whole run decides this.
  * Members of a cluster are not caches of each other either: a node is not a cache of a server that
- * also connects to it, or that serves other clients on the same port as the node.
+ * also connects to it, or that serves other clients on the same port as the node. But an origin may
+ * purge its cache, or be probed, so a stampede of the workloads' reads between such nodes is unknown.
  *
  * The backlog of chaos's own clients is no stampede: requests that they sent late, or that a fault
  * kept from the cache until it ended, arrive at once. Each of those may explain one fetch.
@@ -776,14 +777,22 @@ static void check_cache(const struct history *h, const struct timing *t, const s
 {
 	for (size_t d = 0; d < x->n; d++) {
 		const struct herd_metric *down = &x->v[d];
+		_cleanup_(stampede__free) struct stampede of_peer = {0};
 
 		if (down == up || !down->is_first ||
 		    h->bins[down->bins.first].proto != IPPROTO_TCP ||
 		    h->bins[down->bins.first].server != edge->client ||
-		    are_peers(h, edge->client, edge->server, &h->bins[down->bins.first]) ||
 		    forwards_most(h, t, x, edge, &h->bins[down->bins.first]))
 			continue;
-		evaluate(h, t, x, down, edge, up->service, best);
+		if (!are_peers(h, edge->client, edge->server, &h->bins[down->bins.first])) {
+			evaluate(h, t, x, down, edge, up->service, best);
+			continue;
+		}
+		if (h->n_attempts)
+			evaluate(h, t, x, down, edge, up->service, &of_peer);
+		if (of_peer.fetches)
+			best->doubt =
+				"a server sent many fetches at once to another, but they may be members of a cluster: that one calls it too, or has other clients on the same port";
 	}
 }
 
