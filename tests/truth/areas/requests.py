@@ -496,13 +496,14 @@ def a_client_that_hangs_until_the_end_does_not_pass(t, _):
     """One of six servers never responds again, and the timeout outlasts the run."""
     if t.s['family'] != 'comeback' or t.s['seed'] % 8 != 0:
         return
-    s = emptied(t.s, duration=25)
-    add_nodes(s, 6)
-    add_workload(s, 'http', s['servers'], mode='closed', think=0.1, timeout=25)
-    add_fault(s, 'pause', 4, 2, target='n6')
-    add_episode(s, 'hang', ['n6'], random.Random(t.s['seed']).choice([3.99, 7, 14]))
-    if chaos.run_virtual(s)[1].summary['verdict'] == 'pass':
-        yield 'the verdict is pass'
+    for duration, start in ((25, random.Random(t.s['seed']).choice([3.99, 7, 14])), (13, 3.99)):
+        s = emptied(t.s, duration=duration)
+        add_nodes(s, 6)
+        add_workload(s, 'http', s['servers'], mode='closed', think=0.1, timeout=25)
+        add_fault(s, 'pause', 4, 2, target='n6')
+        add_episode(s, 'hang', ['n6'], start)
+        if chaos.run_virtual(s)[1].summary['verdict'] == 'pass':
+            yield f'a run of {duration} s passes'
 
 
 @prop

@@ -596,6 +596,8 @@ static double failure_weight(const struct history *h, const struct outcomes *x, 
 		       : weight;
 }
 
+#define HEALED_MIN_NS (3 * NS_PER_S)
+
 /*
  * Returns whether @o kept a client of a closed loop waiting for long at a time that no fault explains.
  * Its server may have been down then, and a client that fails fast would have counted that.
@@ -611,6 +613,11 @@ static bool hides_failures(const struct history *h, const struct timing *t,
 	if (!h->workloads[o->workload].closed || window__length(w) < EFFECT_MIN_NS ||
 	    window__length(w) / 2 < outcomes__max_in_flight(x, o))
 		return false;
+	/* Failures that go on until the end would not pass either; see ends_failing(). */
+	if (o->return_ns >= load_end_ns && t->faults.n &&
+	    t->faults.v[t->faults.n - 1].end_ns <= load_end_ns - HEALED_MIN_NS &&
+	    recovery->by_workload[o->workload].ns != HISTORY_NEVER)
+		return true;
 	/* The recovery time has it if most clients waited. */
 	if (recovery->by_workload[o->workload].ns >= window__length(w) / 2)
 		return false;
