@@ -195,6 +195,14 @@ static int discover_links(struct sweep *s, struct error *err)
 	r = s->e->has_lab ? 0 : probe_processes(s, err);
 	if (r)
 		return r;
+	if (!json_array_size(s->links) && summary__verdict(s->control_summary) == VERDICT_FAIL)
+		return err__set(
+			err, -ENODATA,
+			"%s: no service called another one, and the run without a fault failed: %s",
+			s->e->file,
+			json_string_value(
+				json_array_get(json_object_get(s->control_summary, "findings"), 0))
+				?: "");
 	if (!json_array_size(s->links))
 		return err__set(
 			err, -ENODATA,

@@ -555,13 +555,14 @@ static bool (*const describers[CHECKER_COUNT])(const struct description *t) = {
 
 static void list_ops(const struct description *t)
 {
-	size_t listed = t->n_witness < LISTED_MAX ? t->n_witness : LISTED_MAX;
+	const size_t listed = t->n_witness <= LISTED_MAX ? t->n_witness : LISTED_MAX - 1;
 
 	put(t, "no linearization explains the operations on %k: ", nth(t, 0));
 	for (size_t i = 0; i < listed; i++)
 		put(t, i ? ", %o" : "%o", nth(t, i));
+	/* The last operation is usually the one that contradicts the others. */
 	if (listed < t->n_witness)
-		put(t, ", and %d more", t->n_witness - listed);
+		put(t, ", %d more, and %o", t->n_witness - listed - 1, nth(t, t->n_witness - 1));
 }
 
 void describe__violation(enum checker c, const struct check_op *ops, size_t n,

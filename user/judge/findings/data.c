@@ -102,7 +102,7 @@ static void lost_writes(struct finding *f)
 	if (lost > 1)
 		finding__add(f, " and %s", as_time(finding__ns(f, "writes.lost_window_s[1]")).v);
 	if (finding__ns(f, "writes.lost_window_s[1]") > f->a->timing.end_ns - NS_PER_S)
-		finding__add(f, "; if the last ones may only be late, set a longer `settle`");
+		finding__add(f, "; if they may only be late, set a longer `settle`");
 	else if (may_be_redelivered(f))
 		finding__add(
 			f,
