@@ -78,6 +78,7 @@ check "single writes that later ones overtake are stale" jq -e '.reads.max_stale
 	diag "$(cat "$tmp/late.out")"
 is "the values beyond the first page of a list are not lost" '"unknown"' "$(jq .verdict "$tmp/page/summary.json")" ||
 	diag "$(cat "$tmp/page.out")"
+check "nor are they stale" jq -e '.reads.max_staleness_s < 1' "$tmp/page/summary.json"
 is "writes that arrive while an invariant settles are not lost" 0 "$(jq .writes.lost "$tmp/defer/summary.json")" ||
 	diag "$(cat "$tmp/defer.out")"
 is "an invariant has not settled while any of its numbers changes" pass \

@@ -335,7 +335,7 @@ static const struct field_spec final[] = {
 	{"duplicates", ARRAY(RANGE(HISTORY_N_MAX)), SINCE(2),
 	 .help = "The values that it has more than once, as inclusive ranges."},
 	{"sequence", ARRAY(INT(-1, HISTORY_N_MAX)), SINCE(2),
-	 .help = "Of registers: the value of each key, or -1. Of an ordered queue: the values that this read has popped, in order."},
+	 .help = "Of registers: the value of each key, or -1. Of an ordered queue: the values that this read has popped, in order, even if it failed."},
 	{"hidden", STRING, SINCE(2),
 	 .help = "Why the server may have more values than it showed, as at the end of a log."},
 	{"hidden_after", ARRAY(RANGE(HISTORY_N_MAX)), SINCE(2),

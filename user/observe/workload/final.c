@@ -149,7 +149,7 @@ static void record(const struct final_reader *rd, const char *why, bool no_repli
 		fields__redacted(o, "error", why);
 	if ((!why || popped) && rd->values.duplicates)
 		json_object_set_new_nocheck(o, "duplicates", values__ranges(rd->values.duplicates));
-	if (!why && rd->values.n_sequence && (l->object != OBJECT_QUEUE || l->cfg.w.ordered))
+	if (rd->values.n_sequence && (l->object == OBJECT_QUEUE ? l->cfg.w.ordered : !why))
 		json_object_set_new_nocheck(o, "sequence", sequence_json(&rd->values));
 	if (!why && rd->values.hidden)
 		fields__string(o, "hidden", rd->values.hidden);

@@ -481,6 +481,7 @@ static void final_sequence(struct ev_record *e, const char *node, const char *se
 		 node, sequence);
 }
 
+/* A rate limit ends the first read after one pop. */
 static void the_final_read_pops_in_order(void **state)
 {
 	(void)state;
@@ -494,7 +495,12 @@ static void the_final_read_pops_in_order(void **state)
 		      NULL);
 		op(&e, 1, 1000, 1001, "push", "1", "ok", "");
 		op(&e, 1, 2000, 2001, "push", "2", "ok", "");
-		final_sequence(&e, "n1", swapped ? "2,1" : "1,2");
+		ev__line(
+			&e,
+			"{\"t_ns\":24000000000,\"type\":\"final\",\"workload\":\"w\",\"node\":\"n1\","
+			"\"ok\":false,\"sequence\":[%d],\"attempt\":0}",
+			1 + swapped);
+		final_sequence(&e, "n1", swapped ? "1" : "2");
 		final_sequence(&e, "n2", "");
 		s = finish(&e);
 		assert_string_at(s, "checks.0.verdict", swapped ? "fail" : "pass");

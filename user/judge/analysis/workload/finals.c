@@ -420,7 +420,8 @@ void finals__compute(const struct history *h, size_t workload, const struct clai
 		ret->unresponsive = ret->loading = false;
 	ret->leader = leader_final(h, workload, claims, last);
 	join_popped(h, workload, ret);
-	ret->unsettled = ret->changing || ret->overlapped || (w->partial && ret->differ);
+	ret->unsettled =
+		ret->changing || ret->overlapped || ((w->partial || ret->hidden) && ret->differ);
 }
 
 void finals__free(struct finals *f)

@@ -142,7 +142,8 @@ static void add_final_reads(const struct history *h, int workload, const struct 
 		const struct history_final *f = &h->finals[i];
 		int64_t oldest;
 
-		if (f->workload != workload || !f->ok)
+		/* A read that may hide values does not show what its server lacks. */
+		if (f->workload != workload || !f->ok || f->hidden)
 			continue;
 		oldest = oldest_missing(f, missing, n, NULL);
 		*ARRAY_ADD(ret->v, ret->n) = (struct observation){f->node,
