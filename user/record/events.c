@@ -345,6 +345,8 @@ static const struct field_spec final[] = {
 	{"checksum", COUNT, SINCE(2), .help = "Of the balances of a bank, unless only their total was read."},
 	{"no_replica", BOOL, SINCE(2),
 	 .help = "The read failed because the node is gone or rejects reads, not because of a timeout."},
+	{"indeterminate", BOOL, SINCE(2),
+	 .help = "The read failed with a pop whose outcome is unknown, and which may have removed a value."},
 	{"popped", BOOL, SINCE(2),
 	 .help = "`values` has all that this host has popped from a queue so far, even if the read failed. Other hosts have the rest."},
 	{"from_ns", TIME, SINCE(2),

@@ -102,6 +102,7 @@ struct final_reader {
 	struct values values;	/* used only in the worker */
 	int64_t negative_total; /* of a bank, or 0; used only in the worker */
 	uint32_t checksum;	/* likewise */
+	bool indeterminate;	/* its last pop may have removed a value; likewise */
 };
 
 /* Each instance has a reader. At the end, one more reads the server of `read_from` through the first. */
@@ -162,6 +163,8 @@ static void record(const struct final_reader *rd, const char *why, bool no_repli
 		fields__int(o, "checksum", rd->checksum);
 	if (no_replica)
 		fields__bool(o, "no_replica", true);
+	if (rd->indeterminate)
+		fields__bool(o, "indeterminate", true);
 	if (popped)
 		fields__bool(o, "popped", true);
 	if (rd->unlocked)
@@ -305,6 +308,7 @@ static struct response read_store(struct final_reader *rd)
 	if (l->object == OBJECT_BANK && resp.found && resp.value < 0)
 		rd->negative_total = resp.value;
 	rd->checksum = resp.checksum;
+	rd->indeterminate = rd->popped_fd && resp.outcome == OUTCOME_UNKNOWN;
 	store__close(s);
 	rd->report->deadline_ns = INT64_MAX;
 	if (rd->popped_fd && share_popped(rd))

@@ -360,9 +360,10 @@ struct history_final {
 	const char *hidden; /* why the server may have more values than it showed, or NULL */
 	struct history_range *hidden_after; /* each hidden value was stored after one of these */
 	size_t n_hidden_after;
-	int64_t checksum; /* of the balances of a bank, or HISTORY_NONE */
-	bool no_replica;  /* it failed because the node is gone, or rejects reads */
-	bool popped;	  /* @ranges is only the part of a queue that @host has popped */
+	int64_t checksum;   /* of the balances of a bank, or HISTORY_NONE */
+	bool no_replica;    /* it failed because the node is gone, or rejects reads */
+	bool indeterminate; /* it failed with a pop that may have removed a value */
+	bool popped;	    /* @ranges is only the part of a queue that @host has popped */
 	int host;
 	int64_t from_ns; /* when it began, if other hosts may have used its queue; or HISTORY_NONE */
 	int64_t attempt; /* the last attempt of each node counts */

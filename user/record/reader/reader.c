@@ -936,6 +936,7 @@ static void parse_final(struct event_parser *ep, struct history *h, const json_t
 	if (f->ok)
 		event__require(ep, o, "values");
 	f->no_replica = event__bool(ep, o, "no_replica");
+	f->indeterminate = event__bool(ep, o, "indeterminate");
 	f->popped = event__bool(ep, o, "popped");
 	f->host = event_host(ep, h);
 	f->from_ns = event__int(ep, o, "from_ns");

@@ -507,6 +507,22 @@ static void the_final_read_pops_in_order(void **state)
 	}
 }
 
+static void a_failed_final_pop_may_take_a_message(void **state)
+{
+	struct ev_record e;
+	_cleanup_json_ json_t *s = NULL;
+
+	(void)state;
+	start(&e, WORKLOAD("queue"), NULL);
+	op(&e, 1, 1000, 1001, "push", "1", "ok", "");
+	ev__line(&e, "{\"t_ns\":24000000000,\"type\":\"final\",\"workload\":\"w\",\"node\":\"n1\","
+		     "\"ok\":false,\"indeterminate\":true,\"attempt\":0}");
+	final_read(&e, "n1", "");
+	final_read(&e, "n2", "");
+	s = finish(&e);
+	assert_string_at(s, "verdict", "unknown");
+}
+
 static void a_final_value_must_be_in_its_key(void **state)
 {
 	(void)state;
@@ -904,6 +920,7 @@ int main(void)
 		cmocka_unit_test(a_message_may_be_redelivered),
 		cmocka_unit_test(lost_messages_are_counted),
 		cmocka_unit_test(fifo_order_is_optional),
+		cmocka_unit_test(a_failed_final_pop_may_take_a_message),
 		cmocka_unit_test(the_final_read_pops_in_order),
 		cmocka_unit_test(a_final_value_must_be_in_its_key),
 		cmocka_unit_test(each_attempt_may_take_effect),

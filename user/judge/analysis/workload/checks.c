@@ -452,6 +452,13 @@ static void add_final_queue(struct checks *c)
 	if (!primary && f->differ && !f->overlapped)
 		primary = last_writer(c);
 	advance_to_final_reads(c);
+	for (size_t i = 0; i < c->h->n_finals; i++) {
+		struct check_op pop = final_op(c, -1, CHECK_POP, CHECK_NIL);
+
+		pop.outcome = CHECK_UNKNOWN;
+		if (c->h->finals[i].workload == (int)c->workload && c->h->finals[i].indeterminate)
+			append_op(c, -1, pop);
+	}
 	if (!pop_in_order(c))
 		pop_all(c, primary ? primary->ranges : f->all.v,
 			primary ? primary->n_ranges : f->all.n);

@@ -31,6 +31,9 @@ struct messages messages__count(const struct history *h, size_t workload, const 
 		else
 			indeterminate += o.outcome == OP_UNKNOWN;
 	}
+	for (size_t i = 0; i < h->n_finals; i++)
+		indeterminate +=
+			h->finals[i].workload == (int)workload && h->finals[i].indeterminate;
 	if (n)
 		qsort(popped, n, sizeof(*popped), by_value);
 	for (size_t i = 0; i < h->n_ops; i++) {
