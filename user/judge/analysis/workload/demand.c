@@ -17,6 +17,7 @@
 #include "lib/clock.h"
 #include "lib/memory.h"
 
+#include <string.h>
 #include <sys/param.h>
 
 /* A longer time without a request is idle. A shorter one is the resolution of the measurement. */
@@ -301,28 +302,41 @@ int64_t demand__unserved_since(const struct demand *d, struct window w)
 /* A shorter backoff is part of any recovery. */
 #define BACKOFF_MIN_NS (5 * NS_PER_S)
 
-/* Returns the window of a fault that dropped packets until about @heal_ns, or NULL. */
-static const struct window *dropping_until(const struct history *h, int64_t heal_ns)
+static bool drops_packets(const struct history_fault *f)
 {
-	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++) {
-		const size_t k = windows__after(&f->actual, heal_ns - NS_PER_S);
+	bool corrupts = false;
 
-		if ((f->partition || f->severe) && k < f->actual.n &&
-		    f->actual.v[k].end_ns <= heal_ns)
-			return &f->actual.v[k];
-	}
-	return NULL;
+	for (size_t i = 0; i < f->types.n; i++)
+		corrupts |= !strcmp(f->types.v[i], "corrupt");
+	return f->partition || f->severe || corrupts;
+}
+
+/* Returns since when faults have dropped packets, with pauses of under 1 s, until about @heal_ns; or @heal_ns. */
+static int64_t dropping_since(const struct history *h, int64_t heal_ns)
+{
+	int64_t since_ns = heal_ns, before_ns;
+
+	do {
+		before_ns = since_ns;
+		for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++) {
+			const size_t k = windows__after(&f->actual, before_ns - NS_PER_S);
+
+			if (drops_packets(f) && k < f->actual.n && f->actual.v[k].end_ns <= heal_ns)
+				since_ns = MIN(since_ns, f->actual.v[k].start_ns);
+		}
+	} while (since_ns < before_ns);
+	return since_ns;
 }
 
 bool demand__may_be_backoff(const struct history *h, size_t workload, struct window w)
 {
 	const int64_t heal_ns = w.start_ns;
-	const struct window *fault = dropping_until(h, heal_ns);
+	const int64_t since_ns = dropping_since(h, heal_ns);
 	int64_t ns = INT64_MAX;
 	bool waits = false;
 
 	for (size_t i = LOWER_BOUND(h->n_ops, k, history__op(h, k).return_ns < heal_ns);
-	     fault && i < h->n_ops && ns >= BACKOFF_MIN_NS; i++) {
+	     since_ns < heal_ns && i < h->n_ops && ns >= BACKOFF_MIN_NS; i++) {
 		const struct history_op o = history__op(h, i);
 
 		if ((size_t)o.workload != workload || o.invoke_ns == HISTORY_NONE)
@@ -334,7 +348,7 @@ bool demand__may_be_backoff(const struct history *h, size_t workload, struct win
 		else if (o.attempt)
 			ns = 0;
 		else
-			ns = MIN(ns, heal_ns - MAX(o.invoke_ns, fault->start_ns) + NS_PER_S);
+			ns = MIN(ns, heal_ns - MAX(o.invoke_ns, since_ns) + NS_PER_S);
 		if (o.outcome == OP_OK)
 			ns = MIN(ns, o.return_ns - heal_ns);
 	}
