@@ -492,6 +492,33 @@ def only_an_isolated_timeout_of_a_closed_loop_counts_once(t, _):
 
 
 @prop
+def a_closed_loop_holds_back_nothing_after_its_end(t, _):
+    """The server hangs in the last 1.7 s, which are 0.7 s of the 4 s that `missing_at_end` covers."""
+    if t.s['family'] != 'comeback' or t.s['seed'] % 8 != 2:
+        return
+    s = emptied(t.s, duration=20)
+    add_nodes(s, 1, 1)
+    add_workload(s, 'http', ['c1'], 'n1', mode='closed', clients=4, think=0.08, timeout=10)
+    add_episode(s, 'hang', ['n1'], 18.3)
+    if (missing := chaos.run_virtual(s)[1].summary['availability']['missing_at_end']) > 0.3:
+        yield f'missing_at_end is {missing}'
+
+
+@prop
+def one_pause_at_the_end_is_not_never(t, _):
+    """The service works for 7 s after the heal. Then its responses take 1.5 s, and none fails."""
+    if t.s['family'] != 'comeback' or t.s['seed'] % 8 != 6:
+        return
+    s = emptied(t.s, duration=16)
+    add_nodes(s, 1, 1)
+    add_workload(s, 'http', ['c1'], 'n1', rate=20, timeout=5)
+    add_fault(s, 'delay', 4, 3, source='c1', target='n1', latency=0.05)
+    add_episode(s, 'slow', ['n1'], 14.5, seconds=1.5)
+    if chaos.run_virtual(s)[1].summary['recovery']['time_s'] == 'never':
+        yield 'recovery.time is never'
+
+
+@prop
 def a_client_that_hangs_until_the_end_does_not_pass(t, _):
     """One of six servers never responds again, and the timeout outlasts the run."""
     if t.s['family'] != 'comeback' or t.s['seed'] % 8 != 0:
@@ -515,7 +542,8 @@ def the_backoff_of_the_clients_is_no_outage_of_the_service(t, _):
         s = emptied(t.s, duration=duration, expect=['recovery.time <= 3s'] * (duration == 40))
         add_nodes(s, 1, 1)
         add_workload(s, 'http', ['c1'], 'n1', mode='closed', clients=2, think=0.05, timeout=40)
-        add_fault(s, 'partition', 4, 14, sides=[['n1'], ['c1']])
+        for at, length in [(4, 14)] if t.s['seed'] % 16 == 4 else [(4, 7), (11, 7)]:
+            add_fault(s, 'partition', at, length, sides=[['n1'], ['c1']])
         add_episode(s, 'hang', ['n1'], 5, max(5, down))
         if ((verdict := chaos.run_virtual(s)[1].summary['verdict']) == 'fail') != bool(down):
             yield f'a run of {duration} s with a server that is down until {down} s gives {verdict}'

@@ -1551,7 +1551,7 @@ const struct metric metric_table[] = {
 		 "Requests during a fault and in the 5 to 10 s after it are excluded. "
 		 "It is measured for each workload's reads and writes separately: over the baseline, over the rest of the run, and over every 10 s window. "
 		 "Isolated failures count as 0: up to two, or up to 0.3 times the square root of the number of requests. "
-		 "In a closed loop or a command, a slow failure also counts for the requests that its client could not send meanwhile, unless other requests of its node succeeded in that time and none failed.",
+		 "In a closed loop or a command, a slow failure also counts for the requests that its client could not send meanwhile, unless other requests of its node succeeded in that time and hardly any failed.",
 	 .needs = NEEDS_REQUESTS,
 	 .if_absent =
 		 "every request was hit by a fault, or requests failed after a heal and the next fault or the end came within 5 to 10 s",
@@ -1696,7 +1696,7 @@ const struct metric metric_table[] = {
 	 .at_most = OF(recovery.time.at_most),
 	 .is_finite = has_recovered,
 	 .so_far = unrecovered_for,
-	 .help = "Longest time from a heal until a workload's goodput was back at 90 % of its baseline, or 80 % in a closed loop, and stayed there for 10 s. With a rate, that is the share of the requests that succeed and are not lost, not counting those that replicas declined. For a command, it also lasts while late responses clearly lower its rate. Significantly more shed requests than usual count too, and so do conflicts that cost a quarter of the transfers or half of other writes; if they last, or a closed loop has slowed down again at the end, it is a lower bound. "
+	 .help = "Longest time from a heal until a workload's goodput was back at 90 % of its baseline, or 80 % in a closed loop, and stayed there for 10 s. With a rate, that is the share of the requests that succeed and are not lost, not counting those that replicas declined; a late response counts when it arrives, so a stall of over 1 s is a relapse. For a command, it also lasts while late responses clearly lower its rate. Significantly more shed requests than usual count too, and so do conflicts that cost a quarter of the transfers or half of other writes; if they last, or a closed loop has slowed down again at the end, it is a lower bound. "
 		 "Faults that overlap are healed together, unless one lies within another; a recovery under a delay or a loss that outlasts an outage is an upper bound. So is one in which all clients may only have waited for TCP to retransmit. "
 		 "It is a lower bound if the next fault began first, at least 1 s after the heal, and an upper bound if requests are too rare or the clients could not run. "
 		 "It is `never` if goodput was still lower at the end of the run, after at least 5 s without a fault; intervals of 2 s or more between faults add up.",

@@ -371,7 +371,8 @@ static void measure_end(const struct history *h, const struct timing *t,
 		    result == REQUEST_STALLED || o.scheduled_ns >= end_ns - IN_FLIGHT_NS ||
 		    (!late && o.scheduled_ns >= baseline))
 			continue;
-		v[o.workload].n[late] += fmax(1, round(outcomes__weight(outcomes, &o)));
+		v[o.workload].n[late] +=
+			fmax(1, round(outcomes__weight_until(outcomes, &o, end_ns - IN_FLIGHT_NS)));
 		v[o.workload].served[late] += result == REQUEST_SUCCEEDED;
 	}
 	for (size_t w = 0; w < h->n_workloads; w++) {

@@ -1085,3 +1085,12 @@ double outcomes__weight(const struct outcomes *x, const struct history_op *o)
 	/* Faster responses weigh less, so that the mean weight in the baseline is not above 1. */
 	return (s->think_ns + ns + JITTER_NS) / (s->think_ns + s->response_ns + JITTER_NS);
 }
+
+double outcomes__weight_until(const struct outcomes *x, const struct history_op *o, int64_t end_ns)
+{
+	struct history_op part = *o;
+
+	if (!x->series[request__series(o)].n_failures)
+		part.return_ns = CLAMP(end_ns, o->scheduled_ns, o->return_ns);
+	return outcomes__weight(x, &part);
+}

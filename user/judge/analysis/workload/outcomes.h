@@ -170,5 +170,7 @@ int64_t outcomes__time(const struct outcomes *x, const struct timing *t,
  * succeeded, at its usual rate, while they were in flight and nothing succeeded.
  */
 double outcomes__weight(const struct outcomes *x, const struct history_op *o);
+/* The same, but a client of a closed loop holds back nothing after @end_ns. */
+double outcomes__weight_until(const struct outcomes *x, const struct history_op *o, int64_t end_ns);
 
 #endif

@@ -543,6 +543,10 @@ static bool is_recovered(struct recovery_time x)
 
 static bool is_still_down(const struct cusum *c, struct window w)
 {
+	/* A stall without a failure, after a time of normal service, may be one pause of the server. */
+	if (!c->failed && c->longest_up_ns >= INTERVAL_MIN_NS &&
+	    w.end_ns - c->outage_ns < RECOVERY_NEVER_NS / 2)
+		return false;
 	return w.end_ns - w.start_ns >= RECOVERY_NEVER_NS && p_value_if_down(c) >= P_VALUE_DOWN &&
 	       c->down_due - c->down_served > LIMIT_REQUESTS &&
 	       c->down_ns - c->outage_ns >= DOWN_MIN_NS;

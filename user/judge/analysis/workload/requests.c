@@ -554,10 +554,12 @@ static bool is_censored(const struct timing *t, const struct recovery *recovery,
 
 /* A client with random think times sends again within this many of them, 19 times in 20. */
 #define THINK_TIMES 3
+/* Independent timeouts overlap now and then, among at least this many successes for each. */
+#define SUCCESSES_PER_FAILURE 20
 
 /*
  * Returns whether the failure @o, operation @i, was an isolated one: a later request of its node succeeded
- * while it waited, and none failed next to it. The requests that it held back would then have succeeded too.
+ * while it waited, and hardly any failed next to it. The requests that it held back would then have succeeded too.
  */
 static bool is_isolated(const struct history *h, const struct outcomes *x, size_t i,
 			const struct history_op *o)
@@ -565,7 +567,7 @@ static bool is_isolated(const struct history *h, const struct outcomes *x, size_
 	const int64_t gap_ns = (int64_t)(THINK_TIMES * x->series[request__series(o)].think_ns) +
 			       IN_FLIGHT_MARGIN_NS;
 	const struct window around = {o->scheduled_ns - gap_ns, o->return_ns + gap_ns};
-	bool overtaken = false;
+	int64_t overtaken = 0, failed = 0;
 
 	for (size_t k = LOWER_BOUND(i, n, history__op(h, n).return_ns < around.start_ns);
 	     k < h->n_ops; k++) {
@@ -575,28 +577,45 @@ static bool is_isolated(const struct history *h, const struct outcomes *x, size_
 			break;
 		if (k == i || other.workload != o->workload || other.scheduled_ns > around.end_ns)
 			continue;
-		if (request__has_failed(x->result[k]))
-			return false;
-		overtaken |= k < i && other.scheduled_ns > o->scheduled_ns &&
+		failed += request__has_failed(x->result[k]);
+		overtaken += k < i && other.scheduled_ns > o->scheduled_ns &&
 			     other.node == o->node &&
 			     request__series(&other) == request__series(o) &&
 			     x->result[k] == REQUEST_SUCCEEDED;
 	}
-	return overtaken;
+	return overtaken > SUCCESSES_PER_FAILURE * failed;
 }
 
 /* Returns for how many failures @o, operation @i, counts. */
-static double failure_weight(const struct history *h, const struct outcomes *x, size_t i,
-			     const struct history_op *o)
+static double failure_weight(const struct history *h, const struct timing *t,
+			     const struct outcomes *x, size_t i, const struct history_op *o)
 {
-	const double weight = round(outcomes__weight(x, o));
+	const double weight =
+		round(outcomes__weight_until(x, o, timing__load_end(h, t, (size_t)o->workload)));
 
 	return weight <= 1 || (h->workloads[o->workload].closed && is_isolated(h, x, i, o))
 		       ? 1
 		       : weight;
 }
 
-#define HEALED_MIN_NS (3 * NS_PER_S)
+/* A wait counts only if this much of it was before the end of the load. */
+#define OBSERVED_MIN_NS (3 * NS_PER_S)
+
+/* Without a fault, the whole run is the baseline. A request that hangs until @end_ns must not set its own limit. */
+static int64_t slowest_before(const struct history *h, const struct outcomes *x,
+			      const struct history_op *o, int64_t end_ns)
+{
+	int64_t ns = 0;
+
+	for (size_t i = 0; i < h->n_ops && history__op(h, i).return_ns < end_ns; i++) {
+		const struct history_op other = history__op(h, i);
+
+		if (request__series(&other) == request__series(o) &&
+		    x->result[i] == REQUEST_SUCCEEDED)
+			ns = MAX(ns, other.return_ns - other.scheduled_ns);
+	}
+	return ns;
+}
 
 /*
  * Returns whether @o kept a client of a closed loop waiting for long at a time that no fault explains.
@@ -610,12 +629,16 @@ static bool hides_failures(const struct history *h, const struct timing *t,
 	struct window w = {o->scheduled_ns, MIN(o->return_ns, load_end_ns)};
 	int64_t ns = 0;
 
-	if (!h->workloads[o->workload].closed || window__length(w) < EFFECT_MIN_NS ||
-	    window__length(w) / 2 < outcomes__max_in_flight(x, o))
+	if (!h->workloads[o->workload].closed || o->return_ns - o->scheduled_ns < EFFECT_MIN_NS ||
+	    window__length(w) < OBSERVED_MIN_NS)
+		return false;
+	if (!t->faults.n && o->return_ns >= load_end_ns)
+		return window__length(w) / 2 >= slowest_before(h, x, o, load_end_ns);
+	if (window__length(w) / 2 < outcomes__max_in_flight(x, o))
 		return false;
 	/* Failures that go on until the end would not pass either; see ends_failing(). */
-	if (o->return_ns >= load_end_ns && t->faults.n &&
-	    t->faults.v[t->faults.n - 1].end_ns <= load_end_ns - HEALED_MIN_NS &&
+	if (o->return_ns >= load_end_ns &&
+	    t->faults.v[t->faults.n - 1].end_ns <= load_end_ns - OBSERVED_MIN_NS &&
 	    recovery->by_workload[o->workload].ns != HISTORY_NEVER)
 		return true;
 	/* The recovery time has it if most clients waited. */
@@ -672,7 +695,7 @@ static void measure_excess(const struct history *h, const struct timing *t,
 		series[k].dropped += x->result[i] == REQUEST_NO_FREE_CLIENT;
 		series[k].stalled += x->result[i] == REQUEST_STALLED;
 		if (x->result[i] == REQUEST_FAILED)
-			one.n = one.failed = failure_weight(h, x, i, &o);
+			one.n = one.failed = failure_weight(h, t, x, i, &o);
 		else if (x->result[i] != REQUEST_SUCCEEDED)
 			continue;
 		one.held_back = one.n - 1;
