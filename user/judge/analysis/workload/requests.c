@@ -29,10 +29,10 @@
 #include "systems/system.h"
 
 #include <math.h>
-#include <sys/param.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 /* The null hypothesis of the significance tests: the error rate that the default accepts. */
 #define TOLERATED 0.01
@@ -567,9 +567,9 @@ static bool is_isolated(const struct history *h, const struct outcomes *x, size_
 	const int64_t gap_ns = (int64_t)(THINK_TIMES * x->series[request__series(o)].think_ns) +
 			       IN_FLIGHT_MARGIN_NS;
 	const struct window around = {o->scheduled_ns - gap_ns, o->return_ns + gap_ns};
-	int64_t overtaken = 0, failed = 0;
+	int64_t overtaken = 0, failed = 0, n = 0;
 
-	for (size_t k = LOWER_BOUND(i, n, history__op(h, n).return_ns < around.start_ns);
+	for (size_t k = LOWER_BOUND(i, m, history__op(h, m).return_ns < around.start_ns);
 	     k < h->n_ops; k++) {
 		const struct history_op other = history__op(h, k);
 
@@ -577,7 +577,11 @@ static bool is_isolated(const struct history *h, const struct outcomes *x, size_
 			break;
 		if (k == i || other.workload != o->workload || other.scheduled_ns > around.end_ns)
 			continue;
+		n++;
 		failed += request__has_failed(x->result[k]);
+		/* A long outage would otherwise take quadratic time. */
+		if (failed > SUCCESSES_PER_FAILURE && n < SUCCESSES_PER_FAILURE * failed)
+			return false;
 		overtaken += k < i && other.scheduled_ns > o->scheduled_ns &&
 			     other.node == o->node &&
 			     request__series(&other) == request__series(o) &&
