@@ -11,6 +11,8 @@
 #include "systems/role.h"
 #include "fuzz.h"
 
+#include <errno.h>
+
 static void try_status(const char *body, size_t size)
 {
 	struct sample s = {.epoch = -1};
