@@ -114,6 +114,8 @@ def recorded_requests_were_received(t, _):
             continue
         recorded = exchanges(t).get(key, [])
         arrived = [e for e in requests[key] if e.t < t.s['duration'] - 1 or key[2] != 'health']
+        # A final read looks for one missing value if its list may be only a page, and has no record of its own for that.
+        arrived = [e for e in arrived if e.t < t.end or key[2] != 'read']
         least = sum(not disturbed(t, x.sent, x.ended) and x.timeout > t.slack for x in recorded)
         most = sum(x.arrived for x in recorded) + repeats * (key[2] == 'request')
         if len(requests[key]) < least or len(arrived) > most:

@@ -171,7 +171,7 @@ static void test_session_exits_before_request(void **state)
 
 static void test_command_epochs(void **state)
 {
-	/* an invalid number gives no epoch */
+	/* An invalid number gives no epoch. One that is too large is an error, or it would go unnoticed. */
 	static const char *const bad[] = {"term=99999999999999999999", "term=", "term=x", "term=-3",
 					  "nothing"};
 	struct probe_state st;
@@ -185,7 +185,7 @@ static void test_command_epochs(void **state)
 					      .leader_re = (char *)"leader",
 					      .epoch_re = (char *)"term=(.*)"},
 		       1, &st);
-		assert_string_equal(st.role, "follower");
+		assert_string_equal(st.role, i ? "follower" : "error");
 		assert_int_equal(st.epoch, -1);
 	}
 }
