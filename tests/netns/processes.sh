@@ -51,7 +51,7 @@ if command -v redis-server >/dev/null; then
 	is "a server that was paused, killed and restarted has not crashed, and keeps its data" "0 0" \
 		"$(summary '"\(.servers.crashed) \(.writes.lost)"')" || diag "$(cat "$tmp/out")"
 	is "every exit is attributed to a fault, including the forced one" "$expected_exits" "$exits"
-	like "the report says so" "Fault crash: n1 was killed at .3\.[0-9] s, until .4\.[0-9] s" "$(summary '.findings[]')"
+	like "the report says so" "Fault crash: redis-server in n1 was killed at .3\.[0-9] s, until .4\.[0-9] s" "$(summary '.findings[]')"
 	check "clients got no response from a paused server" \
 		jq -es '[.[] | select(.type == "op" and .outcome == "ok" and .invoke_ns > 1.4e9 and .return_ns < 2e9)] == []' "$tmp/run/events.jsonl"
 	check "they did after each fault" served
