@@ -4,6 +4,7 @@
 /flaky/ID fails the first attempt of each ID, and /status/N responds with that status.
 /commit/V adds to the local set in groups, twice a second. The first value of three groups is visible only 5 s later.
 /defer/V adds a value that is visible only after a request for /deferred. /page/N lists the first N values.
+/lossy/V is /add/V, but forgets the value 20.
 /depths gives two numbers: the first is 1 until the second, which falls with each request, is 0.
 """
 import http.server
@@ -47,6 +48,8 @@ class Handler(http.server.BaseHTTPRequestHandler):
             values.update(filter(None, argument.split(",")))
         if verb == "add":
             unsent.add(argument)
+        elif verb == "lossy":
+            values.update({argument} - {"20"})
         elif verb == "commit":
             commit(argument)
         elif verb == "has":

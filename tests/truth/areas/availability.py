@@ -603,6 +603,21 @@ def a_slowdown_has_its_length_at_any_rate(t, _):
 
 
 @prop
+def one_slow_server_among_several_is_a_slowdown(t, _):
+    if t.s['family'] != 'degraded' or t.s['seed'] % 4 != 2:
+        return
+    rng, s = random.Random(t.s['seed']), emptied(t.s, duration=45)
+    add_nodes(s, rng.choice([3, 5]))
+    start, length = uniform(rng, 15, 20), uniform(rng, 12, 20)
+    add_workload(s, 'http', s['servers'], rate=30, timeout=2, clients=8 * len(s['servers']))
+    add_fault(s, 'partition', 6, 2, sides=isolate(s, 'n1'))
+    add_episode(s, 'slow', ['n2'], start, round(start + length, 3), seconds=0.3)
+    summary = chaos.run_virtual(s)[1].summary
+    if abs((found := summary['availability']['slow_s'] or 0) - length) > 1 or ' at n2 was 0.30 s' not in str(summary['findings']):
+        yield f'n2 was slow for {length:.1f} s; found {found}'
+
+
+@prop
 def a_slowdown_needs_no_fault_and_few_fast_responses(t, _):
     """It may fill most of a short run at a low rate."""
     if t.s['family'] != 'degraded' or t.s['seed'] % 4 != 1:

@@ -527,10 +527,12 @@ static void slowdown(struct finding *f)
 	    timing__knows_faults(f->h, s->from_ns + s->ns))
 		finding__add(
 			f,
-			"The median service time of %s was %s%s instead of %s for %s from %s, although no fault of this run was active",
-			f->h->workloads[s->series / 2].name, s->median_at_least ? "at least " : "",
-			as_seconds(s->median_ns).v, as_seconds(s->baseline_ns).v,
-			finding__seconds(f, "availability.slow_s").v, as_time(s->from_ns).v);
+			"The median service time of %s%s%s was %s%s instead of %s for %s from %s, although no fault of this run was active",
+			f->h->workloads[s->series / 2].name, s->node < 0 ? "" : " at ",
+			s->node < 0 ? "" : f->h->nodes.v[s->node],
+			s->median_at_least ? "at least " : "", as_seconds(s->median_ns).v,
+			as_seconds(s->baseline_ns).v, finding__seconds(f, "availability.slow_s").v,
+			as_time(s->from_ns).v);
 }
 
 /* The metrics of availability leave out the reads of a store, which may well have succeeded. */

@@ -1337,7 +1337,7 @@ const struct metric metric_table[] = {
 	 .field = OF(slowdown.ns),
 	 .at_least = OF(slowdown.at_least),
 	 .if_at_least = "responses were still slow after the last heal, or too few came before the first fault; the run needs more time without a fault",
-	 .help = "Longest slowdown: a time in which the median service time was ten times its baseline, and at least 100 ms above it. "
+	 .help = "Longest slowdown: a time in which the median service time of a workload, or of its clients at one node, was ten times its baseline, and at least 100 ms above it. "
 		 "Faults, the 5 s after each, and shed requests are excluded. Timeouts extend a slowdown of 3 s or more that they adjoin. "
 		 "It needs 1 s, significantly more slow responses than are usual, and five of them, or three that are each 1 s above the baseline.",
 	 .needs = {&need_workloads},

@@ -273,17 +273,25 @@ static void check_pagination(struct final_reader *rd, struct store *s)
 {
 	const struct load *l = rd->load;
 	struct request rq = {.action = ACTION_FIND, .object = OBJECT_SET};
-	struct response resp;
+	int64_t missing;
 
 	if (!l->cfg.custom || l->object != OBJECT_SET || !is_page_size(rd->values.n))
 		return;
-	rq.value = ledger__first_missing(l->ledger, &rd->values);
-	if (rq.value == NO_VALUE)
-		return;
-	resp = store__execute(s, &rq, clock__now() + IDLE_TIMEOUT_NS);
-	if (resp.outcome == OUTCOME_OK && resp.found)
-		rd->values.hidden =
-			"`read` finds a value that `list` lacks, so that may return only one page; raise its limit";
+	missing = ledger__missing(l->ledger, &rd->values);
+	/* Some may really be lost, so this tries the first, the middle and the last. */
+	for (int64_t k = 0; k < 3 && k < missing && !rd->values.hidden; k++) {
+		struct response resp;
+
+		rq.value = ledger__nth_missing(l->ledger, &rd->values, k * missing / 2 - k / 2);
+		if (rq.value == NO_VALUE)
+			return;
+		resp = store__execute(s, &rq, clock__now() + IDLE_TIMEOUT_NS);
+		if (resp.outcome != OUTCOME_OK)
+			return;
+		if (resp.found)
+			rd->values.hidden =
+				"`read` finds a value that `list` lacks, so that may return only one page; raise its limit";
+	}
 }
 
 static struct response read_store(struct final_reader *rd)

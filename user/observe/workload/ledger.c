@@ -231,13 +231,13 @@ int64_t ledger__missing(const struct ledger *g, const struct values *v)
 	return n;
 }
 
-int64_t ledger__first_missing(const struct ledger *g, const struct values *v)
+int64_t ledger__nth_missing(const struct ledger *g, const struct values *v, int64_t n)
 {
 	const struct ledger_memory *m = g->m;
 
 	for (int64_t i = 0; i <= m->highest / 64 && i < VALUES / 64; i++)
 		for (uint64_t bits = m->expected[i]; bits; bits &= bits - 1)
-			if (!values__has(v, g->base + i * 64 + __builtin_ctzll(bits)))
+			if (!values__has(v, g->base + i * 64 + __builtin_ctzll(bits)) && !n--)
 				return g->base + i * 64 + __builtin_ctzll(bits);
 	return NO_VALUE;
 }

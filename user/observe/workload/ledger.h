@@ -61,8 +61,8 @@ void ledger__expect(struct ledger *g, int64_t value);
 bool ledger__includes(const struct ledger *g, const struct ledger *other, bool only_highest);
 /* Return how many writes the final read @v lacks. */
 int64_t ledger__missing(const struct ledger *g, const struct values *v);
-/* Return the lowest acknowledged value of a set that @v lacks, or NO_VALUE. */
-int64_t ledger__first_missing(const struct ledger *g, const struct values *v);
+/* Return the @n-th lowest acknowledged value of a set that @v lacks, from 0, or NO_VALUE. */
+int64_t ledger__nth_missing(const struct ledger *g, const struct values *v, int64_t n);
 bool ledger__has_indeterminate_pop(const struct ledger *g);
 
 /* Return the number of batches of @instance so far. The newest may still grow. */

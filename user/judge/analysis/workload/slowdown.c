@@ -5,7 +5,8 @@
  * A response is slow if its service time is ten times the baseline and at least 100 ms above it;
  * anything less is normal on a busy host. The reads and the writes of a workload are evaluated
  * separately, because only writes may wait for a disk. The test cases of a suite are left out, because
- * their durations are not comparable.
+ * their durations are not comparable. The clients at each node are also evaluated alone, because one slow
+ * server among three does not move the median of all.
  *
  * Requests are taken in the order in which they were sent, since fast responses overtake slow ones.
  * A cumulative sum (Page, "Continuous Inspection Schemes", 1954) rises with each slow response and
@@ -94,15 +95,15 @@ static struct window fault_free_around(const struct timing *t, int64_t t_ns)
 
 ORDER_BY(by_sent, struct request_sample, sent_ns);
 
-/* @series has at most @max operations. */
-static void collect(const struct history *h, size_t series, size_t max, struct samples *s)
+/* Takes the operations of @series at @node, or at all nodes if that is negative. They are at most @max. */
+static void collect(const struct history *h, size_t series, int node, size_t max, struct samples *s)
 {
 	s->v = xcalloc(max + 1, sizeof(*s->v));
 	for (size_t i = 0; i < h->n_ops; i++) {
 		const struct history_op o = history__op(h, i);
 
-		if (request__series(&o) != series || o.invoke_ns == HISTORY_NONE ||
-		    o.return_ns < 0 || o.return_ns > s->t->end_ns)
+		if (request__series(&o) != series || (node >= 0 && o.node != node) ||
+		    o.invoke_ns == HISTORY_NONE || o.return_ns < 0 || o.return_ns > s->t->end_ns)
 			continue;
 		s->v[s->n++] = (struct request_sample){
 			o.invoke_ns, history_op__service_time(&o), request__is_accepted(&o),
@@ -602,24 +603,51 @@ static void add_series(const struct history *h, const struct samples *s, size_t 
 		ret->at_end || ends_slow(h, s, timing__load_end(h, s->t, series / 2), upper_ns);
 }
 
+static void add_clients(const struct history *h, const struct timing *t, size_t series, int node,
+			size_t n_ops, struct slowdown *ret)
+{
+	_cleanup_(cleanup_samples) struct samples s = {t};
+
+	collect(h, series, node, n_ops, &s);
+	mark_reference(&s);
+	add_series(h, &s, series, ret);
+}
+
+/* A slowdown at one node replaces that of all clients only if it is clearly longer. */
+static void add_node(struct slowdown *all, struct slowdown own, int node)
+{
+	own.node = node;
+	own.at_least = all->at_least |= own.at_least;
+	if (own.ns > 0 &&
+	    (own.ns > all->ns + (all->node < 0 && all->ns > 0 ? all->ns / 5 + NS_PER_S : 0)))
+		*all = own;
+}
+
 void slowdown__compute(const struct history *h, const struct timing *t, struct slowdown *ret)
 {
-	_cleanup_free_ size_t *n = xcalloc(2 * h->n_workloads + 1, sizeof(*n));
+	const size_t n_series = 2 * h->n_workloads, n_nodes = h->nodes.n;
+	_cleanup_free_ size_t *n = xcalloc(n_series + 1, sizeof(*n));
+	_cleanup_free_ size_t *at_node = xcalloc(n_series * n_nodes + 1, sizeof(*at_node));
 
-	*ret = (struct slowdown){HISTORY_NONE};
+	*ret = (struct slowdown){HISTORY_NONE, .node = -1};
 	for (size_t i = 0; i < h->n_ops; i++) {
 		const struct history_op o = history__op(h, i);
 
-		n[request__series(&o)]++;
-	}
-	for (size_t series = 0; series < 2 * h->n_workloads; series++) {
-		_cleanup_(cleanup_samples) struct samples s = {t};
-
-		if (!n[series] || h->workloads[series / 2].command.tests)
+		if (h->workloads[o.workload].command.tests)
 			continue;
-		collect(h, series, n[series], &s);
-		mark_reference(&s);
-		add_series(h, &s, series, ret);
+		n[request__series(&o)]++;
+		at_node[request__series(&o) * n_nodes + (size_t)o.node]++;
+	}
+	for (size_t series = 0; series < n_series; series++)
+		if (n[series])
+			add_clients(h, t, series, -1, n[series], ret);
+	for (size_t i = 0; i < n_series * n_nodes; i++) {
+		struct slowdown own = {HISTORY_NONE};
+
+		if (!at_node[i] || at_node[i] == n[i / n_nodes])
+			continue;
+		add_clients(h, t, i / n_nodes, (int)(i % n_nodes), at_node[i], &own);
+		add_node(ret, own, (int)(i % n_nodes));
 	}
 	if (ret->at_least)
 		ret->ns = MAX(ret->ns, 0);

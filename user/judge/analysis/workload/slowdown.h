@@ -15,6 +15,7 @@ struct slowdown {
 
 	/* These are set if @ns is positive. */
 	size_t series; /* request__series() */
+	int node;      /* of the clients that it affected; negative for all */
 	int64_t from_ns;
 	int64_t baseline_ns, median_ns; /* service times */
 	bool median_at_least;		/* it includes timeouts */
