@@ -79,7 +79,7 @@ is "only one link has retries" "cart>stock" "$(links '.retries >= 3')"
 is "users do not notice the loss of one link" "web>ads" "$(links .survives)"
 is "users are served again after each fault" "cart>stock web>ads web>cart web>payment" "$(links .recovers)"
 is "errors where there is a timeout" "cart>stock web>cart" "$(links '.cut == "errors"')"
-is "both are reported" 2 "$(jq '[.findings[] | select(test("^(Users hang: web waits for payment|Load amplification: .* cart calls stock)"))] | length' \
+is "both are reported" 2 "$(jq '[.findings[] | select(test("^(Users hang: .* between web and payment|Load amplification: .* cart calls stock)"))] | length' \
 	"$tmp/out/summary.json")"
 is "there are no other findings" 2 "$(jq '.findings | length' "$tmp/out/summary.json")"
 is "JUnit: the file's expectations, and the default checks that failed" 'tests="4" failures="2"' \

@@ -50,6 +50,8 @@ struct scenario {
 	bool cut_short; /* the heal spares the last requests three calls in all */
 	int fallback; /* the calls per request from web to disk, which has none without the fault */
 	bool heartbeat; /* a closed loop sends a fifth of the requests in the fault, and disk gets constant calls */
+	bool pool;    /* a pool opens three connections in each second of the fault */
+	bool queued;  /* six calls for each request of the fault are sent after it */
 	bool control; /* the fault has no effect */
 };
 
@@ -150,6 +152,11 @@ static struct history *record(const struct scenario *x)
 	if (x->cancels)
 		fprintf(f, "],\"bytes\":[900,1000,%1$d,%1$d,%1$d,1000,1000,1000,1000",
 			x->control ? 1000 : 900 + 100 * x->calls);
+	if (x->pool && !x->control)
+		fputs("],\"syn\":[0,0,3,3,3,0,0,0,0", f);
+	if (x->queued)
+		fprintf(f, "],\"bytes\":[900,1000,%1$d,%1$d,%1$d,%2$d,1000,1000,1000",
+			x->control ? 1000 : 0, x->control ? 1000 : 19000);
 	fputs("]}\n", f);
 	if (x->heartbeat)
 		fputs("{\"t_ns\":9000000000,\"type\":\"bins\",\"client\":\"web\",\"server\":\"disk\",\"proto\":\"tcp\","
@@ -194,6 +201,10 @@ static void impact_is_classified(void **state)
 		 .keepalive = true},
 		{"cancellations", 300, "fail", 4, false, "errors", 1.3, .keepalive = true,
 		 .cancels = true, .retries_at_most = 4},
+		{"the handshakes of a growing pool", 400, "ok", 4, false, "slower", 1,
+		 .keepalive = true, .pool = true, .retries_at_most = 4},
+		{"retries that wait in the socket", 900, "fail", 0, false, "errors", 1,
+		 .keepalive = true, .queued = true, .retries_at_most = 6},
 		{"errors for ever", 10, "fail", 1, true, "never came back", 1},
 		{"rare requests, none in the last second", 20, "ok", 0, false, "unaffected", 1,
 		 .every = 25},

@@ -285,8 +285,18 @@ static void test_command_hangs(void **state)
 	unlink(path);
 }
 
+static void respond_in_parts(struct fake *f, int fd)
+{
+	fake__request(f, fd);
+	send(fd, "# Server\r\n", 10, MSG_NOSIGNAL);
+	poll(NULL, 0, 20);
+	send(fd, "role:master\r\n", 13, MSG_NOSIGNAL);
+	fake__request(f, fd);
+}
+
 static void test_tcp(void **state)
 {
+	struct fake in_parts = {.serve = respond_in_parts};
 	struct fake f = {.serve = fake__respond_once, .response = TEXT("Mode: leader\nZxid: 77\n")};
 	struct fake open_end = {.serve = fake__respond, .response = TEXT("STATE follower 9\r\n")};
 	struct probe_state st;
@@ -315,6 +325,15 @@ static void test_tcp(void **state)
 	assert_string_equal(st.role, "follower");
 	assert_int_equal(st.epoch, 9);
 	assert_int_equal(st.errors, 0);
+	/* A short pause does not end a response that has given no role yet. */
+	assert_int_equal(0, fake__start(&in_parts));
+	custom((struct custom_system){.kind = EXCHANGE_TCP,
+				      .port = in_parts.port,
+				      .send = (char *)"info\n",
+				      .leader_re = (char *)"^role:master$"},
+	       3, &st);
+	fake__end(&in_parts);
+	assert_string_equal(st.role, "leader");
 }
 
 static void test_http(void **state)

@@ -459,9 +459,13 @@ static void print_table(const json_t *links)
 
 	printf("\n" ROW "\n", "link", "cut", "delay", "reset");
 	json_array_foreach(links, i, link) {
-		const double retries = json__number(link, "retries", 1);
+		double retries = 1; /* that of the link may be an upper bound */
+		const json_t *trial;
 		char name[200];
+		size_t k;
 
+		json_array_foreach(json_object_get(link, "faults"), k, trial)
+			retries = fmax(retries, json__number(trial, "retries", 1));
 		snprintf(name, sizeof(name), "%s > %s", json__text(link, "from", ""),
 			 json__text(link, "to", ""));
 		printf(ROW, name, table_cell(link, "cut"), table_cell(link, "delay"),

@@ -35,6 +35,8 @@
 #define FIRST_CALL_INTERVALS 3
 /* A connection with a single call may need this many segments, with those of a TLS handshake. */
 #define SEGMENTS_PER_CONNECTION 4
+/* With authentication and the setup of a session, it may need this many before its first call. */
+#define HANDSHAKE_SEGMENTS_MAX 16
 /* Fewer calls than this are not a retry storm. */
 #define CALLS_MIN 10
 /* Amplification is known to within this factor, because the heal cuts the last retries short. */
@@ -687,6 +689,30 @@ static double full_size_fraction(const struct link_load *l)
 	return fmin(1, l->fault.payload / l->fault.segments * l->usual.segments / l->usual.payload);
 }
 
+/* Returns the connections in @c beyond those that the requests in it usually take. */
+static double added_connections(const struct link_calls *usual, const struct link_calls *c)
+{
+	return fmax(0,
+		    c->connections - usual->connections * c->requests / fmax(1, usual->requests));
+}
+
+/*
+ * On a connection that outlives a cut, the calls wait in the socket, and are sent after the heal in a
+ * few large segments. Returns the amplification that their payload allows, or 0.
+ */
+static double queued_calls(const struct link_episode *x, const struct history_bins *link,
+			   const struct link_load *l)
+{
+	const struct link_calls after =
+		count_calls(x, link, x->h, (struct window){x->w.end_ns, x->end_ns});
+	const double per_request = l->usual.payload / fmax(1, l->usual.requests);
+
+	if (!x->h->faults->partition || !is_faulted(x->h, link) || per_request <= 0 ||
+	    !l->fault.requests || after.connections || l->fault.connections)
+		return 0;
+	return (after.payload / per_request - after.requests) / l->fault.requests;
+}
+
 /* The calls per request in the fault, relative to the usual ones. */
 struct amplification {
 	double least, most;
@@ -722,6 +748,7 @@ static struct amplification amplification(const struct link_episode *x,
 				   f->connections, least_share(x, link));
 	if (2 * f->connections <= f->requests) {
 		const double by_segments = calls_per_request(&l, u->segments, f->segments, 1);
+		const double in_handshakes = HANDSHAKE_SEGMENTS_MAX * added_connections(u, f);
 
 		a.most = fmax(a.most, by_segments);
 		/* The link with the fault has no error responses, which would cause these retries. */
@@ -729,9 +756,13 @@ static struct amplification amplification(const struct link_episode *x,
 			a.most = fmax(a.most, calls_per_request(&l, u->segments, f->segments,
 								least_share(x, link)));
 		if (!is_fallback && u->segments >= 0.9 * u->requests)
-			a.least = fmax(a.least, by_segments * full_size_fraction(&l));
+			a.least = fmax(a.least, calls_per_request(&l, u->segments,
+								  f->segments - in_handshakes, 1) *
+							full_size_fraction(&l));
 	}
 	a.most = fmax(a.most, a.least);
+	if (w.start_ns == x->w.start_ns)
+		a.most = fmax(a.most, queued_calls(x, link, &l));
 	/* While users wait for another link, a heartbeat on this one has more calls per request too. */
 	if (!is_fallback && !is_faulted(x->h, link) && have_slowed_down(&l))
 		a.least = fmin(a.least, added_calls(&l));

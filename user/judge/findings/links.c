@@ -84,9 +84,9 @@ static void no_timeout(struct finding *f)
 	if (finding__is_true(f, ".hangs"))
 		finding__add(
 			f,
-			"Users hang: %s waits for %s as long as the %s lasts, and users wait with it. No timeout ended their requests as a whole. %s %.1f s after the end of the fault",
-			json__text(f->element, "from", ""), json__text(f->element, "to", ""),
-			json__text(trial, "fault", ""),
+			"Users hang: they wait as long as the %s between %s and %s lasts. No timeout ended their requests as a whole. %s %.1f s after the end of the fault",
+			json__text(trial, "fault", ""), json__text(f->element, "from", ""),
+			json__text(f->element, "to", ""),
 			unanswered ? "Some had no response when the clients gave up,"
 				   : "The last response came",
 			json__number(trial, "until_s", 0));

@@ -972,7 +972,7 @@ static void describe_claimant(const struct metric_at *at, struct text *t)
 			h->resources[r].name);
 	text__add(
 		t,
-		"several nodes claimed %s at once, and no client wrote to %s: it is not known whether that node would have accepted writes",
+		"several nodes claimed %s at once, and no client wrote to %s directly: it is not known whether that node accepted writes, or would have",
 		h->resources[r].name, history__node(h, unwritten_claimant(at->a, r)));
 }
 

@@ -115,7 +115,7 @@ static const struct {
 	/* test: an_invariant_that_alternates */
 	{.rule = "An invariant was true at the end, but had turned false in the 3 s before."},
 	/* test: two_leaders_without_a_client */
-	{.rule = "Several nodes claimed leadership for more than 1 s, no client wrote to one of them, and there are no epochs or the older one acknowledged a write. No upper limit on the level can pass then."},
+	{.rule = "Several nodes claimed leadership for more than 1 s, no client wrote to one of them directly, and there are no epochs or the older one acknowledged a write. No upper limit on the level can pass then."},
 	/* test: vacuous_passes_are_unknown */
 	{.rule = "There was no final read."},
 	/* test: a_short_gap_is_a_bound */

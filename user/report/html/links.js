@@ -5,6 +5,7 @@
 	const rank = (f) => IMPACTS.indexOf(f.user);
 	const known = (l) => (l.faults || []).filter((f) => f.user !== 'unknown');
 	const worst = (l) => known(l).reduce((w, f) => Math.max(w, rank(f)), known(l).length ? 0 : 5);
+	const sign = (l) => ({ 'at least': '\u2265 ', 'at most': '\u2264 ' })[R.bound(`links[${l.from}>${l.to}].retries`)] || '';
 	const storm = (l) => l.retries >= 3 ? Math.round(l.retries) + '\u00d7 calls' : null;
 
 	// --- the graph: each service is to the right of all its callers ---
@@ -92,7 +93,7 @@
 			el('ul', { class: 'findings' }, (S.findings || []).map((f) => el('li', {}, f))))),
 		card('Call graph, with the worst user impact of a fault on each link', links.length ? graph() : null),
 		card('User impact by link and fault', table([['Link'], ['Partition'], ['Delay'], ['Reset'], ['Retry amplification', 'n'], ['Run']],
-			links.map((l) => [el('b', {}, l.from + ' \u2192 ' + l.to), ...FAULTS.map((f) => cell(l, f)), R.has(l.retries) ? R.value(l.retries) + '\u00d7' : '\u2013', runs(l)]))),
+			links.map((l) => [el('b', {}, l.from + ' \u2192 ' + l.to), ...FAULTS.map((f) => cell(l, f)), R.has(l.retries) ? sign(l) + R.value(l.retries) + '\u00d7' : '\u2013', runs(l)]))),
 		expectations(),
 	].forEach((x) => x && page.appendChild(x));
 })();

@@ -6,7 +6,8 @@
  * The response is at most 64 KiB of text, with carriage returns removed:
  * - Command: its output. A non-zero exit status is an error.
  * - HTTP: "HTTP STATUS" on a line of its own, then the body.
- * - TCP: all data until the server closes the connection, or pauses after a line.
+ * - TCP: all data until the server closes the connection, or pauses after a line. A response that
+ *   gives no role or epoch yet, and has fewer lines than the last one, needs a longer pause.
  * - Session: the output of the program, up to the first line that matches a role.
  *
  * Patterns are POSIX extended; ^ and $ match at line ends. If none matches, the role is "none".
@@ -28,6 +29,8 @@
 #define RESPONSE_MAX (64 * 1024)
 #define PAUSE_MAX_NS (10 * NS_PER_MS)
 #define PAUSE_MIN_NS (2 * NS_PER_MS)
+/* The rest of a response may wait for a delayed ACK, or for a retransmission. */
+#define PAUSE_LONG_NS (250 * NS_PER_MS)
 /* Timeout for the first response of a session program, and for a server that was paused. */
 #define SESSION_TIMEOUT_NS (30 * NS_PER_S)
 /* A program that is started again may take this many times as long as before, and a second more. */
@@ -37,6 +40,7 @@ struct custom_probe {
 	struct role_probe role;
 	const struct custom_system *system;
 	int64_t pause_ns; /* TCP: the response ends after this long without data */
+	size_t lines;	  /* TCP: of the last response; 0: none came yet */
 	struct pattern *leader, *epoch, *candidate, *follower; /* NULL: there is none */
 	struct http http;
 	struct program session;
@@ -100,6 +104,20 @@ static int custom_open(void *state, struct error *err)
 	return compile(c->epoch_re, "epoch", &p->epoch, err);
 }
 
+/* The role according to the first @len bytes of the response. */
+static enum probe_role role_of(const struct custom_probe *p, size_t len)
+{
+	int r = pattern__find(p->leader, p->response, len, 0, NULL);
+
+	if (r)
+		return r > 0 ? PROBE_LEADER : PROBE_NONE;
+	r = pattern__find(p->candidate, p->response, len, 0, NULL);
+	if (r)
+		return r > 0 ? PROBE_CANDIDATE : PROBE_NONE;
+	r = pattern__find(p->follower, p->response, len, 0, NULL);
+	return r > 0 ? PROBE_FOLLOWER : PROBE_NONE;
+}
+
 /* ---- transports: they set response and len, or put an error in @s ---- */
 
 static void query_command(struct custom_probe *p, int64_t deadline_ns, struct sample *s)
@@ -132,13 +150,34 @@ static void query_http(struct custom_probe *p, int64_t deadline_ns, struct sampl
 	p->len = (size_t)n + p->http.len;
 }
 
+static size_t count_lines(const struct custom_probe *p)
+{
+	size_t n = 0;
+
+	for (size_t i = 0; i < p->len; i++)
+		n += p->response[i] == '\n';
+	return n;
+}
+
+/* Returns the time without data that ends the response, which so far ends with a line. */
+static int64_t final_pause(struct custom_probe *p)
+{
+	if (p->lines && count_lines(p) >= p->lines)
+		return p->pause_ns;
+	p->len = custom__clean(p->response, p->len);
+	if (role_of(p, p->len) == PROBE_NONE ||
+	    (p->epoch && custom__epoch(p->epoch, p->response) == -1))
+		return PAUSE_LONG_NS;
+	return p->pause_ns;
+}
+
 static int read_tcp(struct custom_probe *p, int fd, int64_t deadline_ns, struct sample *s)
 {
 	while (p->len < RESPONSE_MAX) {
 		bool line = p->len > 0 && p->response[p->len - 1] == '\n';
-		int64_t until = clock__now() + p->pause_ns;
+		int64_t until = line ? clock__now() + final_pause(p) : deadline_ns;
 		ssize_t n = sock__recv(fd, p->response + p->len, RESPONSE_MAX - p->len,
-				       line && until < deadline_ns ? until : deadline_ns);
+				       until < deadline_ns ? until : deadline_ns);
 
 		if (n == -ETIMEDOUT && p->len > 0)
 			return 0;
@@ -167,8 +206,9 @@ static void query_tcp(struct custom_probe *p, int64_t deadline_ns, struct sample
 	r = read_tcp(p, fd, deadline_ns, s);
 	if (r) {
 		s->recv_ns = 0;
-		sample__errno(s, r);
+		return sample__errno(s, r);
 	}
+	p->lines = count_lines(p);
 }
 
 /* ---- parsing the response ---- */
@@ -204,20 +244,6 @@ int64_t custom__epoch(const struct pattern *pattern, const char *response)
 		if (__builtin_mul_overflow(v, 10, &v) || __builtin_add_overflow(v, *at - '0', &v))
 			return -ERANGE;
 	return v;
-}
-
-/* The role according to the first @len bytes of the response. */
-static enum probe_role role_of(const struct custom_probe *p, size_t len)
-{
-	int r = pattern__find(p->leader, p->response, len, 0, NULL);
-
-	if (r)
-		return r > 0 ? PROBE_LEADER : PROBE_NONE;
-	r = pattern__find(p->candidate, p->response, len, 0, NULL);
-	if (r)
-		return r > 0 ? PROBE_CANDIDATE : PROBE_NONE;
-	r = pattern__find(p->follower, p->response, len, 0, NULL);
-	return r > 0 ? PROBE_FOLLOWER : PROBE_NONE;
 }
 
 /* ---- sessions ---- */

@@ -722,6 +722,27 @@ static void every_level(void **state)
 	}
 }
 
+/* After the heal, n3 may have passed its writes to either claimant. */
+static void unattributed_writes_may_outlive_the_heal(void **state)
+{
+	(void)state;
+	for (int late = 0; late < 2; late++) {
+		_cleanup_finished_ struct finished_record m;
+		struct ev_record e;
+
+		both_claim(&e, 25000);
+		ev__add(&e, "n1", 1, 13000, 13010, "ok");
+		ev__add(&e, "n2", 2, 14000, 14010, "ok");
+		ev__add(&e, "n3", 3, late ? 23000 : 27000, late ? 23010 : 27010, "ok");
+		ev__phase(&e, 30000, "final");
+		ev__final(&e, "n1", 1, 30100, true, "[1,3]");
+		ev__end(&e, 31000, "complete", 0);
+		ev__analyze(&e, &m);
+		assert_int_equal(m.a.split.level, 3);
+		assert_int_equal(m.a.split.level_at_least, late);
+	}
+}
+
 /* Both n1 and n2 claim from 12 to 18 s, and respond to an operation of @workload with @value. */
 static int level_with(const char *op, const char *workload, const char *value)
 {
@@ -997,6 +1018,7 @@ int main(void)
 		cmocka_unit_test(an_old_leader_that_acknowledges_is_not_harmless),
 		cmocka_unit_test(a_sentinel_never_claims),
 		cmocka_unit_test(every_level),
+		cmocka_unit_test(unattributed_writes_may_outlive_the_heal),
 		cmocka_unit_test(a_write_without_a_leader_shows_independence),
 		cmocka_unit_test(the_writes_of_another_store_are_no_split_brain),
 		cmocka_unit_test(only_writes_to_the_resource_count),

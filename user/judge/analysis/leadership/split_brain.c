@@ -188,6 +188,7 @@ struct served {
 	 * proxy or after the heal.
 	 */
 	bool maybe_harmful;
+	bool maybe_after_heal; /* one of them was acknowledged after the heal */
 };
 
 /* The results for one resource, accumulated over all clocks. */
@@ -558,6 +559,8 @@ static void find_served(struct split_builder *g, const struct clock_view *view,
 		if (!claimant && !named && comparable && o->server && o->kind == OP_ADD &&
 		    h->workloads[o->workload].routes)
 			continue;
+		g->served.maybe_after_heal |=
+			!claimant && o->kind != OP_READ && is_after_heal(healed, o, error);
 		if (named) {
 			named->named_acks++;
 		} else if (!claimant) {
@@ -969,6 +972,7 @@ static void analyze_resource(const struct history *h, const struct timing *t,
 	s->older_acked = g.served.by_older;
 	s->unchecked_writes = s->level < 3 && g.served.maybe_both;
 	s->level_at_least = s->unchecked_writes || (s->level < 3 && g.served.maybe_harmful) ||
+			    ((s->level == 3 || s->level == 4) && g.served.maybe_after_heal) ||
 			    ((s->level == 3 || (s->level < 3 && s->unattributed)) &&
 			     lost_data(&g, &s->must, false));
 }
