@@ -24,5 +24,5 @@ spec:
 END
 out=$("$CHAOS" run --out "$tmp/run" "$tmp/e.yaml" 2>&1)
 is "all requests succeed" '[true,0]' "$(jq -c '.requests | [.sent > 0, .failed]' "$tmp/run/summary.json")" || diag "$out"
-is "the server was seen to respond before the start" 0 "$(grep -c 'got no response within' <<<"$out")"
+is "the server was seen to respond before the start" 0 "$(grep -c 'got no successful response within' <<<"$out")"
 finish

@@ -547,7 +547,7 @@ bool workload_set__warn_unresponsive(struct workload_set *ws, int timeout_s)
 		if (instance)
 			journal__note(
 				ws->cfg->journal, NOTE_WARNING,
-				"workload %s: the clients at %s got no response within %d s; the run starts regardless%s%s",
+				"workload %s: the clients at %s got no successful response within %d s; the run starts regardless%s%s",
 				ws->v[i].workload->name, instance, timeout_s, *reason ? ": " : "",
 				reason);
 	}

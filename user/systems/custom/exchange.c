@@ -387,6 +387,12 @@ static void classify_output(const struct matcher *matcher, int status, const cha
 	if (WIFEXITED(status))
 		keep_response(match, WEXITSTATUS(status), text, len);
 	matcher__match_all(matcher, text, len, match);
+	/* grep exits with 1 if it finds nothing, but also if the command before it has failed. */
+	if (status == W_EXITCODE(1, 0) && match->decided && match->by == CUSTOM_NONE &&
+	    !match->error)
+		return response__error(
+			resp, OUTCOME_UNKNOWN,
+			"exit status 1, although `none` matches; append `|| true` if that is no error");
 	/* Its output says `ok`, but its exit status is an error: the outcome is unknown. */
 	if (status && match->decided && match->by >= CUSTOM_NONE && !match->error)
 		return set_status_error(status, match, resp);
