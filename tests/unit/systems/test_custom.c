@@ -317,6 +317,26 @@ static void test_session_that_starts_slowly(void **state)
 	rmdir(dir);
 }
 
+/* Only the first END comes together with its value. */
+static void test_late_trailer(void **state)
+{
+	struct world o = {
+		.w = {.session = P(
+			      "read l; printf '5\\nEND\\n'; while read l; do echo 5; sleep 0.1; echo END; done"),
+		      .session_sh = true},
+		.x = {{.check = "register",
+		       .action = "read",
+		       .via = VIA_SEND,
+		       .text = P("get\\n"),
+		       .patterns = {[CUSTOM_OK] = P("^([0-9]+)$"), [CUSTOM_NONE] = P("^END")}}}};
+
+	(void)state;
+	open_world(&o);
+	for (int i = 0; i < 3; i++)
+		assert_true(act(&o, ACTION_READ, 0, TIMEOUT_NS).found);
+	close_world(&o);
+}
+
 static void test_response_matches_no_pattern(void **state)
 {
 	struct world o = session("none\\n");
@@ -470,6 +490,7 @@ int main(void)
 		cmocka_unit_test(test_session_that_hangs),
 		cmocka_unit_test(test_session_that_ends),
 		cmocka_unit_test(test_tcp),
+		cmocka_unit_test(test_late_trailer),
 		cmocka_unit_test(test_session_that_starts_slowly),
 		cmocka_unit_test(test_response_matches_no_pattern),
 		cmocka_unit_test(test_queue_without_list),

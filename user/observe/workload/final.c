@@ -266,7 +266,8 @@ static bool is_page_size(size_t n)
 }
 
 /*
- * The `list` of a custom system may return only the first page of the values. A read that finds a
+ * The `list` of a custom system may return only the first page of the values, or an error that
+ * no pattern matches. A read that finds a
  * missing one shows that, unless it comes from a cache; so the number of values must fit too.
  */
 static void check_pagination(struct final_reader *rd, struct store *s)
@@ -275,7 +276,8 @@ static void check_pagination(struct final_reader *rd, struct store *s)
 	struct request rq = {.action = ACTION_FIND, .object = OBJECT_SET};
 	int64_t missing;
 
-	if (!l->cfg.custom || l->object != OBJECT_SET || !is_page_size(rd->values.n))
+	if (!l->cfg.custom || l->object != OBJECT_SET ||
+	    (rd->values.n && !is_page_size(rd->values.n)))
 		return;
 	missing = ledger__missing(l->ledger, &rd->values);
 	/* Some may really be lost, so this tries the first, the middle and the last. */
@@ -290,7 +292,9 @@ static void check_pagination(struct final_reader *rd, struct store *s)
 			return;
 		if (resp.found)
 			rd->values.hidden =
-				"`read` finds a value that `list` lacks, so that may return only one page; raise its limit";
+				!rd->values.n
+					? "`read` finds a value, but `list` has none, so that may have returned an error; give it an `ok` pattern"
+					: "`read` finds a value that `list` lacks, so that may return only one page; raise its limit";
 	}
 }
 

@@ -134,12 +134,13 @@ static int64_t duration_of(const char *testcase)
 	return result__ns(strtod(buf, NULL));
 }
 
-/* Returns false if the test was skipped. */
+/* Returns false if the test was skipped, and had no error in its teardown either. */
 static bool parse_testcase(const char *testcase, struct result *x)
 {
 	struct text error = text__in(x->error, sizeof(x->error));
 	char buf[16];
 	struct text status = text__in(buf, sizeof(buf));
+	bool skipped = false;
 
 	/* This is how GoogleTest and CTest mark a disabled test. */
 	add_attribute(&status, testcase, "status");
@@ -148,17 +149,16 @@ static bool parse_testcase(const char *testcase, struct result *x)
 	for (const char *s = next_tag(testcase);
 	     s && !is_tag(s, "/testcase") && !is_tag(s, "testcase") && !is_tag(s, "/testsuite");
 	     s = next_tag(s)) {
-		if (is_tag(s, "skipped"))
-			return false;
+		skipped |= is_tag(s, "skipped");
 		if (!is_tag(s, "failure") && !is_tag(s, "error"))
 			continue;
 		x->cause = CAUSE_OTHER;
 		add_attribute(&error, testcase, "name");
 		text__add(&error, ": ");
 		add_message(&error, s);
-		break;
+		return true;
 	}
-	return true;
+	return !skipped;
 }
 
 /* Returns whether the last tag of @xml closes its root element. */

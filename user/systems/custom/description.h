@@ -78,6 +78,9 @@ struct custom_exchange {
 	bool has_statuses;  /* VIA_HTTP: @statuses are a success, not 200..299 */
 	struct statuses statuses;
 	char *patterns[CUSTOM_PATTERNS]; /* POSIX extended; NULL = none */
+	/* What the clients have learned on a stream; see read_trailer(). */
+	_Atomic int ok_responses;
+	_Atomic bool none_follows_ok;
 	struct pos pos;
 };
 

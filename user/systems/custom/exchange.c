@@ -19,6 +19,7 @@
 #include <poll.h>
 #include <string.h>
 #include <sys/socket.h>
+#include <sys/param.h>
 #include <sys/wait.h>
 #include <netdb.h>
 
@@ -332,8 +333,40 @@ bool custom__start_session(void *store)
 	return !s->started_ns;
 }
 
+/* The first responses of an exchange get this long to show a trailer. */
+#define TRAILER_PROBES 3
+#define TRAILER_WAIT_NS (5 * NS_PER_MS)
+
+/*
+ * The line that matches `none` may end each response, as memcached's END does. If it came late, it would
+ * be taken for the next response. So once it has followed `ok`, it is awaited after each.
+ */
+static void read_trailer(struct custom_store *s, struct custom_exchange *x,
+			 const struct matcher *matcher)
+{
+	const struct matcher only_none = {.v[CUSTOM_NONE] = matcher->v[CUSTOM_NONE]};
+	const int64_t deadline_ns = s->store.deadline_ns;
+	struct match_result rest = {0};
+
+	if (x->none_follows_ok) {
+		if (read_lines(s, &only_none, &rest))
+			custom__close_stream(s);
+		return;
+	}
+	use_lines(s, &only_none, &rest);
+	if (!rest.decided && x->ok_responses < TRAILER_PROBES) {
+		x->ok_responses++;
+		s->store.deadline_ns = MIN(deadline_ns, clock__now() + TRAILER_WAIT_NS);
+		read_lines(s, &only_none, &rest);
+		s->store.deadline_ns = deadline_ns;
+	}
+	if (rest.decided)
+		x->none_follows_ok = true;
+}
+
 /* Perform an exchange over the client's session or connection. */
-static void exchange_stream(struct custom_store *s, const char *text, const struct matcher *matcher,
+static void exchange_stream(struct custom_store *s, const struct custom_exchange *x,
+			    const char *text, const struct matcher *matcher,
 			    struct match_result *match, struct response *resp)
 {
 	size_t sent = 0;
@@ -347,6 +380,9 @@ static void exchange_stream(struct custom_store *s, const char *text, const stru
 		return response__errno(resp, r, sent > 0);
 	}
 	r = read_lines(s, matcher, match);
+	/* The description is constant, except for what the clients learn about it. */
+	if (!r && match->by == CUSTOM_OK && matcher->v[CUSTOM_NONE])
+		read_trailer(s, (struct custom_exchange *)x, matcher);
 	if (!r && classify(match, resp))
 		return;
 	custom__close_stream(s);
@@ -677,7 +713,7 @@ void custom__exchange(struct custom_store *s, const struct custom_exchange *x,
 	} else {
 		text = expand(s, x->text, resp);
 		if (text && custom__unescape(text))
-			exchange_stream(s, text, &matcher, match, resp);
+			exchange_stream(s, x, text, &matcher, match, resp);
 	}
 	matcher__reset(&matcher);
 }

@@ -7,7 +7,8 @@
  * - Command: its output. A non-zero exit status is an error.
  * - HTTP: "HTTP STATUS" on a line of its own, then the body.
  * - TCP: all data until the server closes the connection, or pauses after a line. A response that
- *   gives no role or epoch yet, and has fewer lines than the last one, needs a longer pause.
+ *   gives no role or epoch yet needs a longer pause, unless it looks like those of a
+ *   follower for which there is no pattern.
  * - Session: the output of the program, up to the first line that matches a role.
  *
  * Patterns are POSIX extended; ^ and $ match at line ends. If none matches, the role is "none".
@@ -31,6 +32,7 @@
 #define PAUSE_MIN_NS (2 * NS_PER_MS)
 /* The rest of a response may wait for a delayed ACK, or for a retransmission. */
 #define PAUSE_LONG_NS (250 * NS_PER_MS)
+#define SHORTER_RESPONSES 3
 /* Timeout for the first response of a session program, and for a server that was paused. */
 #define SESSION_TIMEOUT_NS (30 * NS_PER_S)
 /* A program that is started again may take this many times as long as before, and a second more. */
@@ -40,7 +42,8 @@ struct custom_probe {
 	struct role_probe role;
 	const struct custom_system *system;
 	int64_t pause_ns; /* TCP: the response ends after this long without data */
-	size_t lines;	  /* TCP: of the last response; 0: none came yet */
+	size_t lines;	  /* TCP: of a complete response; 0: none came yet */
+	int shorter;	  /* TCP: the consecutive responses that had fewer */
 	struct pattern *leader, *epoch, *candidate, *follower; /* NULL: there is none */
 	struct http http;
 	struct program session;
@@ -162,9 +165,10 @@ static size_t count_lines(const struct custom_probe *p)
 /* Returns the time without data that ends the response, which so far ends with a line. */
 static int64_t final_pause(struct custom_probe *p)
 {
-	if (p->lines && count_lines(p) >= p->lines)
-		return p->pause_ns;
 	p->len = custom__clean(p->response, p->len);
+	if (p->lines && count_lines(p) >= p->lines &&
+	    (!p->follower || role_of(p, p->len) != PROBE_NONE))
+		return p->pause_ns;
 	if (role_of(p, p->len) == PROBE_NONE ||
 	    (p->epoch && custom__epoch(p->epoch, p->response) == -1))
 		return PAUSE_LONG_NS;
@@ -208,7 +212,10 @@ static void query_tcp(struct custom_probe *p, int64_t deadline_ns, struct sample
 		s->recv_ns = 0;
 		return sample__errno(s, r);
 	}
-	p->lines = count_lines(p);
+	/* One short response may have been cut off. */
+	p->shorter = count_lines(p) < p->lines ? p->shorter + 1 : 0;
+	if (!p->shorter || p->shorter >= SHORTER_RESPONSES)
+		p->lines = count_lines(p);
 }
 
 /* ---- parsing the response ---- */

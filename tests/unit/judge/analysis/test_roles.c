@@ -851,6 +851,30 @@ static void a_leader_that_outlasts_its_followers_bounds_the_stepdown(void **stat
 	}
 }
 
+/* n1 steps down just after the heal, and n2 takes over during the next fault. */
+static void a_later_fault_does_not_restart_an_election(void **state)
+{
+	_cleanup_json_ json_t *s = NULL;
+	struct ev_record e;
+
+	(void)state;
+	ev__run(&e, (struct ev_run){.faults = SECOND("delay", FROM_N2),
+				    .resources = THREE_ROLES,
+				    .workloads = "",
+				    .expect = "\"availability.t_elect <= 5s\""});
+	ev__armed(&e, "cut", 1000);
+	ev__cleared(&e, "cut", 3000, 5);
+	ev__armed(&e, "second", 6000);
+	ev__cleared(&e, "second", 9000, 5);
+	for (int ms = 0; ms < 10000; ms += 20) {
+		ev__role(&e, "n1", ms, ms < 3300, 1);
+		ev__role(&e, "n2", ms, ms >= 8000, 2);
+		ev__role(&e, "n3", ms, 0, 2);
+	}
+	s = ev__complete(&e, 10000);
+	assert_string_at(s, "expectations.0.verdict", "fail");
+}
+
 static void a_proxy_to_the_old_primary_is_no_replica(void **state)
 {
 	_cleanup_json_ json_t *s = NULL;
@@ -933,6 +957,7 @@ int main(void)
 		cmocka_unit_test(an_isolated_standby_needs_no_failover),
 		cmocka_unit_test(a_leader_that_outlasts_its_lease_bounds_the_stepdown),
 		cmocka_unit_test(a_leader_that_outlasts_its_followers_bounds_the_stepdown),
+		cmocka_unit_test(a_later_fault_does_not_restart_an_election),
 		cmocka_unit_test(a_proxy_to_the_old_primary_is_no_replica),
 		cmocka_unit_test(a_write_at_a_redis_replica_shows_a_proxy),
 	};

@@ -16,7 +16,7 @@
  *
  * Each pulse of a fault counts as a fault. A pulse that begins while there is no leader extends the
  * previous pulse's failover, unless that pulse belonged to another fault and the leader was seen to
- * outlast it; the effect of an action has no end. A fault hits the leader if it acts on its
+ * outlast it, and was either spared by it or led until the new pulse; the effect of an action has no end. A fault hits the leader if it acts on its
  * processes, or cuts it off from its quorum. Unless it acts on the disk or the clock, it disables
  * the leader, and takes precedence over later faults other than partitions. A fault that is on from
  * the start, such as the delay of a WAN, yields to any later one. Other faults that overlap count
@@ -399,8 +399,13 @@ static bool prolongs(const struct history *h, const struct claims *c, struct dis
 {
 	const struct claim *survivor = before.action ? NULL : claim_at(c, before.end_ns);
 
-	return !claim_at(c, w.start_ns) &&
-	       (!survivor || survivor->inner.end_ns < before.end_ns || is_next_pulse(h, before, w));
+	if (claim_at(c, w.start_ns))
+		return false;
+	/* A leader may notice the fault only after the heal. */
+	if (survivor && (disables(&before) || before.risks_lease) &&
+	    last_part(c, survivor)->outer.end_ns < w.start_ns - RESOLUTION_NS)
+		return true;
+	return !survivor || survivor->inner.end_ns < before.end_ns || is_next_pulse(h, before, w);
 }
 
 /* The first sample of a new leader may come just after the start of the @next fault. */
