@@ -31,7 +31,7 @@ spec:
           read: {http: "http://${ip}:8080/has/${value}", ok: '^(true|1)$', none: '^(false|0)$'}
           list: {http: "http://${ip}:8080/list", value: '([0-9]+)'}
     - {name: broken, workload: {request: {http: "http://n1:8080/status/500"}}}
-    - {name: wrong, workload: {request: {http: "http://n1:8080/status/200", ok: free}}}
+    - {name: wrong, workload: {setup: {command: 'echo >>@TMP@/setups', sh: true}, request: {http: "http://n1:8080/status/200", ok: free}}}
   faults:
     - {name: cut, at: 1s, for: 2500ms, partition: {halves: [n1, n2]}}
   observe:
@@ -39,9 +39,11 @@ spec:
       - {name: set, system: set, check: set, endpoints: [n1, n2], clients: 2, rate: 30/s, reads: 0, timeout: 30s}
       - {name: broken, system: broken, check: none, endpoints: [n1], rate: 1/s, timeout: 30s}
       - {name: wrong, system: wrong, check: none, endpoints: [n1], rate: 1/s, timeout: 30s}
+      - {name: wrong2, system: wrong, check: none, endpoints: [n1], rate: 1/s, timeout: 30s}
       - {name: flaky, system: http, url: "http://n1:8080/flaky/${id}", ok: 'price \$$5', endpoints: [n1], rate: 4/s, timeout: 30s,
          retry: {policy: fixed, delay: 1s, attempts: 2}}
 END
+sed -i "s,@TMP@,$tmp," "$tmp/e.yaml"
 (cd "$tmp" && "$CHAOS" run e.yaml --out run >out 2>&1)
 cat >"$tmp/late.yaml" <<'END'
 apiVersion: netchaos.dev/v1alpha1
@@ -88,10 +90,11 @@ is "an invariant has not settled while any of its numbers changes" pass \
 	"$(jq -r '.invariants[] | select(.name == "empty").verdict' "$tmp/defer/summary.json")"
 is "a group in \`ok\` may list the responses that mean yes" true \
 	"$(events 'map(select(.type == "replica")) | any(.has_until_ns > 8e9)')"
+is "two workloads share one setup" 1 "$(wc -l <"$tmp/setups")"
 is "a custom system counts its statuses" "$(events 'map(select(.type == "op" and .workload == "broken")) | length')" \
 	"$(summary '.requests.failed_by_status["500"]')"
 is "and its wrong bodies, but \$\$ in a pattern is a dollar sign" \
-	"$(events 'map(select(.type == "op" and .workload == "wrong")) | length')" "$(summary .requests.wrong)"
+	"$(events 'map(select(.type == "op" and (.workload | startswith("wrong")))) | length')" "$(summary .requests.wrong)"
 is "a request whose backoff outlasts the run gets its retry" true \
 	"$(events 'map(select(.type == "op" and .workload == "flaky")) | length > 0 and (group_by(.intent) | all(any(.outcome == "ok")))')"
 finish

@@ -229,6 +229,27 @@ static int64_t max_run_ns(const struct experiment *e)
 	return e->duration_ns + (e->has_settle ? e->settle_ns : SETTLE_MAX_NS);
 }
 
+static const char *first_endpoint(const struct workload *w)
+{
+	return w->n_endpoints ? w->endpoints[0] : "";
+}
+
+/* Returns whether an earlier workload runs the same `setup` as @aw would, in the same place. */
+static bool shares_setup(const struct workload_set *ws, const struct active_workload *aw,
+			 const struct custom_workload *custom)
+{
+	const struct workload *w = aw->workload;
+
+	if (!custom || !custom->setup || strstr(custom->setup, "${workload}"))
+		return false;
+	for (const struct active_workload *x = ws->v; x < aw; x++)
+		if (x->load && !strcmp(x->workload->system, w->system) &&
+		    !strcmp(x->workload->target ?: "", w->target ?: "") &&
+		    !strcmp(first_endpoint(x->workload), first_endpoint(w)))
+			return true;
+	return false;
+}
+
 /* Returns 1 if the run continues without this workload. */
 static int open_workload(struct workload_set *ws, struct active_workload *aw, int64_t deadline_ns,
 			 struct error *err)
@@ -276,6 +297,7 @@ static int open_workload(struct workload_set *ws, struct active_workload *aw, in
 	cfg = (struct load_config){
 		.w = *w,
 		.custom = system ? system->workload : NULL,
+		.is_set_up = system && shares_setup(ws, aw, system->workload),
 		.log = log,
 		.instances = aw->configs,
 		.n_instances = aw->n_instances,

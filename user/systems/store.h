@@ -89,6 +89,7 @@ struct response {
 	int64_t token; /* ACTION_ACQUIRE: the token, or NO_VALUE; ACTION_USE: its number, from 1 */
 	int64_t lease_ns; /* ACTION_ACQUIRE and ACTION_RENEW: as granted; 0: as requested */
 	int status;	  /* of HTTP, if the operation of a custom system has failed; otherwise 0 */
+	int64_t ended_ns; /* CLOCK_MONOTONIC, if the driver did other work after the response; or 0 */
 	uint32_t checksum; /* a final read of a bank: of its balances; 0: only the total is known */
 	unsigned int resent;  /* how often the client library has retried the request internally */
 	bool non_retryable;   /* a precondition failed, so a retry is pointless */

@@ -112,7 +112,7 @@ static void retry_storm(struct finding *f)
 	name_trial(f, "Load amplification: in", most);
 	finding__add(
 		f,
-		", %.*s calls %s at least %d times as often per request, by retries or cache misses",
+		", %.*s calls %s at least %d times as often per request, by retries, reconnects or cache misses",
 		at ? (int)(at - calls) : 0, calls, at ? at + 1 : "",
 		(int)finding__number(f, ".retries"));
 }

@@ -188,7 +188,7 @@ static int set_up(struct load *l, struct error *err)
 	       !p->instance.remote)
 		p++;
 	spec = load__spec(l, p, -1);
-	if (!l->cfg.custom || p->instance.netns_fd < 0)
+	if (!l->cfg.custom || l->cfg.is_set_up || p->instance.netns_fd < 0)
 		return 0;
 	return custom__setup(&spec, p->instance.netns_fd, err);
 }

@@ -79,6 +79,7 @@ struct load_peers {
 struct load_config {
 	struct workload w;		      /* without its endpoints, target and resource */
 	const struct custom_workload *custom; /* NULL: a built-in system */
+	bool is_set_up;			      /* another workload has run its `setup` */
 	const struct load *log;		      /* the workload that w.consumer.log names, or NULL */
 	const struct load_instance *instances;
 	size_t n_instances;

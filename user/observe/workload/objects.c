@@ -220,7 +220,7 @@ void object__attempt(struct load_client *c, struct operation *op, const struct r
 	 */
 	op->invoke_ns = clock__now();
 	op->response = store__execute(s, rq, op->invoke_ns + c->load->cfg.w.timeout_ns);
-	op->return_ns = clock__now();
+	op->return_ns = op->response.ended_ns ?: clock__now();
 	/* A resource may compare tokens in floating point, as the scripts of Redis do. */
 	if (rq->action == ACTION_ACQUIRE && c->aux_store && op->response.outcome == OUTCOME_OK &&
 	    op->response.token > VALUE_MAX)

@@ -370,9 +370,10 @@ static const struct option_def tcp_options[] = {
 	FIELD("port", PORT, custom_workload, port, .required = true, .help = "Port to connect to."),
 	HANDSHAKE,
 };
-static const struct option_table setup_table =
-	KEYS("a setup", "A command that runs once before the run, at the first endpoint.",
-	     setup_options);
+static const struct option_table setup_table = KEYS(
+	"a setup",
+	"A command that runs once before the run, at the first endpoint. It runs again for a workload with another first endpoint or target, and for each if it uses the name of the workload.",
+	setup_options);
 static const struct option_table session_table =
 	KEYS("a session", "Long-running program of each client, for `send`.", session_options);
 static const struct option_table tcp_table =

@@ -333,16 +333,16 @@ bool custom__start_session(void *store)
 	return !s->started_ns;
 }
 
-/* The first responses of an exchange get this long to show a trailer. */
-#define TRAILER_PROBES 3
-#define TRAILER_WAIT_NS (5 * NS_PER_MS)
+/* The first responses of an exchange get their own time again to show a trailer, and that of a delayed ACK. */
+#define TRAILER_PROBES 2
+#define TRAILER_WAIT_NS (60 * NS_PER_MS)
 
 /*
  * The line that matches `none` may end each response, as memcached's END does. If it came late, it would
  * be taken for the next response. So once it has followed `ok`, it is awaited after each.
  */
 static void read_trailer(struct custom_store *s, struct custom_exchange *x,
-			 const struct matcher *matcher)
+			 const struct matcher *matcher, int64_t sent_ns, struct response *resp)
 {
 	const struct matcher only_none = {.v[CUSTOM_NONE] = matcher->v[CUSTOM_NONE]};
 	const int64_t deadline_ns = s->store.deadline_ns;
@@ -356,7 +356,9 @@ static void read_trailer(struct custom_store *s, struct custom_exchange *x,
 	use_lines(s, &only_none, &rest);
 	if (!rest.decided && x->ok_responses < TRAILER_PROBES) {
 		x->ok_responses++;
-		s->store.deadline_ns = MIN(deadline_ns, clock__now() + TRAILER_WAIT_NS);
+		resp->ended_ns = clock__now();
+		s->store.deadline_ns =
+			MIN(deadline_ns, 2 * resp->ended_ns - sent_ns + TRAILER_WAIT_NS);
 		read_lines(s, &only_none, &rest);
 		s->store.deadline_ns = deadline_ns;
 	}
@@ -370,10 +372,12 @@ static void exchange_stream(struct custom_store *s, const struct custom_exchange
 			    struct match_result *match, struct response *resp)
 {
 	size_t sent = 0;
+	int64_t sent_ns;
 	int r;
 
 	if (!ensure_connected(s, resp))
 		return;
+	sent_ns = clock__now();
 	r = transmit(s, text, &sent);
 	if (r) {
 		custom__close_stream(s);
@@ -382,7 +386,7 @@ static void exchange_stream(struct custom_store *s, const struct custom_exchange
 	r = read_lines(s, matcher, match);
 	/* The description is constant, except for what the clients learn about it. */
 	if (!r && match->by == CUSTOM_OK && matcher->v[CUSTOM_NONE])
-		read_trailer(s, (struct custom_exchange *)x, matcher);
+		read_trailer(s, (struct custom_exchange *)x, matcher, sent_ns, resp);
 	if (!r && classify(match, resp))
 		return;
 	custom__close_stream(s);

@@ -875,6 +875,61 @@ static void a_later_fault_does_not_restart_an_election(void **state)
 	assert_string_at(s, "expectations.0.verdict", "fail");
 }
 
+/* n1 still claims in its partition when a second fault costs its successor n2 the claim. */
+static void a_stale_claim_hides_no_second_failover(void **state)
+{
+	(void)state;
+	for (int paused = 0; paused < 2; paused++) {
+		_cleanup_json_ json_t *s = NULL;
+		struct ev_record e;
+
+		ev__run(&e, (struct ev_run){
+				    .faults = paused ? SECOND("pause", "\"processes_of\":[\"n2\"]")
+						     : SECOND("delay", FROM_N2),
+				    .resources = THREE_ROLES,
+				    .workloads = "",
+				    .expect = "\"availability.t_elect <= 4s\""});
+		ev__armed(&e, "cut", 1000);
+		ev__armed(&e, "second", 2995);
+		ev__cleared(&e, "cut", 9000, 5);
+		ev__cleared(&e, "second", 9000, 5);
+		for (int ms = 0; ms < 10000; ms += 20) {
+			ev__role(&e, "n1", ms, ms < 9000, 1);
+			if (!paused || ms < 2995 || ms >= 9000)
+				ev__role(&e, "n2", ms, ms >= 2000 && ms < 4000, 2);
+			ev__role(&e, "n3", ms, ms >= 8000, 3);
+		}
+		s = ev__complete(&e, 10000);
+		assert_string_at(s, "expectations.0.verdict", "fail");
+	}
+}
+
+/* n2 accepts writes alongside n1 after the heal, so its refusals were not those of a replica. */
+static void a_late_workload_knows_its_writers(void **state)
+{
+	_cleanup_json_ json_t *s = NULL;
+	struct ev_record e;
+
+	(void)state;
+	ev__run(&e,
+		(struct ev_run){
+			.resources = "",
+			.workloads =
+				"{\"name\":\"set\",\"system\":\"mine\",\"check\":\"set\",\"nodes\":[\"n1\",\"n2\"],\"at_ns\":3000" MS_JSON
+				"}"});
+	ev__armed(&e, "cut", 2000);
+	ev__cleared(&e, "cut", 5000, 5);
+	for (int ms = 3000; ms < 9000; ms += 100) {
+		ev__add(&e, "n1", ms, ms, ms + 1, "ok");
+		if (ms >= 5000)
+			ev__add(&e, "n2", ms + 10, ms + 10, ms + 11, "ok");
+		else
+			refuse(&e, "add", ms + 10, "error_response");
+	}
+	s = ev__complete(&e, 9000);
+	assert_number(s, "requests.failed", 20);
+}
+
 static void a_proxy_to_the_old_primary_is_no_replica(void **state)
 {
 	_cleanup_json_ json_t *s = NULL;
@@ -958,6 +1013,8 @@ int main(void)
 		cmocka_unit_test(a_leader_that_outlasts_its_lease_bounds_the_stepdown),
 		cmocka_unit_test(a_leader_that_outlasts_its_followers_bounds_the_stepdown),
 		cmocka_unit_test(a_later_fault_does_not_restart_an_election),
+		cmocka_unit_test(a_stale_claim_hides_no_second_failover),
+		cmocka_unit_test(a_late_workload_knows_its_writers),
 		cmocka_unit_test(a_proxy_to_the_old_primary_is_no_replica),
 		cmocka_unit_test(a_write_at_a_redis_replica_shows_a_proxy),
 	};

@@ -20,8 +20,8 @@
  * processes, or cuts it off from its quorum. Unless it acts on the disk or the clock, it disables
  * the leader, and takes precedence over later faults other than partitions. A fault that is on from
  * the start, such as the delay of a WAN, yields to any later one. Other faults that overlap count
- * as one, until one of them hits or disables a leader that the others did not. If none disables it,
- * a later one may have caused the failover, and the times from the first are upper bounds.
+ * as one, until one of them hits or disables a leader that the others did not, or one that
+ * was elected meanwhile loses its claim. If none disables it, a later one may have caused the failover, and the times from the first are upper bounds.
  */
 #include "judge/analysis/leadership/failover.h"
 #include "judge/analysis/connectivity.h"
@@ -45,7 +45,10 @@ static int64_t max_ns(int64_t a, int64_t b)
 
 /* ---- claims ---- */
 
-/* Returns the claim at @at_ns: the newest certain one, or else the oldest possible one. */
+/*
+ * Returns the claim at @at_ns: the newest certain one, or else the oldest possible one. A claim counts
+ * as certain until its next sample is due, because a fault at @at_ns may have prevented that sample.
+ */
 static const struct claim *claim_at(const struct claims *c, int64_t at_ns)
 {
 	const struct claim *certain = NULL, *possible = NULL;
@@ -53,7 +56,8 @@ static const struct claim *claim_at(const struct claims *c, int64_t at_ns)
 	for (size_t i = 0; i < c->n; i++) {
 		const struct claim *x = &c->v[i];
 
-		if (x->inner.start_ns <= at_ns && at_ns <= x->inner.end_ns &&
+		if (x->inner.start_ns <= at_ns &&
+		    at_ns <= MIN(x->outer.end_ns, x->inner.end_ns + 2 * c->every_ns) &&
 		    (!certain || x->inner.start_ns > certain->inner.start_ns))
 			certain = x;
 		if (x->outer.start_ns <= at_ns && at_ns <= x->outer.end_ns &&
@@ -335,6 +339,18 @@ static bool merge_disruption(struct disruption *to, const struct disruption *d)
 	return true;
 }
 
+/* Returns whether a leader that was elected during @earlier lost its claim during both that and @d. */
+static bool deposes_successor(const struct claims *c, const struct disruption *earlier,
+			      const struct disruption *d)
+{
+	const struct claim *leader = claim_at(c, d->start_ns);
+
+	return leader && leader->inner.start_ns > earlier->start_ns &&
+	       !(leader > c->v && continues(c, leader - 1)) &&
+	       last_part(c, leader)->end != CLAIM_RECORD_ENDED &&
+	       last_part(c, leader)->inner.end_ns < MIN(earlier->end_ns, d->end_ns + NS_PER_S);
+}
+
 /* Returns the disruptions of resource @r in order, for the caller to free. */
 static struct disruption *find_disruptions(const struct history *h, const struct claims *c,
 					   size_t r, size_t *ret_n)
@@ -377,7 +393,8 @@ static struct disruption *find_disruptions(const struct history *h, const struct
 				: !v[i].partition && !disables(&v[i]) &&
 					  windows__overlap(&hits, window__intersect(w, onset));
 
-		if (!yields && !(n && merge_disruption(&v[n - 1], &v[i])))
+		if ((n && deposes_successor(c, &v[n - 1], &v[i])) ||
+		    (!yields && !(n && merge_disruption(&v[n - 1], &v[i]))))
 			v[n++] = v[i];
 	}
 	*ret_n = n;

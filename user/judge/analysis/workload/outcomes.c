@@ -14,7 +14,8 @@
  *   applies to a follower too if other nodes give such failures, or accept writes alongside each other.
  *
  * A node that accepted writes alongside another before the first fault is no replica, whatever its
- * error says. It may be a proxy that has stayed with the old primary.
+ * error says. It may be a proxy that has stayed with the old primary. For a workload that starts later,
+ * the other workloads of its system show that, or its own last writes.
  *
  * A conflict is a success because another client has won. It is a failure if none has for 9 s without
  * a fault, or for three leases of a lock: servers let a lease run for up to twice its time, and start
@@ -258,6 +259,38 @@ static void note_baseline_write(struct baseline_writers *b, struct site *s,
 		b->several |= !s->acked || o->invoke_ns > b->since_ns;
 }
 
+static bool starts_late(const struct classifier *c, size_t workload)
+{
+	return c->h->workloads[workload].active.start_ns + BASELINE_MIN_NS >= c->baseline_end_ns;
+}
+
+/* Returns whether the acknowledged write @o shows which nodes accept writes without a fault. */
+static bool is_baseline_write(const struct classifier *c, const struct history_op *o)
+{
+	const size_t w = (size_t)o->workload;
+
+	return o->return_ns < c->baseline_end_ns ||
+	       (starts_late(c, w) && !c->typed[w] &&
+		o->return_ns > timing__load_end(c->h, c->t, w) - RECENT_NS &&
+		!windows__overlap(&c->t->faults, (struct window){o->invoke_ns, o->return_ns}));
+}
+
+static void share_baseline_writers(struct classifier *c, size_t late)
+{
+	const struct history_workload *w = c->h->workloads;
+	const size_t n = c->h->nodes.n;
+
+	for (size_t k = 0; k < c->h->n_workloads; k++) {
+		if (starts_late(c, k) || !c->baseline[k].several || w[k].target != w[late].target ||
+		    strcmp(w[k].system ?: "", w[late].system ?: "") != 0)
+			continue;
+		c->baseline[late].several = true;
+		for (size_t node = 0; node < n; node++)
+			c->sites[late * n + node].acked_in_baseline |=
+				c->sites[k * n + node].acked_in_baseline;
+	}
+}
+
 /* Ends the open gap of @g at @ns, and begins the next with an acknowledgement at @node. */
 static void next_ack_gap(struct ack_gaps *g, int64_t ns, int node)
 {
@@ -330,7 +363,7 @@ static void find_replicas(struct classifier *c)
 			next_ack_gap(&c->gaps[o.workload], o.return_ns, o.node);
 		if (o.kind != OP_ADD || o.outcome != OP_OK)
 			continue;
-		if (o.return_ns < c->baseline_end_ns)
+		if (is_baseline_write(c, &o))
 			note_baseline_write(&c->baseline[o.workload], s, &o);
 		end_refusals(c, s, o.return_ns);
 		s->acked = true;
@@ -338,6 +371,9 @@ static void find_replicas(struct classifier *c)
 			c->writers[o.workload] =
 				(struct writer){1, o.return_ns, o.node, HISTORY_NONE};
 	}
+	for (size_t w = 0; w < c->h->n_workloads; w++)
+		if (starts_late(c, w))
+			share_baseline_writers(c, w);
 	for (size_t i = 0; i < n_sites; i++) {
 		end_refusals(c, &c->sites[i], INT64_MAX);
 		c->sites[i].is_read_replica =
