@@ -618,6 +618,19 @@ def one_slow_server_among_several_is_a_slowdown(t, _):
 
 
 @prop
+def a_background_delay_hides_no_heal_tail(t, _):
+    if t.s['family'] != 'degraded' or t.s['seed'] % 16 != 7:
+        return
+    s = one_server(t, 20)
+    add_workload(s, 'http', ['c1'], 'n1', rate=20)
+    add_fault(s, 'delay', 1, 16, source='c1', target='n1', latency=0.002)
+    add_fault(s, 'pause', 4, 2, target='n1')
+    add_episode(s, 'errors', ['n1'], 4, 12)
+    if abs((found := chaos.run_virtual(s)[1].summary['availability']['heal_tail_s']) - 6) > 0.3:
+        yield f'the first success came 6 s after the pause; found {found}'
+
+
+@prop
 def a_slowdown_needs_no_fault_and_few_fast_responses(t, _):
     """It may fill most of a short run at a low rate."""
     if t.s['family'] != 'degraded' or t.s['seed'] % 4 != 1:

@@ -197,6 +197,22 @@ static void a_term_that_is_reported_late(void **state)
 	assert_int_equal(m.a.split.v[0].same_epoch, 0);
 }
 
+static void a_term_that_is_held_for_long_is_not_late(void **state)
+{
+	struct ev_record e;
+	_cleanup_finished_ struct finished_record m;
+
+	(void)state;
+	start(&e);
+	ev__roles(&e, "n1", 0, 500, 1, 5);
+	ev__roles(&e, "n1", 500, 6000, 0, 5);
+	ev__roles(&e, "n2", 0, 1000, 0, 5);
+	ev__roles(&e, "n2", 1000, 5000, 1, 5);
+	ev__roles(&e, "n2", 5000, 6000, 1, 6);
+	ev__analyze(&e, &m);
+	assert_int_equal(m.a.split.v[0].same_epoch, 1);
+}
+
 static void one_sample_is_proof(void **state)
 {
 	struct ev_record e;
@@ -1003,6 +1019,7 @@ int main(void)
 		cmocka_unit_test(two_leaders_in_one_epoch),
 		cmocka_unit_test(one_term_has_one_leader),
 		cmocka_unit_test(a_term_that_is_reported_late),
+		cmocka_unit_test(a_term_that_is_held_for_long_is_not_late),
 		cmocka_unit_test(one_sample_is_proof),
 		cmocka_unit_test(a_split_brain_ends_with_the_run),
 		cmocka_unit_test(a_short_gap_is_a_bound),

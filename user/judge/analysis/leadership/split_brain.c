@@ -27,7 +27,7 @@
  *
  * If an epoch is a term, as in Raft, it has at most one leader. Two nodes that lead in the same
  * term violate this, no matter how far apart in time. A node may report its new role before its new
- * term, so a claim that turns directly into a claim of another epoch does not prove that the node
+ * term, so a claim that turns into a claim of another epoch within 2 s does not prove that the node
  * was leader in the first one.
  *
  * In a cluster, times come from the clocks of several hosts. Each clock has a known error bound
@@ -60,6 +60,7 @@
 #include <sys/param.h>
 
 #define HEAL_GRACE_NS NS_PER_S
+#define EPOCH_LAG_NS (2 * NS_PER_S)
 
 /* ---- the claimants of each overlap ---- */
 
@@ -673,7 +674,8 @@ static void find_reused_term(const struct claim *const *v, size_t n, struct term
 	for (size_t i = 0; i < n; i++) {
 		bool continued = i && v[i - 1]->node == v[i]->node && v[i - 1]->end == CLAIM_EPOCH;
 
-		if (v[i]->end == CLAIM_EPOCH || (continued && is_single(v[i])))
+		if ((v[i]->end == CLAIM_EPOCH && window__length(v[i]->inner) <= EPOCH_LAG_NS) ||
+		    (continued && is_single(v[i])))
 			continue;
 		scratch[m++] = (struct term_span){v[i]->epoch, {v[i]->node, v[i]->outer}};
 	}

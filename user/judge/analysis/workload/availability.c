@@ -296,17 +296,28 @@ static void add_tails(const struct history *h, const struct timing *t, const str
 	}
 }
 
+static void add_heals(const struct history *h, const struct timing *t, const struct outcomes *x,
+		      const struct demands *d, const struct windows *faults, struct tails *tails)
+{
+	size_t at = 0;
+
+	for (size_t k = 0; k < faults->n; k++) {
+		const int64_t next_ns =
+			k + 1 < faults->n ? faults->v[k + 1].start_ns : HISTORY_T_MAX;
+
+		add_tails(h, t, x, d, (struct window){faults->v[k].end_ns, next_ns}, &at, tails);
+	}
+}
+
 static void after_heal(const struct history *h, const struct timing *t, const struct outcomes *x,
 		       const struct demands *d, struct availability *a)
 {
 	struct tails tails = {HISTORY_NONE, HISTORY_NONE};
-	size_t at = 0;
 
-	for (size_t k = 0; k < t->cut.n; k++) {
-		const int64_t next_ns = k + 1 < t->cut.n ? t->cut.v[k + 1].start_ns : HISTORY_T_MAX;
-
-		add_tails(h, t, x, d, (struct window){t->cut.v[k].end_ns, next_ns}, &at, &tails);
-	}
+	add_heals(h, t, x, d, &t->cut, &tails);
+	/* A background fault does not hide the end of another. */
+	if (!t->partitioned && t->n_inner_heals)
+		add_heals(h, t, x, d, &t->foreground, &tails);
 	a->still_failing = tails.unfinished && !tails.never;
 	a->first_ack_all_ns = tails.never	 ? HISTORY_NEVER
 			      : a->still_failing ? tails.min_ns
