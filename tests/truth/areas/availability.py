@@ -354,13 +354,23 @@ def last_resumed(t, heal, until):
     return max([heal] + [end for f in t.faults.values() if f.spec['kind'] in ('kill', 'pause') for _, end in f.windows if end <= until])
 
 
+@fact
+def after_heals(t):
+    """Returns (heal, next fault). Without a partition, a fault that lies within a delay or a loss has a heal of its own."""
+    every = [(f.spec['kind'], w) for f in t.faults.values() for w in f.windows]
+    inner = [(start, end) for kind, (start, end) in every if kind in ('kill', 'pause') or
+             not any(a > start - 0.05 and b + (a < start + 0.05) < end for _, (a, b) in every)]
+    return {(heal, until) for windows in (partition_windows(t), [] if partitions(t) else inner)
+            for (_, heal), (until, _) in pairwise(merge(windows) + [(math.inf, None)])}
+
+
 def tails(t, most, shift):
     """Returns (at least, at most) or NEVER for each side and heal, if that is `shift` later. At most is None if it was cut short."""
-    declined, cuts, found = set(map(id, refusals(t)[not most])), merge(partition_windows(t)), []
+    declined, found = set(map(id, refusals(t)[not most])), []
     for ops, pooled in [(ops, True) for ops in sides(t).values()] + [(ops, False) for ops in workloads_by_side(t)]:
         clients = Clients(t, ops, most)
         start = next((w.get('at') or 0 for w in t.workloads() if ops and w['name'] == ops[0][0].workload), 0)
-        for heal, until in zip((b + shift for _, b in cuts), [a for a, _ in cuts[1:]] + [math.inf]):
+        for heal, until in ((heal + shift, until) for heal, until in after_heals(t)):
             after = sorted((o for o in ops if heal <= o[-1].ended < until), key=lambda o: o[-1].ended)
             back = [o[-1].ended for o in after if served(o)][:1]
             if not back and after and id(after[-1]) in declined:
@@ -392,8 +402,7 @@ def first_ack(t):
 def replicas_are_known(t):
     """They are not if a side that has no success after some heal may have been a replica, or broken."""
     certain, possible = (set(map(id, some)) for some in refusals(t))
-    cuts = merge(partition_windows(t))
-    for (_, heal), (until, _) in pairwise(cuts + [(math.inf, None)]):
+    for heal, until in after_heals(t):
         for ops in [*sides(t).values(), *workloads_by_side(t)]:
             after = [o for o in ops if heal <= o[-1].ended < until]
             if not any(map(served, after)) and any(id(o) in possible and id(o) not in certain for o in after):
