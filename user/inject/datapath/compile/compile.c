@@ -42,6 +42,8 @@ struct compiled_group {
 	uint32_t endpoint; /* one of its endpoints, for messages */
 	bool of_address;   /* it has addresses, not only sockets of an owner */
 	bool dnat;	   /* it contains one of dp_plan.dnat_addrs */
+	bool anycast;	   /* another namespace has one of its host addresses too */
+	bool unicast;	   /* it contains a namespace for which that is not so */
 };
 
 /* An address of a namespace, with the group that it has there. */
@@ -55,6 +57,7 @@ struct local_addr {
 struct addr_entry {
 	struct chaos_addr addr;
 	uint8_t len;
+	bool is_host;	 /* discovered without a subnet, as /32 or /128 */
 	bool discovered; /* on a device of netns; else a static address of the plan */
 	int ifindex;
 	int32_t netns;	 /* -1: none */
@@ -698,6 +701,7 @@ static void discovered_entries(struct compiler *c, size_t ns)
 			.addr = addr__from(a->family, a->addr),
 			.len = 128,
 			.discovered = true,
+			.is_host = a->prefixlen == (a->family == AF_INET ? 32 : 128),
 			.ifindex = a->ifindex,
 			.netns = (int32_t)ns,
 			.acquired_seq = n->acquired_seq ? n->acquired_seq[i] : 0,
@@ -1020,6 +1024,24 @@ static void mark_dnat(struct compiler *c)
 	}
 }
 
+static void mark_anycast(struct compiler *c)
+{
+	_cleanup_free_ bool *has_anycast = xcalloc(c->in->n_netns + 1, sizeof(*has_anycast));
+
+	for (size_t i = 1; i < c->n_entries; i++) {
+		const struct addr_entry *a = &c->entries[i - 1], *b = &c->entries[i];
+
+		if (a->is_host && b->is_host && a->netns != b->netns &&
+		    !memcmp(&a->addr, &b->addr, sizeof(a->addr)))
+			has_anycast[a->netns] = has_anycast[b->netns] = true;
+	}
+	for (const struct local_addr *a = c->local_addrs;
+	     a && a < c->local_addrs + c->n_local_addrs; a++) {
+		c->groups[a->group_id].anycast |= has_anycast[a->netns];
+		c->groups[a->group_id].unicast |= !has_anycast[a->netns];
+	}
+}
+
 static int compiler__idents(struct compiler *c)
 {
 	_cleanup_free_ struct prefix_stack *w = xcalloc(1, sizeof(*w));
@@ -1055,6 +1077,7 @@ static int compiler__idents(struct compiler *c)
 	while (w->depth)
 		pop(c, w);
 	mark_dnat(c);
+	mark_anycast(c);
 	qsort(c->out->prefixes, c->out->n_prefixes, sizeof(*c->out->prefixes), by_prefix_bytes);
 	return 0;
 }
@@ -1618,6 +1641,17 @@ static bool is_behind_dnat(const struct compiler *c, uint32_t src, uint32_t dst)
 }
 
 /*
+ * The receiver of a packet from an anycast address cannot tell which namespace has sent it. But nor can
+ * the sender of a packet to one tell which receives it.
+ */
+static bool is_anycast_sender(const struct compiler *c, uint32_t src, uint32_t dst)
+{
+	return src < c->n_groups && c->groups[src].anycast && dst < c->n_groups &&
+	       !(c->groups[src].unicast && c->groups[dst].anycast) && c->groups[dst].of_address &&
+	       location__is_local(compiler__group_location(c, dst));
+}
+
+/*
  * Returns whether the sockets @dst may reach @src through DNAT. Then the rule is at both ends: the
  * sender's hook identifies only the translated connections, and the receiver's only the others.
  */
@@ -1742,8 +1776,8 @@ static int add_uses(struct compiler *c, struct placement p, bool splits, uint32_
 	struct placement responses = p;
 
 	if (p.at_sender || !splits || from == LOCATION_NONE || to == LOCATION_NONE) {
-		p.at_sender |=
-			is_behind_dnat(c, src, dst) || (p.edge->at_sender && to == LOCATION_REMOTE);
+		p.at_sender |= is_behind_dnat(c, src, dst) || is_anycast_sender(c, src, dst) ||
+			       (p.edge->at_sender && to == LOCATION_REMOTE);
 		return add_use(c, p, src, dst, u);
 	}
 	responses.at_sender = true;

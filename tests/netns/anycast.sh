@@ -1,0 +1,42 @@
+#!/bin/bash
+# SPDX-License-Identifier: GPL-2.0-only
+# timeout: 120
+#
+# Two nodes have the same address, and the client's route leads to one of them. A fault hits only the node that it names.
+. "$(dirname "$0")/../lib/tap.sh"
+need_root
+for program in python3 jq; do
+	command -v $program >/dev/null || skip_all "$program is not installed"
+done
+tmp=$(mktemp -d) || exit 1
+trap 'rm -rf "$tmp"' EXIT
+
+# is_hit SERVER FAULT: prints whether requests that are routed to SERVER timed out.
+is_hit()
+{
+	cat >"$tmp/e.yaml" <<-END
+		apiVersion: netchaos.dev/v1alpha1
+		kind: Experiment
+		spec:
+		  duration: 4s
+		  lab:
+		    nodes:
+		      a: &server {sh: true, run: "ip addr add 192.0.2.53/32 dev lo; exec python3 -m http.server 80", ready: {tcp: 80, within: 60s}}
+		      b: *server
+		      client: {sh: true, run: "ip route add 192.0.2.53 via \${$1.ip}; exec sleep 100", ready: {http: "http://192.0.2.53/", within: 60s}}
+		  faults: [{name: cut, at: 500ms, for: 3s, $2}]
+		  observe:
+		    workloads: [{name: users, system: http, url: "http://192.0.2.53/", endpoints: [client], rate: 10/s, timeout: 2s}]
+	END
+	rm -rf "$tmp/run"
+	"$CHAOS" run "$tmp/e.yaml" --out "$tmp/run" >"$tmp/out" 2>&1
+	jq '.requests.timed_out > 2' "$tmp/run/summary.json" || diag "$(cat "$tmp/out")"
+}
+
+# The address counts as that of the node that got it last, which may be either.
+for server in a b; do
+	idle=$(tr ab ba <<<$server)
+	is "the responses of $server are lost" true "$(is_hit $server "from: $server, to: client, loss: 100%")"
+	is "$server goes on while $idle is isolated" false "$(is_hit $server "partition: {isolate: $idle}")"
+done
+finish
