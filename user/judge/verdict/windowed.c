@@ -127,6 +127,9 @@ int windowed__times(const struct analysis *a, const struct expect *e, struct win
 			return err__set(why, -ENOENT, "the run ended with its last fault");
 		start = t->last_clear_ns;
 		end = t->end_ns;
+		/* A command may go on after the timeline. */
+		for (size_t w = 0; w < a->h->n_workloads; w++)
+			end = MAX(end, timing__reported_end(a->h, t, w));
 	}
 	*ARRAY_ADD(ret->v, ret->n) = (struct window){start, end > start ? end : start};
 	return 0;

@@ -347,6 +347,25 @@ static void lease_expired(void **state)
 	assert_string_at(s, "checks.1.verdict", "pass");
 }
 
+/* A proxy has repeated the release of client 1. Client 2 gets the lock after that, or before it. */
+static void a_refused_release_may_have_taken_effect(void **state)
+{
+	(void)state;
+	for (int ms = 12000; ms <= 13000; ms += 1000) {
+		_cleanup_json_ json_t *s = NULL;
+		struct ev_record e;
+
+		start(&e,
+		      "{\"name\":\"w\",\"system\":\"mine\",\"check\":\"lock\",\"nodes\":[\"n1\",\"n2\"]}",
+		      NULL);
+		op(&e, 1, 11000, 11001, "acquire", "1", "ok", ",\"lease_ns\":3000000000");
+		op(&e, 1, 12500, 12501, "release", "1", "fail", ",\"cause\":\"conflict\"");
+		op(&e, 2, ms, ms + 1, "acquire", "2", "ok", ",\"lease_ns\":3000000000");
+		s = finish(&e);
+		assert_string_at(s, "checks.0.verdict", ms > 12500 ? "pass" : "fail");
+	}
+}
+
 static void queue(const char *final, const char *verdict, int violations, const char *message)
 {
 	struct ev_record e;
@@ -915,6 +934,7 @@ int main(void)
 		cmocka_unit_test(lock_held_twice),
 		cmocka_unit_test(stale_fencing_token),
 		cmocka_unit_test(lease_expired),
+		cmocka_unit_test(a_refused_release_may_have_taken_effect),
 		cmocka_unit_test(queues),
 		cmocka_unit_test(a_duplicate_needs_no_final_read),
 		cmocka_unit_test(a_message_may_be_redelivered),

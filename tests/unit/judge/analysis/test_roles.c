@@ -904,6 +904,30 @@ static void a_stale_claim_hides_no_second_failover(void **state)
 	}
 }
 
+/* n2 loses its claim under the second fault, but after the heal of the first, so either may be the cause. */
+static void an_election_after_the_heal_is_an_upper_bound(void **state)
+{
+	_cleanup_json_ json_t *s = NULL;
+	struct ev_record e;
+
+	(void)state;
+	ev__run(&e, (struct ev_run){.faults = SECOND("delay", FROM_N2),
+				    .resources = THREE_ROLES,
+				    .workloads = "",
+				    .expect = "\"availability.t_elect <= 4s\""});
+	ev__armed(&e, "cut", 1000);
+	ev__armed(&e, "second", 3000);
+	ev__cleared(&e, "cut", 3500, 5);
+	ev__cleared(&e, "second", 9000, 5);
+	for (int ms = 0; ms < 10000; ms += 20) {
+		ev__role(&e, "n1", ms, ms < 1500, 1);
+		ev__role(&e, "n2", ms, ms >= 2000 && ms < 4000, 2);
+		ev__role(&e, "n3", ms, ms >= 8000, 3);
+	}
+	s = ev__complete(&e, 10000);
+	assert_string_at(s, "expectations.0.verdict", "unknown");
+}
+
 /* n2 accepts writes alongside n1 after the heal, so its refusals were not those of a replica. */
 static void a_late_workload_knows_its_writers(void **state)
 {
@@ -1014,6 +1038,7 @@ int main(void)
 		cmocka_unit_test(a_leader_that_outlasts_its_followers_bounds_the_stepdown),
 		cmocka_unit_test(a_later_fault_does_not_restart_an_election),
 		cmocka_unit_test(a_stale_claim_hides_no_second_failover),
+		cmocka_unit_test(an_election_after_the_heal_is_an_upper_bound),
 		cmocka_unit_test(a_late_workload_knows_its_writers),
 		cmocka_unit_test(a_proxy_to_the_old_primary_is_no_replica),
 		cmocka_unit_test(a_write_at_a_redis_replica_shows_a_proxy),

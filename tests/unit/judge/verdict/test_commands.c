@@ -883,6 +883,23 @@ static void the_outage_of_a_command_outlasts_the_run(void **state)
 	assert_true(json_number_value(at(s, "availability.gap_s")) >= 35);
 }
 
+static void the_recovery_of_a_command_outlasts_the_run(void **state)
+{
+	_cleanup_json_ json_t *s = NULL;
+	struct ev_record e;
+
+	(void)state;
+	start_expecting(&e, COMMAND(""),
+			"\"requests.error_rate in recovery <= 1%\",\"recovery.time <= 2s\"", "",
+			28000);
+	operations(&e, 0, 30500, 100, NULL);
+	operations(&e, 30500, 33000, 100, "status 500");
+	operations(&e, 33000, 35000, 100, NULL);
+	s = finish(&e, 0, 35000, 0, "");
+	assert_string_at(s, "expectations.0.verdict", "fail");
+	assert_string_at(s, "expectations.1.verdict", "unknown");
+}
+
 static void a_probe_is_in_the_phase_in_which_it_was_sent(void **state)
 {
 	_cleanup_json_ json_t *s = NULL;
@@ -1068,6 +1085,7 @@ int main(void)
 		cmocka_unit_test(a_stall_at_the_end_is_no_relapse),
 		cmocka_unit_test(a_stall_of_the_clients_is_no_outage),
 		cmocka_unit_test(the_outage_of_a_command_outlasts_the_run),
+		cmocka_unit_test(the_recovery_of_a_command_outlasts_the_run),
 		cmocka_unit_test(a_probe_is_in_the_phase_in_which_it_was_sent),
 		cmocka_unit_test(an_abort_makes_no_evaluation_final),
 	};

@@ -147,6 +147,8 @@ struct disruption {
 	bool from_witness;    /* see cuts_only_leader() */
 	bool risks_lease;     /* that, or may_cost_lease() */
 	int64_t no_quorum_ns; /* time_without_quorum() */
+	int64_t deposed_ns;   /* successor_deposed() */
+	bool doubtful;	      /* that was after it, or after a heal, so it may have another cause */
 };
 
 ORDER_BY(by_start, struct disruption, start_ns, end_ns);
@@ -339,16 +341,37 @@ static bool merge_disruption(struct disruption *to, const struct disruption *d)
 	return true;
 }
 
-/* Returns whether a leader that was elected during @earlier lost its claim during both that and @d. */
-static bool deposes_successor(const struct claims *c, const struct disruption *earlier,
-			      const struct disruption *d)
-{
-	const struct claim *leader = claim_at(c, d->start_ns);
+/* A leader may lose its claim up to this long after a fault. */
+#define LATE_EFFECT_NS (10 * NS_PER_S)
 
-	return leader && leader->inner.start_ns > earlier->start_ns &&
-	       !(leader > c->v && continues(c, leader - 1)) &&
-	       last_part(c, leader)->end != CLAIM_RECORD_ENDED &&
-	       last_part(c, leader)->inner.end_ns < MIN(earlier->end_ns, d->end_ns + NS_PER_S);
+/*
+ * Returns when the leader at the start of @d lost its claim, if it was elected since @earlier began and
+ * @d may be the cause; otherwise 0. The return of the old leader after the heal is no failover.
+ */
+static int64_t successor_deposed(const struct claims *c, const struct disruption *earlier,
+				 const struct disruption *d)
+{
+	const struct claim *leader = claim_at(c, d->start_ns), *last, *next;
+
+	if (!leader || leader->inner.start_ns <= earlier->start_ns ||
+	    (leader > c->v && continues(c, leader - 1)))
+		return 0;
+	last = last_part(c, leader);
+	next = successor(c, leader, (struct window){d->start_ns, INT64_MAX});
+	if (last->end == CLAIM_RECORD_ENDED || last->inner.end_ns > d->end_ns + LATE_EFFECT_NS ||
+	    (next && next->node == earlier->hit && last->inner.end_ns > earlier->end_ns &&
+	     next->inner.start_ns < last->outer.end_ns + NS_PER_S))
+		return 0;
+	return last->inner.end_ns;
+}
+
+/* Returns whether @d starts a failover of its own, although @earlier may still be on. */
+static bool deposes_successor(const struct claims *c, const struct disruption *earlier,
+			      struct disruption *d)
+{
+	d->deposed_ns = d->start_ns <= earlier->end_ns ? successor_deposed(c, earlier, d) : 0;
+	d->doubtful = !disables(d) && d->deposed_ns > MIN(earlier->end_ns, d->end_ns + NS_PER_S);
+	return d->deposed_ns;
 }
 
 /* Returns the disruptions of resource @r in order, for the caller to free. */
@@ -394,7 +417,8 @@ static struct disruption *find_disruptions(const struct history *h, const struct
 					  windows__overlap(&hits, window__intersect(w, onset));
 
 		if ((n && deposes_successor(c, &v[n - 1], &v[i])) ||
-		    (!yields && !(n && merge_disruption(&v[n - 1], &v[i]))))
+		    ((!yields || (n && w.start_ns < v[n - 1].deposed_ns)) &&
+		     !(n && merge_disruption(&v[n - 1], &v[i]))))
 			v[n++] = v[i];
 	}
 	*ret_n = n;
@@ -537,11 +561,11 @@ static void longest_time__add(struct longest_time *x, int64_t ns, bool at_most)
 		x->certain_ns = max_ns(x->certain_ns, ns);
 }
 
-/* Returns whether a fault that joined @d may have caused what happened @ns after its start. */
+/* Returns whether a fault that joined @d, or a heal, may have caused what happened @ns after its start. */
 static bool may_have_later_cause(const struct disruption *d, int64_t ns)
 {
-	return !disables(d) && d->joined_ns && ns != HISTORY_NEVER &&
-	       ns > d->joined_ns - d->start_ns;
+	return !disables(d) && ns != HISTORY_NEVER &&
+	       (d->doubtful || (d->joined_ns && ns > d->joined_ns - d->start_ns));
 }
 
 /* Returns whether @d has spared the leader, and had ended well before the change @v, such as a failback. */

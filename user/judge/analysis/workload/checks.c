@@ -298,6 +298,13 @@ static void add_op(struct checks *c, size_t i, const struct history_op *o)
 		append_op(c, (int)i, op);
 		return;
 	}
+	/* A proxy may have repeated the release, and only the repetition was refused. */
+	if (o->verb == VERB_RELEASE && o->cause == CAUSE_CONFLICT &&
+	    (o->resent || !system__find(c->h->workloads[c->workload].system))) {
+		op.outcome = CHECK_UNKNOWN;
+		append_op(c, (int)i, op);
+		return;
+	}
 	/* The queue may have been empty because the final read of another host had begun. */
 	if (o->verb == VERB_POP && op.outcome == CHECK_OK && op.value == CHECK_NIL &&
 	    op.complete_ns >= c->read_ns)

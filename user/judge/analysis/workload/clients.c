@@ -272,7 +272,10 @@ static void find_outages(const struct history *h, const struct timing *t,
 		const struct outage_state *x = &state[w];
 		const int64_t end_ns =
 			CLAMP(timing__record_end(t, w), 0, timing__reported_end(h, t, w));
-		const int64_t fault_free_ns = fault_free_time(faults, timing__active(h, t, w));
+		const struct window active = timing__active(h, t, w);
+		const int64_t fault_free_ns = fault_free_time(
+			faults, (struct window){active.start_ns,
+						end_ns > t->end_ns ? end_ns : active.end_ns});
 
 		if (last[w] == HISTORY_NONE)
 			continue;

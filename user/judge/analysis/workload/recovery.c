@@ -1912,6 +1912,31 @@ static void check_late_slowdown(const struct history *h, const struct timing *t,
 	record_recovery(r, i, (struct recovery_time){0, true}, heal_ns, RECOVERY_OBSERVED);
 }
 
+/* A command may go on after the timeline, and then show that its recovery did not last. */
+static void check_after_end(const struct history *h, const struct timing *t,
+			    const struct outcomes *x, size_t i, struct recovery *r)
+{
+	const int64_t heal_ns = t->faults.v[t->faults.n - 1].end_ns;
+	struct error_count before = {0}, late = {0};
+
+	if (timing__reported_end(h, t, i / 2) == t->end_ns || !is_recovered(r->time))
+		return;
+	for (size_t k = 0; k < h->n_ops; k++) {
+		const struct history_op o = history__op(h, k);
+		struct error_count *c = o.return_ns < t->first_fault_ns ? &before : &late;
+
+		if (request__series(&o) != i || (c == &late && o.scheduled_ns < t->end_ns) ||
+		    o.scheduled_ns > heal_ns + r->time.ns + EFFECT_MAX_NS)
+			continue;
+		c->n++;
+		c->failed += x->result[k] == REQUEST_FAILED;
+	}
+	if (late.failed <= (1 - RECOVERED) * late.n || fisher__test(late, before) > 0.001)
+		return;
+	r->degraded = "the requests of a command failed after the `duration` of the run";
+	record_recovery(r, i, (struct recovery_time){0, true}, heal_ns, RECOVERY_OBSERVED);
+}
+
 /* ---- requests that are rejected without an error ---- */
 
 /* The service may be right to reject them, as when a quota is used up, so this is not "never". */
@@ -2030,6 +2055,7 @@ void recovery__compute(const struct history *h, const struct timing *t, const st
 		check_adjacent_fault(h, t, &b, i, ret);
 		check_unhealed(h, t, &b, i, ret);
 		check_late_slowdown(h, t, &b, i, ret);
+		check_after_end(h, t, x, i, ret);
 	}
 	check_last_heal(h, t, ret);
 }
