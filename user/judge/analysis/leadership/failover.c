@@ -353,7 +353,7 @@ static int64_t successor_deposed(const struct claims *c, const struct disruption
 {
 	const struct claim *leader = claim_at(c, d->start_ns), *last, *next;
 
-	if (!leader || leader->inner.start_ns <= earlier->start_ns ||
+	if (!leader || is_background(earlier) || leader->inner.start_ns <= earlier->start_ns ||
 	    (leader > c->v && continues(c, leader - 1)))
 		return 0;
 	last = last_part(c, leader);
