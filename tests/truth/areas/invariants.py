@@ -5,7 +5,7 @@ import random
 
 import chaos
 from compare import ANY, NEVER, UNKNOWN, agrees, between, defect, finding, metric, near, prop
-from scenario import FOREVER, add_episode, add_fault, add_nodes, add_workload, family, isolate, uniform
+from scenario import FOREVER, add_episode, add_fault, add_nodes, add_workload, emptied, family, isolate, uniform
 from virtual.harness import extension
 from virtual.world import ns
 
@@ -43,10 +43,11 @@ def is_violated(r, at):
     return any(start <= at < end for start, end in [(r['from'], r['to']), *r.get('again', [])])
 
 
-def foreground(s):
-    """Returns the windows of the faults, except for those within which another one lies."""
-    every = [(f['at'], f['at'] + f['for']) for f in s['faults']]
-    return [(a, b) for a, b in every if not any(a < x and y < b for x, y in every)]
+def is_healed(s, at):
+    """A fault has ended and none has begun since, and no partition is active."""
+    begun = [f for f in s['faults'] if f['at'] <= at]
+    ended = max((f['at'] + f['for'] for f in begun if f['at'] + f['for'] <= at), default=0)
+    return all(f['at'] < ended and (f['at'] + f['for'] <= at or f['kind'] != 'partition') for f in begun)
 
 
 @extension
@@ -59,7 +60,7 @@ def evaluate(world):
                                        'every_ns': ns(r.get('every', EVERY))})
         at = {'end': s['duration'] + 1, 'always': 0, 'within': r.get('since', heal(s))}[r['name']] + 0.01
         while at < s['duration'] + QUIET:
-            if r['name'] == 'within' and any(a <= at < b for a, b in foreground(s)):
+            if r['name'] == 'within' and not is_healed(s, at):
                 at += EVERY
                 continue
             cause = {'false': 'wrong_response', 'silent': 'connection'}[r['state']] if is_violated(r, at) else None
@@ -198,6 +199,21 @@ def a_background_fault_does_not_extend_within(t, run):
     found = chaos.run_virtual(s)[1].summary['invariants'][0]
     if found['verdict'] != ('pass' if true_from == 5 else UNKNOWN) or not agrees(near(true_from - 4, EVERY), found['time_s']):
         yield f'true from {true_from} s on: {found}'
+
+
+@prop
+def a_delay_that_outlasts_a_partition_does_not_extend_within(t, _):
+    if t.s['family'] != 'rules' or t.s['seed'] % 4 != 1:
+        return
+    for true_from, right in ((8, 'pass'), (13, UNKNOWN)):
+        s = emptied(t.s, duration=20)
+        add_nodes(s, 1, 1)
+        add_workload(s, 'http', ['c1'], 'n1', rate=20)
+        add_fault(s, 'partition', 4, 3, sides=[['n1'], ['c1']])
+        add_fault(s, 'delay', 6, 9, source='c1', target='n1', latency=0.005)
+        s['invariants'] = [{'name': 'within', 'within': 2, 'state': 'false', 'from': 4, 'to': true_from, 'since': 7}]
+        if (found := chaos.run_virtual(s)[1].summary['invariants'][0])['verdict'] != right:
+            yield f'true from {true_from} s on: {found}'
 
 
 @prop

@@ -305,6 +305,21 @@ static void judge_inner_heal(const struct history *h, const struct timing *t, st
 	free(own.why);
 }
 
+/* A delay that begins during the outage @f and outlasts it must not extend `within`. */
+static void judge_outlasted_heals(const struct history *h, const struct timing *t,
+				  struct invariant *inv, struct evaluations e,
+				  const struct history_fault *f)
+{
+	for (size_t k = 0; k < f->actual.n; k++) {
+		const struct window w = timing__outlasting(h, t, f->actual.v[k].end_ns);
+		const size_t first = LOWER_BOUND(e.n, i, e.v[i].send_ns < w.start_ns);
+
+		/* If it is true at first, what makes it false later is the other fault. */
+		if (window__length(w) > inv->probe->within_ns && first < e.n && e.v[first].error)
+			judge_inner_heal(h, t, inv, e, w);
+	}
+}
+
 static bool held_at_end(struct evaluations e, struct window w)
 {
 	const size_t end = LOWER_BOUND(e.n, i, e.v[i].t_ns < w.end_ns);
@@ -372,6 +387,9 @@ static void judge_within(const struct history *h, const struct timing *t, struct
 		judge_inner_heal(h, t, inv, e, x->after);
 		*ARRAY_ADD(heals.v, heals.n) = x->after;
 	}
+	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++)
+		if (history_fault__is_outage(f))
+			judge_outlasted_heals(h, t, inv, e, f);
 	for (size_t i = 0; i < faults->n; i++) {
 		const struct window w = {faults->v[i].end_ns,
 					 i + 1 < faults->n ? faults->v[i + 1].start_ns : INT64_MAX};

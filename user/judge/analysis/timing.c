@@ -357,6 +357,29 @@ struct window timing__last_healed(const struct timing *t, int64_t until_ns)
 	return window__intersect(last, (struct window){last.end_ns - length_ns, last.end_ns});
 }
 
+/* Returns whether any fault begins in @w, or one that may put a server out of service is active in it. */
+static bool has_new_fault_or_outage(const struct history *h, struct window w)
+{
+	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++)
+		for (size_t k = windows__after(&f->actual, w.start_ns);
+		     k < f->actual.n && f->actual.v[k].start_ns < w.end_ns; k++)
+			if (history_fault__is_outage(f) || f->actual.v[k].start_ns > w.start_ns)
+				return true;
+	return false;
+}
+
+struct window timing__outlasting(const struct history *h, const struct timing *t, int64_t heal_ns)
+{
+	const size_t k = windows__after(&t->foreground, heal_ns);
+	struct window w = {heal_ns, heal_ns};
+
+	if (k < t->foreground.n && t->foreground.v[k].start_ns <= heal_ns)
+		w.end_ns = CLAMP(t->end_ns, heal_ns, t->foreground.v[k].end_ns);
+	if (has_new_fault_or_outage(h, (struct window){heal_ns + SIMULTANEOUS_NS, w.end_ns}))
+		w.end_ns = heal_ns;
+	return w;
+}
+
 void timing__free(struct timing *t)
 {
 	for (size_t i = 0; t->side_names && i < t->n_sides; i++)

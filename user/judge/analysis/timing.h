@@ -93,6 +93,12 @@ static inline int64_t timing__first_foreground(const struct timing *t)
 {
 	return t->foreground.n ? t->foreground.v[0].start_ns : INT64_MAX;
 }
+/*
+ * Returns the time from @heal_ns, the end of an outage, in which only faults on packets go on that are
+ * no background. The window is empty if there are none, or if a further fault begins before they end.
+ */
+struct window timing__outlasting(const struct history *h, const struct timing *t, int64_t heal_ns);
+
 void timing__free(struct timing *t);
 
 #endif

@@ -16,12 +16,15 @@
  *
  * Each pulse of a fault counts as a fault. A pulse that begins while there is no leader extends the
  * previous pulse's failover, unless that pulse belonged to another fault and the leader was seen to
- * outlast it, and was either spared by it or led until the new pulse; the effect of an action has no end. A fault hits the leader if it acts on its
- * processes, or cuts it off from its quorum. Unless it acts on the disk or the clock, it disables
- * the leader, and takes precedence over later faults other than partitions. A fault that is on from
- * the start, such as the delay of a WAN, yields to any later one. Other faults that overlap count
- * as one, until one of them hits or disables a leader that the others did not, or one that
- * was elected meanwhile loses its claim. If none disables it, a later one may have caused the failover, and the times from the first are upper bounds.
+ * outlast it, and was either spared by it or led until the new pulse; the effect of an action has
+ * no end.
+ *
+ * A fault hits the leader if it acts on its processes, or cuts it off from its quorum. Unless it
+ * acts on the disk or the clock, it disables the leader, and takes precedence over later faults
+ * other than partitions. A fault that is on from the start, such as the delay of a WAN, yields to
+ * any later one. Other faults that overlap count as one, until one of them hits or disables a leader
+ * that the others did not, or one that was elected meanwhile loses its claim. If none disables it, a
+ * later one may have caused the failover, and the times from the first are upper bounds.
  */
 #include "judge/analysis/leadership/failover.h"
 #include "judge/analysis/connectivity.h"
@@ -374,6 +377,22 @@ static bool deposes_successor(const struct claims *c, const struct disruption *e
 	return d->deposed_ns;
 }
 
+/*
+ * Returns whether @d starts a failover of its own. Otherwise it is added to the @earlier one, which may
+ * be NULL, or left out if it @yields to another fault.
+ */
+static bool starts_failover(const struct claims *c, struct disruption *earlier,
+			    struct disruption *d, bool yields)
+{
+	if (!earlier)
+		return !yields;
+	if (deposes_successor(c, earlier, d))
+		return true;
+	if (yields && d->start_ns >= earlier->deposed_ns)
+		return false;
+	return !merge_disruption(earlier, d);
+}
+
 /* Returns the disruptions of resource @r in order, for the caller to free. */
 static struct disruption *find_disruptions(const struct history *h, const struct claims *c,
 					   size_t r, size_t *ret_n)
@@ -416,9 +435,7 @@ static struct disruption *find_disruptions(const struct history *h, const struct
 				: !v[i].partition && !disables(&v[i]) &&
 					  windows__overlap(&hits, window__intersect(w, onset));
 
-		if ((n && deposes_successor(c, &v[n - 1], &v[i])) ||
-		    ((!yields || (n && w.start_ns < v[n - 1].deposed_ns)) &&
-		     !(n && merge_disruption(&v[n - 1], &v[i]))))
+		if (starts_failover(c, n ? &v[n - 1] : NULL, &v[i], yields))
 			v[n++] = v[i];
 	}
 	*ret_n = n;

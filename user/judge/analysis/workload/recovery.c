@@ -1450,17 +1450,6 @@ static void analyze_inner_heal(const struct history *h, const struct timing *t,
 	}
 }
 
-/* Returns whether any fault begins in @w, or one that may put a server out of service is active in it. */
-static bool has_new_fault_or_outage(const struct history *h, struct window w)
-{
-	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++)
-		for (size_t k = windows__after(&f->actual, w.start_ns);
-		     k < f->actual.n && f->actual.v[k].start_ns < w.end_ns; k++)
-			if (history_fault__is_outage(f) || f->actual.v[k].start_ns > w.start_ns)
-				return true;
-	return false;
-}
-
 /*
  * A fault on packets may begin during an outage, and outlast it. If the service comes back in that time,
  * the last heal does not show how long it took. Either fault may have kept it down, so that is an upper bound.
@@ -1468,14 +1457,9 @@ static bool has_new_fault_or_outage(const struct history *h, struct window w)
 static void check_outlasted_heal(const struct history *h, const struct timing *t,
 				 const struct goodput_bins *b, int64_t heal_ns, struct recovery *r)
 {
-	const size_t k = windows__after(&t->foreground, heal_ns);
-	struct window w;
+	const struct window w = timing__outlasting(h, t, heal_ns);
 
-	if (k == t->foreground.n || t->foreground.v[k].start_ns > heal_ns)
-		return;
-	w = (struct window){heal_ns, MIN(t->foreground.v[k].end_ns, t->end_ns)};
-	if (window__length(w) < INTERVAL_MIN_NS ||
-	    has_new_fault_or_outage(h, (struct window){heal_ns + IN_FLIGHT_MARGIN_NS, w.end_ns}))
+	if (window__length(w) < INTERVAL_MIN_NS)
 		return;
 	for (size_t i = 0; i < b->n; i++) {
 		const struct window active = timing__active(h, t, i / 2);

@@ -616,11 +616,14 @@ static void add_clients(const struct history *h, const struct timing *t, size_t 
 /* A slowdown at one node replaces that of all clients only if it is clearly longer. */
 static void add_node(struct slowdown *all, struct slowdown own, int node)
 {
+	const int64_t margin_ns = all->node < 0 && all->ns > 0 ? all->ns / 5 + NS_PER_S : 0;
+
+	all->at_least |= own.at_least;
+	if (own.ns <= 0 || own.ns <= all->ns + margin_ns)
+		return;
 	own.node = node;
-	own.at_least = all->at_least |= own.at_least;
-	if (own.ns > 0 &&
-	    (own.ns > all->ns + (all->node < 0 && all->ns > 0 ? all->ns / 5 + NS_PER_S : 0)))
-		*all = own;
+	own.at_least = all->at_least;
+	*all = own;
 }
 
 void slowdown__compute(const struct history *h, const struct timing *t, struct slowdown *ret)
