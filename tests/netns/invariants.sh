@@ -221,4 +221,20 @@ END
 "$CHAOS" run late.yaml --out late >out 2>&1
 is "an invariant of the end waits for one with \`within\`" "drains=pass harmless=fail" \
 	"$(jq -r '[.invariants[] | "\(.name)=\(.verdict)"] | join(" ")' late/summary.json)" || diag "$(cat out)"
+
+# The rule is false from 2 s before the clients stop until 5 s after, which is longer than an invariant of the end waits.
+cat >relay.yaml <<END
+apiVersion: netchaos.dev/v1alpha1
+kind: Experiment
+spec:
+  duration: 11s
+  lab: {nodes: {n1: {}}}
+  systems: [{name: shop, workload: {request: {command: "true"}}}]
+  faults: [{at: 0s, to: n1, command: touch $tmp/start}]
+  observe: {workloads: [{name: w, system: shop, check: none, rate: 5/s}]}
+  invariants: [{name: empty, sh: true, command: 'test -z "\$(find $tmp/start -mmin +0.15 -mmin -0.267)"', within: 10s}]
+END
+"$CHAOS" run relay.yaml --out relay >out 2>&1
+is "a relapse at the end of the load has all of \`within\`" "pass true" \
+	"$(jq -r '.invariants[0] | "\(.verdict) \(.time_s > 6)"' relay/summary.json)" || diag "$(cat out)"
 finish

@@ -133,7 +133,8 @@ static void configure_request(const struct probe_set *ps, struct instance_probe 
 		cfg->earliest_ns = ps->stopped_ns + ps->cfg->e->settle_ns;
 		cfg->quiet_ns = ps->cfg->e->has_settle ? 0 : SETTLE_QUIET_NS;
 		cfg->unresponsive_ns = experiment__unresponsive_ns(ps->cfg->e);
-		cfg->due_ns = (ps->healed ? ps->heal_ns : ps->stopped_ns) + health->within_ns;
+		/* The last request may have made the rule false again, and that restarts `within`. */
+		cfg->due_ns = ps->stopped_ns + health->within_ns;
 		if (cfg->purpose == PURPOSE_END && ps->backoff_end_ns && cfg->quiet_ns)
 			cfg->due_ns = MIN(ps->backoff_end_ns + cfg->quiet_ns,
 					  ps->stopped_ns + SETTLE_MAX_NS);
