@@ -66,6 +66,8 @@ END
 (cd "$tmp" && "$CHAOS" run late.yaml --out late >late.out 2>&1)
 sed 's,/commit/,/add/,; s,8080/list,8080/page/20,; s/duration: 10s/duration: 4s\n  settle: 1s/' "$tmp/late.yaml" >"$tmp/page.yaml"
 (cd "$tmp" && "$CHAOS" run page.yaml --out page >page.out 2>&1)
+sed 's,/page/20,/page/0,' "$tmp/page.yaml" >"$tmp/empty.yaml"
+(cd "$tmp" && "$CHAOS" run empty.yaml --out empty >empty.out 2>&1)
 sed 's,/add/,/lossy/,' "$tmp/page.yaml" >"$tmp/lossy.yaml"
 (cd "$tmp" && "$CHAOS" run lossy.yaml --out lossy >lossy.out 2>&1)
 {
@@ -83,6 +85,7 @@ check "single writes that later ones overtake are stale" jq -e '.reads.max_stale
 is "the values beyond the first page of a list are not lost" '"unknown"' "$(jq .verdict "$tmp/page/summary.json")" ||
 	diag "$(cat "$tmp/page.out")"
 check "nor are they if the first of them really is" jq -e '.verdict == "unknown"' "$tmp/lossy/summary.json"
+check "or if the list is empty" jq -e '.verdict == "unknown"' "$tmp/empty/summary.json"
 check "nor are they stale" jq -e '.reads.max_staleness_s < 1' "$tmp/page/summary.json"
 is "writes that arrive while an invariant settles are not lost" 0 "$(jq .writes.lost "$tmp/defer/summary.json")" ||
 	diag "$(cat "$tmp/defer.out")"

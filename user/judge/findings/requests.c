@@ -254,20 +254,28 @@ static void recovered(struct finding *f)
 		finding__add(f, ", but it was %s/s at the end", as_rate(after).v);
 }
 
+static int64_t last_success(const struct history *h, int workload)
+{
+	for (size_t i = h->n_ops; i--;) {
+		const struct history_op o = history__op(h, i);
+
+		if (o.workload == workload && request__is_served(&o))
+			return o.return_ns;
+	}
+	return HISTORY_NONE;
+}
+
 /* With several faults, names the one in which the workload had its last success, if there is one. */
 static void describe_last_fault(struct finding *f, int workload)
 {
 	const struct history *h = f->h;
-	int64_t last_ns = HISTORY_NONE, start_ns = INT64_MIN;
+	const int64_t last_ns = last_success(h, workload);
+	int64_t start_ns = INT64_MIN;
 	const char *name = NULL;
 
-	for (size_t i = 0; i < h->n_ops && h->n_faults > 1; i++) {
-		const struct history_op o = history__op(h, i);
-
-		if (o.workload == workload && request__is_served(&o))
-			last_ns = o.return_ns;
-	}
-	if (last_ns == HISTORY_NONE || last_ns > f->a->timing.end_ns - RECOVERY_NEVER_NS)
+	if (last_ns == HISTORY_NONE)
+		return finding__add(f, " (the workload has never had a success)");
+	if (h->n_faults < 2 || last_ns > f->a->timing.end_ns - RECOVERY_NEVER_NS)
 		return;
 	for (const struct history_fault *x = h->faults; x < h->faults + h->n_faults; x++)
 		for (const struct window *w = x->actual.v; w < x->actual.v + x->actual.n; w++)

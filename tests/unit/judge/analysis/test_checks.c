@@ -918,6 +918,26 @@ static void diverged_counters_fail_by_default(void **state)
 	assert_string_at(s, "defaults.0.verdict", "fail");
 }
 
+static void a_diverged_read_replica_fails_by_default(void **state)
+{
+	_cleanup_json_ json_t *s = NULL;
+	struct ev_record e;
+
+	(void)state;
+	start(&e,
+	      "{\"name\":\"w\",\"system\":\"redis\",\"check\":\"session\",\"nodes\":[\"n1\"],"
+	      "\"target\":\"n1\",\"read_from\":\"n2\"}",
+	      NULL);
+	op(&e, 1, 1000, 1001, "write", "1", "ok", "");
+	op(&e, 1, 2000, 2001, "read", "1", "ok", "");
+	op(&e, 1, 3000, 3001, "write", "2", "ok", "");
+	final_read(&e, "n1", "[2,2]");
+	final_read(&e, "n2", "[1,1]");
+	s = finish(&e);
+	assert_string_at(s, "defaults.0.expr", "writes.diverged == false");
+	assert_string_at(s, "defaults.0.verdict", "fail");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -954,6 +974,7 @@ int main(void)
 		cmocka_unit_test(violations_across_segments),
 		cmocka_unit_test(a_lagging_replica_loses_no_message),
 		cmocka_unit_test(diverged_counters_fail_by_default),
+		cmocka_unit_test(a_diverged_read_replica_fails_by_default),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

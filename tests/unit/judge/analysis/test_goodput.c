@@ -477,6 +477,13 @@ static void recovery(void **state)
 	assert_number(w, "recovery.goodput_after_per_s", 0);
 	assert_true(ev__has_finding(w, "Goodput did not recover"));
 
+	/* the fault is not to blame */
+	ev__cut(&e);
+	fails(&e, 0, 0, 30000, 40);
+	json_decref(w);
+	w = ev__until(&e, 30000, "final");
+	assert_true(ev__has_finding(w, "the workload has never had a success"));
+
 	/* lost writes are not goodput */
 	ev__cut(&e);
 	v = acks(&e, "n2", 0, 0, 10000, 40);

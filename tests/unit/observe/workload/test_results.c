@@ -402,7 +402,8 @@ static void junit_messages_outside_of_the_attribute(void **state)
 		"<testsuite><testcase name='a'><failure>\n 1 &#x3E; &#x27;2&#x27;\n at x</failure></testcase>"
 		"<testcase name='b'><error type='a>b' message=''><![CDATA[&lt; <]]></error></testcase>"
 		"<testcase name='c'><failure type='Timeout'/>text</testcase>"
-		"<testcase name='d'><failure></failure></testcase></testsuite>";
+		"<testcase name='d'><failure></failure></testcase>"
+		"<testcase name='e'><skipped/><error>in teardown</error></testcase></testsuite>";
 	struct collected c = {0};
 	struct result_parser p = {.sink = {collect, &c}};
 
@@ -412,6 +413,7 @@ static void junit_messages_outside_of_the_attribute(void **state)
 	assert_string_equal(c.v[1].error, "b: &lt; <");
 	assert_string_equal(c.v[2].error, "c: Timeout");
 	assert_string_equal(c.v[3].error, "d: failed");
+	assert_string_equal(c.v[4].error, "e: in teardown");
 	for (size_t n = 0; n < sizeof(xml); n++) {
 		_cleanup_free_ char *part = strndup(xml, n);
 

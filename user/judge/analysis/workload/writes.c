@@ -308,6 +308,11 @@ static void mark_missing(const struct history *h, const struct timing *t, size_t
 	w->missing_by_side[side]++;
 }
 
+static bool uses_several_servers(const struct history_workload *w)
+{
+	return w->has_read_replica || (w->target < 0 && w->nodes.n > 1);
+}
+
 static void analyze_workload(const struct history *h, const struct timing *t,
 			     const struct claims *claims, size_t i, struct writes *w)
 {
@@ -318,8 +323,8 @@ static void analyze_workload(const struct history *h, const struct timing *t,
 	finals__compute(h, i, claims, &x->finals);
 	x->diverged = finals__diverged(&x->finals);
 	/* A single server with stale reads of a register also alternates between states. */
-	if ((x->diverged > 0 && h->workloads[i].target < 0 && h->workloads[i].nodes.n > 1) ||
-	    h->workloads[i].is_set || !strcmp(h->workloads[i].check, "queue") ||
+	if ((x->diverged > 0 && uses_several_servers(&h->workloads[i])) || h->workloads[i].is_set ||
+	    !strcmp(h->workloads[i].check, "queue") ||
 	    (!strcmp(h->workloads[i].check, "bank") && !x->finals.only_total))
 		w->n_replicated += finals__are_several(&x->finals);
 	if (!strcmp(h->workloads[i].check, "queue") && x->finals.responded)
