@@ -219,6 +219,22 @@ check "it forks a worker" wait_until 120 pgrep -P "$named" -x "echo$$"
 init "a PID" "pid:$named"
 like "includes its workers" "^    echo$$: tree:$named " "$out"
 
+ip netns exec "$A" python3 - <<'END' &
+import ctypes, os, socket, time
+PR_SET_PDEATHSIG, PR_SET_NAME, SIGKILL = 1, 15, 9
+if not os.fork():
+    ctypes.CDLL(None).prctl(PR_SET_PDEATHSIG, SIGKILL)
+    ctypes.CDLL(None).prctl(PR_SET_NAME, b'renamed')
+    server = socket.create_server(('', 7003))
+time.sleep(600)
+END
+renaming=$!
+bg+=("$renaming")
+check "a worker with another name listens" wait_until 120 listens 7003
+init "its parent" "pid:$renaming"
+like "includes that worker too" "^    python3: tree:$renaming +# port 7003" "$out"
+kill "$renaming"
+
 # Its program has the name of the service above, which is not part of this application.
 openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=shop -keyout "$tmp/tls.pem" -out "$tmp/tls.pem" 2>/dev/null
 ip netns exec "$A" python3 - "$tmp/tls.pem" <<'END' 2>/dev/null &

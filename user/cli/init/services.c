@@ -48,6 +48,13 @@ static const char *label(const struct discover_container *c, const char *prefix)
 	return NULL;
 }
 
+/* A worker may change its name, as that of Varnish does, or its arguments, as those of nginx do. */
+static bool run_same_program(const struct discover_process *a, const struct discover_process *b)
+{
+	return !strcmp(a->comm, b->comm) || (a->argv_len && a->argv_len == b->argv_len &&
+					     !memcmp(a->argv, b->argv, a->argv_len));
+}
+
 /* The topmost ancestor that runs the same program, since a server's workers belong to it. */
 static const struct discover_process *main_process_of(const struct snapshot *s,
 						      const struct discover_process *p)
@@ -56,7 +63,7 @@ static const struct discover_process *main_process_of(const struct snapshot *s,
 
 	for (size_t i = 0; i < s->n_processes; i++, p = up) {
 		up = snapshot__process(s, p->ppid);
-		if (!up || strcmp(up->comm, p->comm) != 0 || up->netns != p->netns ||
+		if (!up || !run_same_program(up, p) || up->netns != p->netns ||
 		    process__is_ancestor(s, up, self))
 			break;
 	}
@@ -179,7 +186,7 @@ static bool has_workers(const struct snapshot *s, const struct discover_match *m
 
 	for (size_t i = 0; parent && i < s->n_processes; i++)
 		if (s->processes[i].ppid == parent->pid &&
-		    !strcmp(s->processes[i].comm, parent->comm))
+		    run_same_program(&s->processes[i], parent))
 			return true;
 	return false;
 }

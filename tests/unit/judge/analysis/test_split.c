@@ -738,6 +738,32 @@ static void every_level(void **state)
 	}
 }
 
+/* The only write of n1 in the overlap comes just after the heal. */
+static void an_old_leader_may_forward_before_it_steps_down(void **state)
+{
+	static const struct {
+		bool followers_forward, lost;
+		int64_t until_ms;
+		int level;
+	} cases[] = {{true, false, 20500, 1},
+		     {false, false, 20500, 3},
+		     {true, true, 20500, 4},
+		     {true, false, 22000, 3}};
+
+	(void)state;
+	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+		struct ev_record e;
+
+		both_claim(&e, cases[i].until_ms);
+		ev__add(&e, "n2", 1, 5000, 5010, cases[i].followers_forward ? "ok" : "unknown");
+		ev__add(&e, "n2", 2, 14000, 14010, "ok");
+		ev__add(&e, "n1", 3, 20200, 20210, "ok");
+		ev__final(&e, "n1", 1, 30100, true, cases[i].lost ? "[1,2]" : "[1,3]");
+		ev__final(&e, "n2", 1, 30100, true, cases[i].lost ? "[1,2]" : "[1,3]");
+		assert_int_equal(level(&e), cases[i].level);
+	}
+}
+
 /* After the heal, n3 may have passed its writes to either claimant. */
 static void unattributed_writes_may_outlive_the_heal(void **state)
 {
@@ -1035,6 +1061,7 @@ int main(void)
 		cmocka_unit_test(an_old_leader_that_acknowledges_is_not_harmless),
 		cmocka_unit_test(a_sentinel_never_claims),
 		cmocka_unit_test(every_level),
+		cmocka_unit_test(an_old_leader_may_forward_before_it_steps_down),
 		cmocka_unit_test(unattributed_writes_may_outlive_the_heal),
 		cmocka_unit_test(a_write_without_a_leader_shows_independence),
 		cmocka_unit_test(the_writes_of_another_store_are_no_split_brain),

@@ -16,7 +16,8 @@
  * within a certain overlap. If a partition kept a write from all claimants but one, it may complete
  * later. If it was lost, it may also begin earlier, and complete a second or more into the overlap.
  * A claimant served it if the client sent it to that node or to a follower
- * in its epoch, or if partitions left it no other claimant to reach (connectivity.h).
+ * in its epoch, or if partitions left it no other claimant to reach (connectivity.h). If followers forward
+ * writes, an old leader may do so too in the last second of its claim.
  * L5 allows one second because the old leader needs a heartbeat interval to learn of the new one. An
  * overlap that is only possible does not raise the level, since every normal failover has one as long
  * as a sampling interval.
@@ -449,6 +450,12 @@ static bool may_be_write(const struct history *h, const struct history_op *o)
 	       (w->writes && (!o->status || o->status / 100 == 2 || o->status == SEE_OTHER));
 }
 
+static bool may_change_data(const struct history *h, const struct history_op *o)
+{
+	return o->kind == OP_REQUEST ? may_be_write(h, o)
+				     : o->kind == OP_ADD && history_op__changes_data(o);
+}
+
 /*
  * Many APIs read by POST, so that is a write only if it has created something. The status 202 says
  * that the request has not been carried out yet.
@@ -474,6 +481,20 @@ static bool follows_latest(const struct history *h, const struct claimants *p,
 	return true;
 }
 
+/* Returns whether @c may have learned of its successor before @o, although it claimed until the end of @overlap. */
+static bool may_know_successor(const struct claimants *p, const struct claimant *c,
+			       struct window overlap, const struct history_op *o,
+			       const struct connectivity *parts)
+{
+	bool is_older = false;
+
+	if (o->return_ns < overlap.end_ns - HEAL_GRACE_NS)
+		return false;
+	for (const struct claimant *x = p->v; x < p->v + p->n; x++)
+		is_older |= x->overlap == c->overlap && x->since_ns > c->since_ns;
+	return is_older && !reaches_one_claimant(p, c->overlap, o, parts);
+}
+
 /* Returns whether the leader of @resource is the one that serves @o. */
 static bool is_for_resource(const struct history *h, const struct history_op *o, size_t resource)
 {
@@ -484,8 +505,8 @@ static bool is_for_resource(const struct history *h, const struct history_op *o,
 }
 
 /*
- * Returns, by workload, whether a follower has accepted its HTTP requests. That an old leader
- * accepts them then does not show that it acts as one. The caller frees it.
+ * Returns, by workload, whether a follower has accepted its writes. That an old leader
+ * accepts them then may not show that it acts as one. The caller frees it.
  */
 static bool *accepted_by_followers(const struct history *h, size_t resource)
 {
@@ -495,8 +516,7 @@ static bool *accepted_by_followers(const struct history *h, size_t resource)
 		const struct history_op o = history__op(h, i);
 		struct history_role role;
 
-		if (o.kind == OP_REQUEST && o.outcome == OP_OK && !v[o.workload] &&
-		    may_be_write(h, &o))
+		if (o.outcome == OP_OK && !v[o.workload] && may_change_data(h, &o))
 			v[o.workload] =
 				roles__during(h, resource,
 					      workload__server(h, (size_t)o.workload, o.node), &o,
@@ -530,9 +550,7 @@ static void find_served(struct split_builder *g, const struct clock_view *view,
 		struct claimant *claimant, *named;
 		size_t k;
 
-		if (o->outcome != OP_OK || (o->kind == OP_REQUEST && !may_be_write(h, o)) ||
-		    (o->kind == OP_ADD && !history_op__changes_data(o)) ||
-		    (o->kind == OP_READ && !g->w->op_stale[i]))
+		if (o->outcome != OP_OK || !(may_change_data(h, o) || g->w->op_stale[i]))
 			continue;
 		k = windows__after(must, o->invoke_ns - error);
 		if (k == must->n ||
@@ -555,6 +573,9 @@ static void find_served(struct split_builder *g, const struct clock_view *view,
 				   : NULL;
 		if (!claimant)
 			claimant = served_by(p, k, o, &c) ?: forwarded_to(g, p, k, o);
+		if (claimant && o->kind == OP_ADD && any_role[o->workload] && !o->server &&
+		    !g->w->op_lost[i] && may_know_successor(p, claimant, must->v[k], o, &c))
+			claimant = NULL;
 		named = claimant ? NULL : named_by(p, k, o, names);
 		/* The client has chosen another server, as the leader of other data. */
 		if (!claimant && !named && comparable && o->server && o->kind == OP_ADD &&
