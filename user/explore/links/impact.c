@@ -861,6 +861,8 @@ static void describe_impact(struct link_episode *x, enum link_impact impact, str
 		text__seconds(t, hist__quantile(times, slow > 0.5 ? 0.5 : 1 - slow / 2));
 		text__add(t, " instead of ");
 		text__seconds(t, usual_time(x));
+		if (x->failed.n)
+			text__add(t, " (%zu of %zu failed)", (size_t)x->failed.n, x->requests);
 		break;
 	case IMPACT_ERRORS:
 		if (!exceeds_usual_errors(x, errors_in_fault(x))) {

@@ -347,6 +347,9 @@ static void recovery_unfinished(struct finding *f)
 		finding__add(f, "Workload %s ended at %s, before the last heal",
 			     f->h->workloads[r->unfinished].name,
 			     as_time(f->h->workloads[r->unfinished].active.end_ns).v);
+	else if (r->time.at_least && last_success(f->h, r->workload) == HISTORY_NONE)
+		finding__add(f, "Workload %s never had a success, so it shows no recovery",
+			     f->h->workloads[r->workload].name);
 	else if (r->time.at_least && r->censored)
 		finding__add(f, "Whether goodput recovered is unknown: " BASELINE_CENSORED);
 	else if (r->time.at_least && r->low_rate)

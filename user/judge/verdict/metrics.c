@@ -1907,7 +1907,7 @@ const struct metric metric_table[] = {
 	{LINK("reset"), LINK_RESULT,
 	 .help = "What users saw while connections of the link were reset."},
 	{LINK("survives"), .unit = UNIT_BOOL,
-	 .help = "Users saw no errors and did not wait for the end of a fault.",
+	 .help = "Users saw no significant errors and did not wait for the end of a fault.",
 	 .worse = WORSE_LOWER},
 	{LINK("hangs"), .unit = UNIT_BOOL, .help = "Users waited until the end of a fault.",
 	 .worse = WORSE_HIGHER, .by_default = "== false"},

@@ -447,6 +447,25 @@ static void a_later_fault_excuses_only_the_last_writes(void **state)
 	assert_string_at(all, "expectations.0.verdict", "unknown");
 }
 
+/* The run ends 9 s after the heal, and the service has failed again just before. */
+static void the_last_requests_give_no_error_rate(void **state)
+{
+	_cleanup_json_ json_t *s = NULL;
+	struct ev_record e;
+	int64_t v;
+
+	(void)state;
+	ev__run(&e, (struct ev_run){0});
+	ev__armed(&e, "cut", 10000);
+	ev__cleared(&e, "cut", 21000, 5);
+	v = acks(&e, "n2", 0, 0, 10000, 100);
+	v = acks(&e, "n2", v, 21000, 29300, 100);
+	fails(&e, v, 29300, 30040, 100);
+	s = ev__complete(&e, 30040);
+	assert_number(s, "requests.failed_excess", 0);
+	assert_string_at(s, "verdict", "unknown");
+}
+
 static void recovery(void **state)
 {
 	struct ev_record e;
@@ -721,6 +740,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(an_early_action_does_not_hide_a_stall),
 		cmocka_unit_test(recovery),
+		cmocka_unit_test(the_last_requests_give_no_error_rate),
 		cmocka_unit_test(a_later_fault_excuses_only_the_last_writes),
 		cmocka_unit_test(names_the_fault_that_ended_the_service),
 		cmocka_unit_test(a_latency_tail_hides_no_outage),

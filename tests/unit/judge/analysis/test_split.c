@@ -306,6 +306,36 @@ static void a_frozen_server_claims_nothing(void **state)
 	}
 }
 
+/* A custom probe may query another program than the server, so a client must confirm the pause. */
+static void a_client_that_waits_confirms_a_pause(void **state)
+{
+	(void)state;
+	for (int waits = 0; waits < 2; waits++) {
+		_cleanup_json_ json_t *s = NULL;
+		struct ev_record e;
+
+		ev__run(&e, (struct ev_run){.faults = "",
+					    .resources = "{\"resource\":\"db\",\"system\":\"mine\","
+							 "\"nodes\":[\"n1\",\"n2\"],"
+							 "\"every_ns\":20" MS_JSON "}",
+					    .workloads = "{\"name\":\"set\",\"system\":\"mine\","
+							 "\"check\":\"set\",\"nodes\":[\"n1\"]}"});
+		ev__roles(&e, "n1", 0, 1000, 1, 5);
+		for (int ms = 1000; ms < 3000; ms += 100)
+			ev__line(&e,
+				 "{\"t_ns\":%d" MS_JSON ",\"type\":\"role\",\"resource\":\"db\","
+				 "\"node\":\"n1\",\"send_ns\":%d" MS_JSON ",\"recv_ns\":%d" MS_JSON
+				 ",\"role\":\"error\",\"claim\":false,"
+				 "\"error\":\"no response within the timeout\"}",
+				 ms + 90, ms, ms + 90);
+		ev__roles(&e, "n1", 3000, 5000, 1, 5);
+		ev__roles(&e, "n2", 0, 5000, 0, 5);
+		ev__add(&e, "n1", 1, waits ? 1100 : 2950, 3010, "ok");
+		s = ev__complete(&e, 5000);
+		assert_int_equal(ev__has_finding(s, "n1 was unresponsive for 2.0 s"), waits);
+	}
+}
+
 /* The only leader is paused for 1.9 s. One probe times out, and the next waits for the end of the pause. */
 static void a_paused_leader_returns_with_its_response(void **state)
 {
@@ -1050,6 +1080,7 @@ int main(void)
 		cmocka_unit_test(a_split_brain_ends_with_the_run),
 		cmocka_unit_test(a_short_gap_is_a_bound),
 		cmocka_unit_test(a_frozen_server_claims_nothing),
+		cmocka_unit_test(a_client_that_waits_confirms_a_pause),
 		cmocka_unit_test(a_paused_leader_returns_with_its_response),
 		cmocka_unit_test(a_killed_leader_steps_down_at_once),
 		cmocka_unit_test(a_returning_leader_is_the_older_one),

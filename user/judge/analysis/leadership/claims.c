@@ -152,7 +152,7 @@ bool roles__claims_around(const struct history *h, size_t r, int node, const str
  * A server that is paused or dead is unresponsive, and nobody can observe it acting as a leader.
  * This requires that all probes failed with a timeout or a connection error, and that no client got
  * a response. Some probes query a program other than the server, or an unknown one; in that case
- * clients must also have tried and failed, or a fault must have killed the whole node.
+ * clients must also have failed or waited, or a fault must have killed the whole node.
  */
 
 /* The longest time that a client waits before it abandons an attempt. */
@@ -227,6 +227,7 @@ static bool clients_agree(const struct history *h, size_t resource, int node, st
 			*since_ns = o.return_ns;
 		}
 		tried |= o.outcome != OP_OK && o.invoke_ns < w.end_ns;
+		tried |= o.invoke_ns < w.start_ns + window__length(w) / 2 && o.return_ns > w.end_ns;
 	}
 	return tried;
 }

@@ -1368,6 +1368,9 @@ static void analyze_heal(const struct history *h, const struct timing *t,
 		keep_longest(&longest, x);
 		record_recovery(r, i, x, w.start_ns, end);
 	}
+	/* A recovery that the end has cut short leaves no last few requests to give an error rate. */
+	if (longest.at_least && longest.ns > window__length(w) - DOWN_MIN_NS)
+		failing_ns = MAX(failing_ns, effect_length(window__length(w)));
 	r->effect_end_ns[k] = w.start_ns + MAX(effect_length(shortest(longest)), failing_ns);
 	if (k && r->effect_end_ns[k] < r->effect_end_ns[k - 1])
 		r->effect_end_ns[k] = r->effect_end_ns[k - 1];
