@@ -965,6 +965,11 @@ static void describe_claimant(const struct metric_at *at, struct text *t)
 	const struct history *h = at->a->h;
 	size_t r = unwritten_resource(at->a);
 
+	if (at->a->split.v[r].unchecked_writes && at->a->split.v[r].maybe_forwarded)
+		return text__add(
+			t,
+			"an old leader of %s acknowledged writes in the last second of its claim, and may have forwarded them to its successor, as followers do; partition it from the other nodes to find out",
+			h->resources[r].name);
 	if (at->a->split.v[r].unchecked_writes)
 		return text__add(
 			t,

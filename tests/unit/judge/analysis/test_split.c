@@ -775,13 +775,15 @@ static void an_old_leader_may_forward_before_it_steps_down(void **state)
 		bool followers_forward, lost;
 		int64_t until_ms;
 		int level;
-	} cases[] = {{true, false, 20500, 1},
-		     {false, false, 20500, 3},
-		     {true, true, 20500, 4},
-		     {true, false, 22000, 3}};
+		bool at_least;
+	} cases[] = {{true, false, 20500, 1, true},
+		     {false, false, 20500, 3, false},
+		     {true, true, 20500, 4, false},
+		     {true, false, 22000, 3, false}};
 
 	(void)state;
 	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+		_cleanup_finished_ struct finished_record m;
 		struct ev_record e;
 
 		both_claim(&e, cases[i].until_ms);
@@ -790,7 +792,11 @@ static void an_old_leader_may_forward_before_it_steps_down(void **state)
 		ev__add(&e, "n1", 3, 20200, 20210, "ok");
 		ev__final(&e, "n1", 1, 30100, true, cases[i].lost ? "[1,2]" : "[1,3]");
 		ev__final(&e, "n2", 1, 30100, true, cases[i].lost ? "[1,2]" : "[1,3]");
-		assert_int_equal(level(&e), cases[i].level);
+		ev__phase(&e, 30000, "final");
+		ev__end(&e, 31000, "complete", 0);
+		ev__analyze(&e, &m);
+		assert_int_equal(m.a.split.level, cases[i].level);
+		assert_int_equal(m.a.split.v[0].level_at_least, cases[i].at_least);
 	}
 }
 

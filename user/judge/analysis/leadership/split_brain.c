@@ -16,8 +16,9 @@
  * within a certain overlap. If a partition kept a write from all claimants but one, it may complete
  * later. If it was lost, it may also begin earlier, and complete a second or more into the overlap.
  * A claimant served it if the client sent it to that node or to a follower
- * in its epoch, or if partitions left it no other claimant to reach (connectivity.h). If followers forward
- * writes, an old leader may do so too in the last second of its claim.
+ * in its epoch, or if partitions left it no other claimant to reach (connectivity.h). If followers
+ * forward writes, an old leader may do so too in the last second of its claim. Such a write neither
+ * proves L3 nor rules it out.
  * L5 allows one second because the old leader needs a heartbeat interval to learn of the new one. An
  * overlap that is only possible does not raise the level, since every normal failover has one as long
  * as a sampling interval.
@@ -70,7 +71,7 @@ struct claimant {
 	int node;
 	int64_t since_ns; /* when its claim began */
 	bool stale, acked, acked_after_heal;
-	bool maybe_acked; /* an HTTP request that may be a write */
+	bool maybe_acked; /* a request that may be a write, or a write that it may have forwarded */
 	/* Writes that the client says it acknowledged, perhaps as the leader of another partition. */
 	int64_t named_acks;
 };
@@ -191,6 +192,7 @@ struct served {
 	 */
 	bool maybe_harmful;
 	bool maybe_after_heal; /* one of them was acknowledged after the heal */
+	bool maybe_forwarded;  /* an old leader may have forwarded one of them to its successor */
 };
 
 /* The results for one resource, accumulated over all clocks. */
@@ -574,8 +576,12 @@ static void find_served(struct split_builder *g, const struct clock_view *view,
 		if (!claimant)
 			claimant = served_by(p, k, o, &c) ?: forwarded_to(g, p, k, o);
 		if (claimant && o->kind == OP_ADD && any_role[o->workload] && !o->server &&
-		    !g->w->op_lost[i] && may_know_successor(p, claimant, must->v[k], o, &c))
-			claimant = NULL;
+		    !g->w->op_lost[i] && may_know_successor(p, claimant, must->v[k], o, &c)) {
+			claimant->maybe_acked = g->served.maybe_forwarded = true;
+			g->served.maybe_after_heal |= is_after_heal(healed, o, error);
+			unattributed++;
+			continue;
+		}
 		named = claimant ? NULL : named_by(p, k, o, names);
 		/* The client has chosen another server, as the leader of other data. */
 		if (!claimant && !named && comparable && o->server && o->kind == OP_ADD &&
@@ -994,6 +1000,7 @@ static void analyze_resource(const struct history *h, const struct timing *t,
 	s->unattributed = g.served.unattributed;
 	s->older_acked = g.served.by_older;
 	s->unchecked_writes = s->level < 3 && g.served.maybe_both;
+	s->maybe_forwarded = g.served.maybe_forwarded;
 	s->level_at_least = s->unchecked_writes || (s->level < 3 && g.served.maybe_harmful) ||
 			    ((s->level == 3 || s->level == 4) && g.served.maybe_after_heal) ||
 			    ((s->level == 3 || (s->level < 3 && s->unattributed)) &&

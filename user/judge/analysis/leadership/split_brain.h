@@ -18,11 +18,12 @@ struct split_resource {
 	int level; /* -1 if no role was sampled */
 	/* Writes were lost, and it is not known which claimants acknowledged writes. */
 	bool level_at_least;
-	/* Below L3, two claimants accepted HTTP requests that may be writes. This is a bound too. */
+	/* Below L3, two claimants may both have carried out writes. This is a bound too. */
 	bool unchecked_writes;
-	bool older_acked;	 /* a claimant acknowledged a write although a later one existed */
-	int64_t unattributed;	 /* writes that an unknown claimant acknowledged in an overlap */
-	struct windows must;	 /* the certain overlaps */
+	bool maybe_forwarded; /* an old leader may have forwarded the writes that it acknowledged */
+	bool older_acked;     /* a claimant acknowledged a write although a later one existed */
+	int64_t unattributed; /* writes that an unknown claimant acknowledged in an overlap */
+	struct windows must;  /* the certain overlaps */
 	int64_t must_ns, may_ns; /* total length of the certain and of the possible overlaps */
 	int64_t outlived_ns;	 /* longest overlap after a heal; HISTORY_NONE if there was none */
 	bool ongoing;	/* an overlap lasted until the record ended, so these are lower bounds */
