@@ -655,7 +655,7 @@ spec:
                             required: [command]
                             minLength: 1
                             x-kubernetes-preserve-unknown-fields: true
-                            description: "A command that runs once before the run, at the first endpoint."
+                            description: "A command that runs once before the run, at the first endpoint. It runs again for a workload with another first endpoint or target, and for each if it uses the name of the workload."
                           session:
                             properties:
                               command: {minLength: 1, type: string, description: Program to run.}
