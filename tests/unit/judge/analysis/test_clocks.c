@@ -91,14 +91,21 @@ static void begin(struct ev_record *e, const int epsilon_ms[HOSTS])
 	ev__run(e, (struct ev_run){.more = cluster});
 }
 
-/* Writes that are acknowledged, by clients of either host. */
+/*
+ * Writes that are acknowledged, by clients of either host. Followers forward them in only some
+ * rounds, since the overlaps are too short to prove L3 in a system that forwards.
+ */
 static void writes(struct ev_record *e, struct truth *w, struct rng *r)
 {
+	bool followers_forward = !below(r, 4);
+
 	for (int i = 0; i < OPS; i++) {
 		int node = below(r, NODES), host = below(r, HOSTS), skew = 1000 + w->skew[host];
 		int from = below(r, T - 20), to = from + 2 + below(r, 16);
 		bool within = true;
 
+		if (!followers_forward && w->epoch[node][from] < 0)
+			continue;
 		for (int t = from; t <= to; t++)
 			within &= w->two_leaders[t] && w->epoch[node][t] >= 0;
 		w->acked_by[node] |= within;
