@@ -38,6 +38,7 @@ enum chaos_match_part {
 	CHAOS_PART_ALL,
 	CHAOS_PART_RESPONSES,
 	CHAOS_PART_OTHERS,
+	CHAOS_PART_MULTICAST, /* at the receiver, if the sender has all other packets */
 };
 
 /* FIN, PSH and CWR. GSO sets these flags only on the first or the last segment. */

@@ -63,6 +63,8 @@ static __always_inline bool match__part(const struct chaos_match *m, struct scra
 
 	if (m->part == CHAOS_PART_ALL)
 		return true;
+	if (m->part == CHAOS_PART_MULTICAST)
+		return pkt->flags & PACKET_MULTICAST;
 	response = (pkt->flags & PACKET_PORTS) && ports__from_server(pkt->sport, pkt->dport);
 	if (pkt->proto == IPPROTO_UDP) {
 		__u8 *last = &p->was_response[(bpf_ntohl(pkt->src.w[3]) * 31 +

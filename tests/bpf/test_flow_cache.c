@@ -88,6 +88,7 @@ static struct chaos_match some_match(void)
 		{.observe_only = 1},
 		{.part = CHAOS_PART_RESPONSES},
 		{.part = CHAOS_PART_OTHERS},
+		{.part = CHAOS_PART_MULTICAST},
 		{.flags = CHAOS_MATCH_LENGTH, .length_lo = 1, .length_hi = 40},
 	};
 

@@ -39,4 +39,44 @@ for server in a b; do
 	is "the responses of $server are lost" true "$(is_hit $server "from: $server, to: client, loss: 100%")"
 	is "$server goes on while $idle is isolated" false "$(is_hit $server "partition: {isolate: $idle}")"
 done
+
+# Multicast packets, such as those of VRRP, are identified only at their receivers. Each node saves what it gets.
+cat >"$tmp/multicast.py" <<'END'
+import socket, sys, threading, time
+s = socket.socket(type=socket.SOCK_DGRAM)
+s.bind(('', 5000))
+s.setsockopt(socket.IPPROTO_IP, socket.IP_ADD_MEMBERSHIP, socket.inet_aton('239.0.0.1') + socket.inet_aton(sys.argv[2]))
+s.setsockopt(socket.IPPROTO_IP, socket.IP_MULTICAST_IF, socket.inet_aton(sys.argv[2]))
+def send():
+    for n in range(10000):
+        s.sendto(b'%s %d' % (sys.argv[1].encode(), n), ('239.0.0.1', 5000))
+        time.sleep(0.05)
+threading.Thread(target=send, daemon=True).start()
+with open(sys.argv[3], 'w') as f:
+    while True:
+        print(s.recv(100).decode(), file=f, flush=True)
+END
+run="exec python3 $tmp/multicast.py \${node} \${ip} $tmp/\${node}.log"
+ready="{command: \"grep -q '^a ' $tmp/\${node}.log\", within: 60s}"
+cat >"$tmp/e.yaml" <<END
+apiVersion: netchaos.dev/v1alpha1
+kind: Experiment
+spec:
+  duration: 4s
+  lab:
+    nodes:
+      a: &holder {sh: true, run: "ip addr add 192.0.2.53/32 dev lo; $run", ready: $ready}
+      b: *holder
+      c: &other {sh: true, run: "$run", ready: $ready}
+      d: *other
+  faults: [{name: cut, at: 500ms, for: 2s, partition: {groups: [[a], [b, c]]}}]
+END
+"$CHAOS" run "$tmp/e.yaml" --out "$tmp/multicast" >"$tmp/out" 2>&1 || diag "$(cat "$tmp/out")"
+has_gap() # NODE: prints whether it has missed at least 5 packets of a in a row.
+{
+	awk '$1 == "a" { gap += seen && $2 - last > 5; seen = 1; last = $2 } END { print !seen ? "none" : gap ? "true" : "false" }' "$tmp/$1.log"
+}
+is "multicast to the other holder is dropped" true "$(has_gap b)"
+is "and to another node on that side" true "$(has_gap c)"
+is "but not to a node on neither side" false "$(has_gap d)"
 finish

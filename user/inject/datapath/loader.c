@@ -211,7 +211,7 @@ static int size_map(const struct loader_input *in, const struct dp_maps *maps, e
 		[DP_MAP_windows] = at_least_1(in->plan->n_faults),
 		/* There are no rules yet while no member is on this host. */
 		/* In a cluster, a rule may come to exist for each enum chaos_match_part. */
-		[DP_MAP_rules] = (n_dynamic ? 6 : 2) * (c->n_rules + in->plan->n_faults) +
+		[DP_MAP_rules] = (n_dynamic ? 8 : 2) * (c->n_rules + in->plan->n_faults) +
 				 (n_dynamic ? 64 : 16),
 		[DP_MAP_rule_states] =
 			(needs.any ? edge_entries_needed(in, true) : 1) + n_triggers(in->plan),

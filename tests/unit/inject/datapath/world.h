@@ -390,6 +390,8 @@ static inline bool world__match(const struct chaos_match *m, const struct pkt *p
 {
 	if (m->proto && m->proto != p->proto)
 		return false;
+	if (m->part == CHAOS_PART_MULTICAST) /* All packets of this model are unicast. */
+		return false;
 	if (m->part && (m->part == CHAOS_PART_RESPONSES) != (p->ports && p->sport == 80))
 		return false;
 	if (!(m->n_sport | m->n_dport | m->n_port))

@@ -1776,9 +1776,16 @@ static int add_uses(struct compiler *c, struct placement p, bool splits, uint32_
 	struct placement responses = p;
 
 	if (p.at_sender || !splits || from == LOCATION_NONE || to == LOCATION_NONE) {
-		p.at_sender |= is_behind_dnat(c, src, dst) || is_anycast_sender(c, src, dst) ||
-			       (p.edge->at_sender && to == LOCATION_REMOTE);
-		return add_use(c, p, src, dst, u);
+		struct placement multicast = p;
+
+		p.at_sender |= p.edge->at_sender && to == LOCATION_REMOTE;
+		if (p.at_sender || !(is_behind_dnat(c, src, dst) || is_anycast_sender(c, src, dst)))
+			return add_use(c, p, src, dst, u);
+		/* The sender cannot tell who receives a multicast packet, such as those of VRRP. */
+		p.at_sender = true;
+		multicast.part = CHAOS_PART_MULTICAST;
+		return add_use(c, p, src, dst, u)
+			       ?: (location__is_local(to) ? add_use(c, multicast, src, dst, u) : 0);
 	}
 	responses.at_sender = true;
 	/* A partition cannot hit a packet twice, so it takes all that either hook identifies. */

@@ -10,9 +10,10 @@
  * A rule for packets from group S to group D is installed at the ingress of D if D has a hook, and
  * otherwise at the egress of S, never at both. (For faults with CHAOS_AT_SENDER, it is the
  * reverse.) If another host has the hooks for the address (dp_prefix.remote), that host has the
- * rule. Between pods, S and D share the packets instead (enum chaos_match_part). A forwarding
- * namespace also sees transit packets, whose rules are applied elsewhere, so it has its own scope
- * of pairs with only the rules for its own addresses.
+ * rule. Between pods, and if D cannot identify S because of DNAT or anycast, S and D share the
+ * packets instead (enum chaos_match_part). A forwarding namespace also sees transit packets, whose
+ * rules are applied elsewhere, so it has its own scope of pairs with only the rules for its own
+ * addresses.
  *
  * A member may also consist of the sockets of some processes. Processes that belong to the same set
  * of such members have the same owner. A packet's identity then follows from the group of its
