@@ -48,11 +48,28 @@ static const char *label(const struct discover_container *c, const char *prefix)
 	return NULL;
 }
 
-/* A worker may change its name, as that of Varnish does, or its arguments, as those of nginx do. */
-static bool run_same_program(const struct discover_process *a, const struct discover_process *b)
+static bool have_same_arguments(const struct discover_process *a, const struct discover_process *b)
 {
-	return !strcmp(a->comm, b->comm) || (a->argv_len && a->argv_len == b->argv_len &&
-					     !memcmp(a->argv, b->argv, a->argv_len));
+	return a->argv_len && a->argv_len == b->argv_len && !memcmp(a->argv, b->argv, a->argv_len);
+}
+
+/*
+ * A worker may change its name, as that of Varnish does, or its arguments, as those of nginx do. But
+ * forks that take different names are different services, of which their parent is only the launcher.
+ */
+static bool is_worker_of(const struct snapshot *s, const struct discover_process *p,
+			 const struct discover_process *parent)
+{
+	if (!strcmp(p->comm, parent->comm))
+		return true;
+	if (!have_same_arguments(p, parent))
+		return false;
+	for (const struct discover_process *x = s->processes; x < s->processes + s->n_processes;
+	     x++)
+		if (x->ppid == parent->pid && have_same_arguments(x, parent) &&
+		    strcmp(x->comm, p->comm) != 0 && strcmp(x->comm, parent->comm) != 0)
+			return false;
+	return true;
 }
 
 /* The topmost ancestor that runs the same program, since a server's workers belong to it. */
@@ -63,7 +80,7 @@ static const struct discover_process *main_process_of(const struct snapshot *s,
 
 	for (size_t i = 0; i < s->n_processes; i++, p = up) {
 		up = snapshot__process(s, p->ppid);
-		if (!up || !run_same_program(up, p) || up->netns != p->netns ||
+		if (!up || !is_worker_of(s, p, up) || up->netns != p->netns ||
 		    process__is_ancestor(s, up, self))
 			break;
 	}
@@ -186,7 +203,7 @@ static bool has_workers(const struct snapshot *s, const struct discover_match *m
 
 	for (size_t i = 0; parent && i < s->n_processes; i++)
 		if (s->processes[i].ppid == parent->pid &&
-		    run_same_program(&s->processes[i], parent))
+		    is_worker_of(s, &s->processes[i], parent))
 			return true;
 	return false;
 }
