@@ -130,7 +130,7 @@ def link_finding(name, function):
 
 link_finding('killed', lambda c: c['then'] == 'exit' and '^n1 exited')
 link_finding('no_recovery', lambda c: c['then'] in ('stuck', 'exit'))
-link_finding('no_timeout', lambda c: waits(c) and 'n1 waits for n2')
+link_finding('no_timeout', lambda c: waits(c) and 'between n1 and n2')
 link_finding('retry_storm', lambda c: c['attempts'] > 3 and 'n1 calls n2')
 link_finding('control_failed', lambda c: 'expect' in c)
 link_finding('run_failed', lambda c: 'expect' in c and 'requests.failed == 0')
