@@ -104,6 +104,10 @@ static void claims_only(struct finding *f)
 		return;
 	if (!has_writers(f))
 		describe_overlap(f, "Overlapping claims, which no client tested with writes");
+	else if (f->a->split.v[f->index].unchecked_writes && f->a->split.v[f->index].writes_at_edge)
+		describe_overlap(
+			f,
+			"Overlapping claims, during which both sides may have carried out writes");
 	else if (f->a->split.v[f->index].unchecked_writes &&
 		 !f->a->split.v[f->index].maybe_forwarded)
 		describe_overlap(

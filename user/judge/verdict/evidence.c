@@ -970,6 +970,11 @@ static void describe_claimant(const struct metric_at *at, struct text *t)
 			t,
 			"an old leader of %s acknowledged writes in the last second of its claim, and may have forwarded them to its successor, as followers do; partition it from the other nodes to find out",
 			h->resources[r].name);
+	if (at->a->split.v[r].unchecked_writes && at->a->split.v[r].writes_at_edge)
+		return text__add(
+			t,
+			"two leaders of %s acknowledged writes, some of which were not wholly within the time in which both certainly claimed it; partition the old leader from the other nodes to find out",
+			h->resources[r].name);
 	if (at->a->split.v[r].unchecked_writes)
 		return text__add(
 			t,

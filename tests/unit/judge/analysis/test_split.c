@@ -800,6 +800,32 @@ static void an_old_leader_may_forward_before_it_steps_down(void **state)
 	}
 }
 
+/* Both claim until 20.5 s, and n1 acknowledges a write only after that. */
+static void a_write_may_outlast_the_overlap(void **state)
+{
+	static const struct {
+		int64_t invoke_ms;
+		bool at_least;
+	} cases[] = {{20200, true}, {11000, false}, {21000, false}};
+
+	(void)state;
+	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+		_cleanup_finished_ struct finished_record m;
+		struct ev_record e;
+
+		both_claim(&e, 20500);
+		ev__add(&e, "n2", 1, 14000, 14010, "ok");
+		ev__add(&e, "n1", 2, cases[i].invoke_ms, 21010, "ok");
+		ev__phase(&e, 30000, "final");
+		ev__final(&e, "n1", 1, 30100, true, "[1,2]");
+		ev__final(&e, "n2", 1, 30100, true, "[1,2]");
+		ev__end(&e, 31000, "complete", 0);
+		ev__analyze(&e, &m);
+		assert_int_equal(m.a.split.level, 1);
+		assert_int_equal(m.a.split.v[0].level_at_least, cases[i].at_least);
+	}
+}
+
 /* After the heal, n3 may have passed its writes to either claimant. */
 static void unattributed_writes_may_outlive_the_heal(void **state)
 {
@@ -1099,6 +1125,7 @@ int main(void)
 		cmocka_unit_test(a_sentinel_never_claims),
 		cmocka_unit_test(every_level),
 		cmocka_unit_test(an_old_leader_may_forward_before_it_steps_down),
+		cmocka_unit_test(a_write_may_outlast_the_overlap),
 		cmocka_unit_test(unattributed_writes_may_outlive_the_heal),
 		cmocka_unit_test(a_write_without_a_leader_shows_independence),
 		cmocka_unit_test(the_writes_of_another_store_are_no_split_brain),

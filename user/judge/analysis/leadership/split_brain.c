@@ -193,6 +193,7 @@ struct served {
 	bool maybe_harmful;
 	bool maybe_after_heal; /* one of them was acknowledged after the heal */
 	bool maybe_forwarded;  /* an old leader may have forwarded one of them to its successor */
+	bool at_edge;	       /* a claimant acknowledged a write at the edge of an overlap */
 };
 
 /* The results for one resource, accumulated over all clocks. */
@@ -528,6 +529,30 @@ static bool *accepted_by_followers(const struct history *h, size_t resource)
 	return v;
 }
 
+/*
+ * A write may cross an edge of an overlap, or be sent before the sample that ends it. If it was sent
+ * after all claims had begun, it does not prove that its claimant served during the overlap, but
+ * does not rule that out either.
+ */
+static void note_write_at_edge(struct split_builder *g, const struct windows *must,
+			       struct claimants *p, const struct history_op *o,
+			       const struct connectivity *parts)
+{
+	const size_t k = windows__after(must, o->invoke_ns - g->h->resources[g->resource].every_ns);
+	struct claimant *claimant;
+
+	if (k == must->n || o->return_ns < must->v[k].start_ns ||
+	    (o->invoke_ns >= must->v[k].start_ns && o->return_ns <= must->v[k].end_ns))
+		return;
+	for (size_t i = LOWER_BOUND(p->n, j, p->v[j].overlap < k); i < p->n && p->v[i].overlap == k;
+	     i++)
+		if (o->invoke_ns < p->v[i].since_ns)
+			return;
+	claimant = served_by(p, k, o, parts);
+	if (claimant)
+		claimant->maybe_acked = g->served.at_edge = true;
+}
+
 /* Adds what was served during the overlaps @must of @view. */
 static void find_served(struct split_builder *g, const struct clock_view *view,
 			const struct windows *must, const struct windows *healed,
@@ -554,6 +579,9 @@ static void find_served(struct split_builder *g, const struct clock_view *view,
 
 		if (o->outcome != OP_OK || !(may_change_data(h, o) || g->w->op_stale[i]))
 			continue;
+		if (o->kind == OP_ADD && !any_role[o->workload] && !o->server &&
+		    !g->c->independent[o->workload] && is_for_resource(h, o, g->resource))
+			note_write_at_edge(g, must, p, o, &c);
 		k = windows__after(must, o->invoke_ns - error);
 		if (k == must->n ||
 		    MAX(o->invoke_ns, o->return_ns - HEAL_GRACE_NS) - error < must->v[k].start_ns ||
@@ -1001,6 +1029,7 @@ static void analyze_resource(const struct history *h, const struct timing *t,
 	s->older_acked = g.served.by_older;
 	s->unchecked_writes = s->level < 3 && g.served.maybe_both;
 	s->maybe_forwarded = g.served.maybe_forwarded;
+	s->writes_at_edge = g.served.at_edge;
 	s->level_at_least = s->unchecked_writes || (s->level < 3 && g.served.maybe_harmful) ||
 			    ((s->level == 3 || s->level == 4) && g.served.maybe_after_heal) ||
 			    ((s->level == 3 || (s->level < 3 && s->unattributed)) &&

@@ -21,6 +21,7 @@ struct split_resource {
 	/* Below L3, two claimants may both have carried out writes. This is a bound too. */
 	bool unchecked_writes;
 	bool maybe_forwarded; /* an old leader may have forwarded the writes that it acknowledged */
+	bool writes_at_edge;  /* some were acknowledged at the edge of an overlap */
 	bool older_acked;     /* a claimant acknowledged a write although a later one existed */
 	int64_t unattributed; /* writes that an unknown claimant acknowledged in an overlap */
 	struct windows must;  /* the certain overlaps */
