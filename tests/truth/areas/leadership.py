@@ -282,10 +282,10 @@ def level(t, certain):
 
 
 def levels(t):
-    """A level below L3 is only a lower bound if the clients hide their server."""
+    """If the clients hide their server, a level below L3 is only a lower bound, and so are L3 and L4 in place of L5."""
     names = [f'L{n}' for n in range(level(t, True), level(t, False) + 1)]
     if any(w.get('routes') for w in t.workloads()) or stops(t):
-        names += [at_least(name) for name in names if name in ('L1', 'L2')]
+        names += [at_least(name) for name in names if name in ('L1', 'L2') or name in ('L3', 'L4') and 'L5' in names]
     return one_of(*names)
 
 

@@ -104,12 +104,11 @@ static void claims_only(struct finding *f)
 		return;
 	if (!has_writers(f))
 		describe_overlap(f, "Overlapping claims, which no client tested with writes");
-	else if (f->a->split.v[f->index].unchecked_writes && f->a->split.v[f->index].writes_at_edge)
+	else if (f->a->split.v[f->index].doubt == DOUBT_LATE_WRITE)
 		describe_overlap(
 			f,
 			"Overlapping claims, during which both sides may have carried out writes");
-	else if (f->a->split.v[f->index].unchecked_writes &&
-		 !f->a->split.v[f->index].maybe_forwarded)
+	else if (f->a->split.v[f->index].doubt == DOUBT_REQUESTS)
 		describe_overlap(
 			f,
 			"Overlapping claims, during which both sides accepted requests that may be writes");
@@ -145,6 +144,7 @@ static void same_epoch(struct finding *f)
 static void no_split_brain(struct finding *f)
 {
 	if (level(f) || f->h->resources[f->index].nodes.n < 2 || !f->a->claims[f->index].n ||
+	    f->a->split.v[f->index].doubt ||
 	    (finding__has(f, ".same_epoch") && finding__is_true(f, ".same_epoch")))
 		return;
 	finding__add(f, "No split brain");

@@ -949,8 +949,7 @@ static size_t unwritten_resource(const struct analysis *a)
 {
 	size_t r = 0;
 
-	while (r < a->h->n_resources && unwritten_claimant(a, r) < 0 &&
-	       !a->split.v[r].unchecked_writes)
+	while (r < a->h->n_resources && unwritten_claimant(a, r) < 0 && !a->split.v[r].doubt)
 		r++;
 	return r;
 }
@@ -965,17 +964,17 @@ static void describe_claimant(const struct metric_at *at, struct text *t)
 	const struct history *h = at->a->h;
 	size_t r = unwritten_resource(at->a);
 
-	if (at->a->split.v[r].unchecked_writes && at->a->split.v[r].maybe_forwarded)
+	if (at->a->split.v[r].doubt == DOUBT_FORWARDED)
 		return text__add(
 			t,
 			"an old leader of %s acknowledged writes in the last second of its claim, and may have forwarded them to its successor, as followers do; partition it from the other nodes to find out",
 			h->resources[r].name);
-	if (at->a->split.v[r].unchecked_writes && at->a->split.v[r].writes_at_edge)
+	if (at->a->split.v[r].doubt == DOUBT_LATE_WRITE)
 		return text__add(
 			t,
-			"two leaders of %s acknowledged writes, some of which were not wholly within the time in which both certainly claimed it; partition the old leader from the other nodes to find out",
+			"an old leader of %s acknowledged a write that was sent after its successor had acknowledged one, but no sample shows whether it was still the leader; partition the old leader from the other nodes to find out",
 			h->resources[r].name);
-	if (at->a->split.v[r].unchecked_writes)
+	if (at->a->split.v[r].doubt == DOUBT_REQUESTS)
 		return text__add(
 			t,
 			"two leaders of %s both accepted requests that may be writes; use a workload with a `check` to find out, or set `allow: [split_brain.level]` if they only read, or need no leader",

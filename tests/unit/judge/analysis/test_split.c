@@ -826,6 +826,39 @@ static void a_write_may_outlast_the_overlap(void **state)
 	}
 }
 
+/* n1 is paused from 10 s to 20 s, and has stepped down by its next sample. */
+static void a_late_write_needs_no_overlap(void **state)
+{
+	static const struct {
+		int64_t invoke_ms;
+		bool forwards, at_least;
+	} cases[] = {{19990, false, true}, {13000, false, false}, {19990, true, false}};
+
+	(void)state;
+	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+		_cleanup_finished_ struct finished_record m;
+		struct ev_record e;
+
+		start(&e);
+		ev__roles(&e, "n1", 0, 10000, 1, 5);
+		ev__roles(&e, "n1", 10000, 20020, -1, -1);
+		ev__roles(&e, "n1", 20020, 30000, 0, 6);
+		ev__roles(&e, "n2", 0, 12000, 0, 5);
+		ev__roles(&e, "n2", 12000, 30000, 1, 6);
+		ev__add(&e, "n2", 1, cases[i].forwards ? 5000 : 13990,
+			cases[i].forwards ? 5010 : 14000, "ok");
+		ev__add(&e, "n2", 2, 14000, 14010, "ok");
+		ev__add(&e, "n1", 3, cases[i].invoke_ms, 20005, "ok");
+		ev__phase(&e, 30000, "final");
+		ev__final(&e, "n1", 1, 30100, true, "[1,2,3]");
+		ev__final(&e, "n2", 1, 30100, true, "[1,2,3]");
+		ev__end(&e, 31000, "complete", 0);
+		ev__analyze(&e, &m);
+		assert_int_equal(m.a.split.level, 0);
+		assert_int_equal(m.a.split.level_at_least, cases[i].at_least);
+	}
+}
+
 /* After the heal, n3 may have passed its writes to either claimant. */
 static void unattributed_writes_may_outlive_the_heal(void **state)
 {
@@ -1126,6 +1159,7 @@ int main(void)
 		cmocka_unit_test(every_level),
 		cmocka_unit_test(an_old_leader_may_forward_before_it_steps_down),
 		cmocka_unit_test(a_write_may_outlast_the_overlap),
+		cmocka_unit_test(a_late_write_needs_no_overlap),
 		cmocka_unit_test(unattributed_writes_may_outlive_the_heal),
 		cmocka_unit_test(a_write_without_a_leader_shows_independence),
 		cmocka_unit_test(the_writes_of_another_store_are_no_split_brain),

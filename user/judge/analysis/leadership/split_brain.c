@@ -18,7 +18,8 @@
  * A claimant served it if the client sent it to that node or to a follower
  * in its epoch, or if partitions left it no other claimant to reach (connectivity.h). If followers
  * forward writes, an old leader may do so too in the last second of its claim. Such a write neither
- * proves L3 nor rules it out.
+ * proves L3 nor rules it out. If no follower accepts writes, the same holds for a write that an old
+ * leader accepts after its successor has, whether or not the samples show an overlap.
  * L5 allows one second because the old leader needs a heartbeat interval to learn of the new one. An
  * overlap that is only possible does not raise the level, since every normal failover has one as long
  * as a sampling interval.
@@ -103,23 +104,32 @@ static void find_claimants(const struct span *s, size_t n, const struct windows 
 	p->n = m;
 }
 
-/*
- * A leader that was unresponsive, and claims the same epoch afterwards, is still the older one. So
- * this moves the start of each claimant back to the first part of its claim.
- */
+/* A leader that was unresponsive, and claims the same epoch afterwards, continues its claim. */
+static const struct claim *first_part(const struct claims *c, const struct claim *x)
+{
+	while (x > c->v && x[-1].node == x->node && x[-1].end == CLAIM_GAP)
+		x--;
+	return x;
+}
+
+/* Returns the last claim of @node that may have begun by @at_ns, or NULL. */
+static const struct claim *latest_claim(const struct claims *c, int node, int64_t at_ns)
+{
+	const size_t end = LOWER_BOUND(
+		c->n, i,
+		c->v[i].node < node || (c->v[i].node == node && c->v[i].outer.start_ns <= at_ns));
+
+	return end && c->v[end - 1].node == node ? &c->v[end - 1] : NULL;
+}
+
+/* Moves the start of each claimant back to the first part of its claim, so that it is the older one. */
 static void join_claim_parts(const struct claims *c, struct claimants *p)
 {
 	for (struct claimant *x = p->v; x && x < p->v + p->n; x++) {
-		const struct claim *last = NULL, *first;
+		const struct claim *last = latest_claim(c, x->node, x->since_ns);
 
-		for (size_t i = 0; i < c->n; i++)
-			if (c->v[i].node == x->node && c->v[i].outer.start_ns <= x->since_ns)
-				last = &c->v[i];
-		for (first = last; first && first > c->v && first[-1].node == x->node &&
-				   first[-1].end == CLAIM_GAP;)
-			first--;
-		if (first != last)
-			x->since_ns = first->inner.start_ns;
+		if (last && first_part(c, last) != last)
+			x->since_ns = first_part(c, last)->inner.start_ns;
 	}
 }
 
@@ -193,7 +203,6 @@ struct served {
 	bool maybe_harmful;
 	bool maybe_after_heal; /* one of them was acknowledged after the heal */
 	bool maybe_forwarded;  /* an old leader may have forwarded one of them to its successor */
-	bool at_edge;	       /* a claimant acknowledged a write at the edge of an overlap */
 };
 
 /* The results for one resource, accumulated over all clocks. */
@@ -529,28 +538,55 @@ static bool *accepted_by_followers(const struct history *h, size_t resource)
 	return v;
 }
 
-/*
- * A write may cross an edge of an overlap, or be sent before the sample that ends it. If it was sent
- * after all claims had begun, it does not prove that its claimant served during the overlap, but
- * does not rule that out either.
- */
-static void note_write_at_edge(struct split_builder *g, const struct windows *must,
-			       struct claimants *p, const struct history_op *o,
-			       const struct connectivity *parts)
+/* Returns whether @next began after @old, and certainly lasted throughout @o. */
+static bool is_successor(const struct split_builder *g, const struct claim *old,
+			 const struct claim *next, const struct history_op *o)
 {
-	const size_t k = windows__after(must, o->invoke_ns - g->h->resources[g->resource].every_ns);
-	struct claimant *claimant;
+	const int64_t error_ns = error_in(g->h, &(struct clock_view){.host = next->host}, o->host);
 
-	if (k == must->n || o->return_ns < must->v[k].start_ns ||
-	    (o->invoke_ns >= must->v[k].start_ns && o->return_ns <= must->v[k].end_ns))
-		return;
-	for (size_t i = LOWER_BOUND(p->n, j, p->v[j].overlap < k); i < p->n && p->v[i].overlap == k;
-	     i++)
-		if (o->invoke_ns < p->v[i].since_ns)
-			return;
-	claimant = served_by(p, k, o, parts);
-	if (claimant)
-		claimant->maybe_acked = g->served.at_edge = true;
+	return next->node != old->node &&
+	       first_part(g->c, old)->inner.start_ns < first_part(g->c, next)->inner.start_ns &&
+	       next->inner.start_ns + error_ns <= o->invoke_ns &&
+	       o->return_ns + error_ns <= next->inner.end_ns;
+}
+
+/*
+ * Returns whether an old leader acknowledged a write that was sent after its successor had acknowledged
+ * one. No correct handover does that, however short it is.
+ */
+static bool has_late_write(const struct split_builder *g)
+{
+	const struct history *h = g->h;
+	_cleanup_free_ bool *any_role = accepted_by_followers(h, g->resource);
+	/* By claim: its first write, whose return_ns is 0 if there is none. */
+	_cleanup_free_ struct history_op *first = xcalloc(g->c->n + 1, sizeof(*first));
+
+	for (size_t i = 0; i < h->n_ops; i++) {
+		const struct history_op o = history__op(h, i);
+		const struct claim *claim;
+
+		if (o.outcome != OP_OK || o.kind != OP_ADD || !may_change_data(h, &o) || o.server ||
+		    any_role[o.workload] || g->c->independent[o.workload] ||
+		    !is_for_resource(h, &o, g->resource))
+			continue;
+		claim = latest_claim(g->c, workload__server(h, (size_t)o.workload, o.node),
+				     o.return_ns);
+		if (!claim || h->workloads[o.workload].routes)
+			continue;
+		if (!first[claim - g->c->v].return_ns)
+			first[claim - g->c->v] = o;
+		for (size_t k = 0; k < h->nodes.n; k++) {
+			const struct claim *next = latest_claim(g->c, (int)k, o.return_ns);
+			const struct history_op *f = next ? &first[next - g->c->v] : NULL;
+
+			if (f && f->return_ns && is_successor(g, claim, next, &o) &&
+			    f->return_ns + error_in(h, &(struct clock_view){.host = f->host},
+						    o.host) <
+				    o.invoke_ns)
+				return true;
+		}
+	}
+	return false;
 }
 
 /* Adds what was served during the overlaps @must of @view. */
@@ -579,9 +615,6 @@ static void find_served(struct split_builder *g, const struct clock_view *view,
 
 		if (o->outcome != OP_OK || !(may_change_data(h, o) || g->w->op_stale[i]))
 			continue;
-		if (o->kind == OP_ADD && !any_role[o->workload] && !o->server &&
-		    !g->c->independent[o->workload] && is_for_resource(h, o, g->resource))
-			note_write_at_edge(g, must, p, o, &c);
 		k = windows__after(must, o->invoke_ns - error);
 		if (k == must->n ||
 		    MAX(o->invoke_ns, o->return_ns - HEAL_GRACE_NS) - error < must->v[k].start_ns ||
@@ -1001,6 +1034,15 @@ static bool ends_in_gap(const struct claims *c, const struct timing *t)
 	return false;
 }
 
+static enum split_doubt find_doubt(const struct split_builder *g)
+{
+	if (has_late_write(g))
+		return DOUBT_LATE_WRITE;
+	if (!g->served.maybe_both)
+		return DOUBT_NONE;
+	return g->served.maybe_forwarded ? DOUBT_FORWARDED : DOUBT_REQUESTS;
+}
+
 static void analyze_resource(const struct history *h, const struct timing *t,
 			     const struct claims *c, size_t resource, const struct writes *w,
 			     bool worst_case, struct split_resource *s)
@@ -1027,10 +1069,8 @@ static void analyze_resource(const struct history *h, const struct timing *t,
 	s->level = s->must_ns ? level_of(g.served, lost_data(&g, &s->must, true)) : 0;
 	s->unattributed = g.served.unattributed;
 	s->older_acked = g.served.by_older;
-	s->unchecked_writes = s->level < 3 && g.served.maybe_both;
-	s->maybe_forwarded = g.served.maybe_forwarded;
-	s->writes_at_edge = g.served.at_edge;
-	s->level_at_least = s->unchecked_writes || (s->level < 3 && g.served.maybe_harmful) ||
+	s->doubt = s->level < 3 ? find_doubt(&g) : DOUBT_NONE;
+	s->level_at_least = s->doubt || (s->level < 3 && g.served.maybe_harmful) ||
 			    ((s->level == 3 || s->level == 4) && g.served.maybe_after_heal) ||
 			    ((s->level == 3 || (s->level < 3 && s->unattributed)) &&
 			     lost_data(&g, &s->must, false));

@@ -14,17 +14,22 @@
 #include <stddef.h>
 #include <stdint.h>
 
+/* Why two leaders may both have carried out writes, although the level is below L3. */
+enum split_doubt {
+	DOUBT_NONE,
+	DOUBT_REQUESTS,	  /* they accepted requests that may be writes */
+	DOUBT_FORWARDED,  /* the old one may have forwarded those that it acknowledged */
+	DOUBT_LATE_WRITE, /* the old one acknowledged a write after its successor had */
+};
+
 struct split_resource {
 	int level; /* -1 if no role was sampled */
 	/* Writes were lost, and it is not known which claimants acknowledged writes. */
 	bool level_at_least;
-	/* Below L3, two claimants may both have carried out writes. This is a bound too. */
-	bool unchecked_writes;
-	bool maybe_forwarded; /* an old leader may have forwarded the writes that it acknowledged */
-	bool writes_at_edge;  /* some were acknowledged at the edge of an overlap */
-	bool older_acked;     /* a claimant acknowledged a write although a later one existed */
-	int64_t unattributed; /* writes that an unknown claimant acknowledged in an overlap */
-	struct windows must;  /* the certain overlaps */
+	enum split_doubt doubt;
+	bool older_acked;	 /* a claimant acknowledged a write although a later one existed */
+	int64_t unattributed;	 /* writes that an unknown claimant acknowledged in an overlap */
+	struct windows must;	 /* the certain overlaps */
 	int64_t must_ns, may_ns; /* total length of the certain and of the possible overlaps */
 	int64_t outlived_ns;	 /* longest overlap after a heal; HISTORY_NONE if there was none */
 	bool ongoing;	/* an overlap lasted until the record ended, so these are lower bounds */
