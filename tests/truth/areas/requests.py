@@ -568,15 +568,15 @@ def a_relapse_belongs_to_the_last_heal(t, _):
 def a_delay_that_outlasts_a_partition_hides_no_slow_recovery(t, _):
     if t.s['family'] != 'comeback' or t.s['seed'] % 8 != 2:
         return
-    for down in (0, 10):
+    for delay_at, down in (6, 0), (6, 10), (6, 13.5), (7.5, 0), (7.5, 4):
         s = emptied(t.s, duration=28, expect=['recovery.time <= 2s'])
         add_nodes(s, 1, 1)
         add_workload(s, 'http', ['c1'], 'n1', rate=20)
         add_fault(s, 'partition', 4, 3, sides=[['n1'], ['c1']])
-        add_fault(s, 'delay', 6, 15, source='c1', target='n1', latency=0.01)
+        add_fault(s, 'delay', delay_at, 15, source='c1', target='n1', latency=0.01)
         add_episode(s, 'errors', ['n1'], 7, 7 + down)
         if ((verdict := chaos.run_virtual(s)[1].summary['verdict']) == 'pass') != (not down):
-            yield f'a recovery of {down} s gives {verdict}'
+            yield f'a recovery of {down} s with a delay from {delay_at} s gives {verdict}'
 
 
 @prop

@@ -12,6 +12,7 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 /* The timeline ends when the final reads start, or else with the run or the record. */
 int64_t timing__end(const struct history *h)
@@ -357,27 +358,33 @@ struct window timing__last_healed(const struct timing *t, int64_t until_ns)
 	return window__intersect(last, (struct window){last.end_ns - length_ns, last.end_ns});
 }
 
-/* Returns whether any fault begins in @w, or one that may put a server out of service is active in it. */
-static bool has_new_fault_or_outage(const struct history *h, struct window w)
+/* Returns whether a fault that may put a server out of service is active in @w, or any begins in it after @from_ns. */
+static bool has_new_fault_or_outage(const struct history *h, struct window w, int64_t from_ns)
 {
 	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++)
 		for (size_t k = windows__after(&f->actual, w.start_ns);
 		     k < f->actual.n && f->actual.v[k].start_ns < w.end_ns; k++)
-			if (history_fault__is_outage(f) || f->actual.v[k].start_ns > w.start_ns)
+			if (history_fault__is_outage(f) || f->actual.v[k].start_ns > from_ns)
 				return true;
 	return false;
 }
 
+/* A shorter time between two faults is too short to show a recovery, so it is as if they overlapped. */
+#define ADJACENT_NS NS_PER_S
+
 struct window timing__outlasting(const struct history *h, const struct timing *t, int64_t heal_ns)
 {
 	const size_t k = windows__after(&t->foreground, heal_ns);
-	struct window w = {heal_ns, heal_ns};
+	const struct window none = {heal_ns, heal_ns};
+	int64_t end_ns;
 
-	if (k < t->foreground.n && t->foreground.v[k].start_ns <= heal_ns)
-		w.end_ns = CLAMP(t->end_ns, heal_ns, t->foreground.v[k].end_ns);
-	if (has_new_fault_or_outage(h, (struct window){heal_ns + SIMULTANEOUS_NS, w.end_ns}))
-		w.end_ns = heal_ns;
-	return w;
+	if (k == t->foreground.n || t->foreground.v[k].start_ns >= heal_ns + ADJACENT_NS)
+		return none;
+	end_ns = CLAMP(t->end_ns, heal_ns, t->foreground.v[k].end_ns);
+	if (has_new_fault_or_outage(h, (struct window){heal_ns + SIMULTANEOUS_NS, end_ns},
+				    MAX(heal_ns, t->foreground.v[k].start_ns) + SIMULTANEOUS_NS))
+		return none;
+	return (struct window){heal_ns, end_ns};
 }
 
 void timing__free(struct timing *t)

@@ -95,7 +95,7 @@ static inline int64_t timing__first_foreground(const struct timing *t)
 }
 /*
  * Returns the time from @heal_ns, the end of an outage, in which only faults on packets go on that are
- * no background. The window is empty if there are none, or if a further fault begins before they end.
+ * no background. They may also begin within a second after it. The window is empty if there are none, or if a further fault begins before they end.
  */
 struct window timing__outlasting(const struct history *h, const struct timing *t, int64_t heal_ns);
 

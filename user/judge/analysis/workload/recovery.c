@@ -1461,6 +1461,8 @@ static void check_outlasted_heal(const struct history *h, const struct timing *t
 				 const struct goodput_bins *b, int64_t heal_ns, struct recovery *r)
 {
 	const struct window w = timing__outlasting(h, t, heal_ns);
+	const size_t next = windows__after(&t->foreground, w.end_ns);
+	const int64_t next_ns = next < t->foreground.n ? t->foreground.v[next].start_ns : t->end_ns;
 
 	if (window__length(w) < INTERVAL_MIN_NS)
 		return;
@@ -1471,8 +1473,12 @@ static void check_outlasted_heal(const struct history *h, const struct timing *t
 		if (!b->v[i].bins || active.start_ns > w.start_ns || active.end_ns < w.end_ns)
 			continue;
 		x = recovery_in(h, t, b, i, w, false);
+		/* The proof of a late recovery needs the time after the other fault too. */
+		if (!is_recovered(x))
+			x = recovery_in(h, t, b, i,
+					(struct window){heal_ns, MIN(next_ns, t->end_ns)}, false);
 		if (is_recovered(x) && x.ns >= DOWN_MIN_NS &&
-		    x.ns + AT_ONCE_NS <= window__length(w) &&
+		    x.ns + b->v[i].usual_ns <= window__length(w) &&
 		    has_failures(b, i, (struct window){heal_ns, heal_ns + x.ns}))
 			record_recovery(r, i, upper_bound(x.ns), heal_ns, RECOVERY_OBSERVED);
 	}
