@@ -20,6 +20,7 @@
 #include "lib/verdict_cache.h"
 #include "lib/flow_cache.h"
 #include "lib/mark.h"
+#include "lib/neighbour.h"
 #include "lib/owner.h"
 #include "lib/parse.h"
 #include "lib/record.h"
@@ -69,8 +70,9 @@ static __always_inline __u32 hook__tunnel_flags(const struct __sk_buff *skb,
 
 /* Returns an enum rule_result, see rules__at_hook(). */
 static __always_inline int packet__handle(struct __sk_buff *skb, const struct chaos_hook *hook,
-					  struct scratch *p, const struct chaos_control *ctl,
-					  __u64 t0_ns, __u32 context, __u32 epoch)
+					  __u32 number, struct scratch *p,
+					  const struct chaos_control *ctl, __u64 t0_ns,
+					  __u32 context, __u32 epoch)
 {
 	struct packet *pkt = &p->pkt;
 	struct packet_meta *meta = &p->meta;
@@ -103,6 +105,11 @@ static __always_inline int packet__handle(struct __sk_buff *skb, const struct ch
 	if (constants.have_content & CHAOS_MATCH_REQUEST)
 		request__classify(skb);
 	new = flow_cache__lookup(hook, loopback, p, context, epoch);
+	if (pkt->flags & PACKET_NEIGHBOUR) {
+		neighbour__identify(skb, number);
+		/* The result does not hold for other packets between these addresses. */
+		new = NULL;
+	}
 	meta__finalize(hook, meta);
 	if (constants.have_owners)
 		meta__add_owners(skb, hook->flags & CHAOS_HOOK_OWNERS, ctl->owners_epoch);
@@ -245,6 +252,10 @@ static __always_inline int hook__run(struct __sk_buff *skb, __u32 direction)
 	if (skb->pkt_type == PKT_TYPE_OTHERHOST && direction == CHAOS_INGRESS &&
 	    (hook->flags & CHAOS_HOOK_SKIP_OTHERHOST))
 		return TC_VERDICT_PASS;
+	/* The copy of its own multicast that a namespace gets has not crossed the network. */
+	if (skb->pkt_type == PKT_TYPE_LOOPBACK && hook__has_one_identity(hook) &&
+	    !(hook->flags & CHAOS_HOOK_OWNERS))
+		return TC_VERDICT_PASS;
 	/* Read once: user space may clear it at any time. */
 	t0_ns = *(volatile __u64 *)&ctl->t0_ns;
 	if (!t0_ns && !(hook->flags & CHAOS_HOOK_TRAFFIC))
@@ -264,7 +275,7 @@ static __always_inline int hook__run(struct __sk_buff *skb, __u32 direction)
 	scratch__clear(p);
 	p->meta.direction = direction;
 	p->meta.sent = sent;
-	result = packet__handle(skb, hook, p, ctl, t0_ns, context, epoch);
+	result = packet__handle(skb, hook, number, p, ctl, t0_ns, context, epoch);
 	redirect = result == RULE_DEFER || verdict__needs_delay_line(p, result == RULE_DROP);
 	/* A redirected packet is captured on the delay line, once all rules have been applied. */
 	if (!redirect)

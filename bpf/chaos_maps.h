@@ -23,6 +23,7 @@
 	X(flow_cache, PERCPU_ARRAY, 0, 1, __u32, struct flow_cache_slots)                       \
 	X(idents, HASH, 0, 4096, struct chaos_addr, struct chaos_ident)                         \
 	X(prefixes, LPM_TRIE, BPF_F_NO_PREALLOC, 4096, struct chaos_prefix, struct chaos_ident) \
+	X(neighbours, LRU_HASH, 0, 256, struct neighbour_key, struct neighbour)                 \
 	X(exempt, HASH, 0, 1024, struct chaos_exempt_key, __u8)                                 \
 	X(established, HASH, BPF_F_NO_PREALLOC, 1, __u64, __u8)                                 \
 	X(hooks, ARRAY, 0, 1024, __u32, struct chaos_hook)                                      \

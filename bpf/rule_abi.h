@@ -39,6 +39,7 @@ enum chaos_match_part {
 	CHAOS_PART_RESPONSES,
 	CHAOS_PART_OTHERS,
 	CHAOS_PART_MULTICAST, /* at the receiver, if the sender has all other packets */
+	CHAOS_PART_UNICAST,   /* at the receiver, if the sender has the multicast packets */
 };
 
 /* FIN, PSH and CWR. GSO sets these flags only on the first or the last segment. */

@@ -77,6 +77,17 @@ struct flow_cache_slots {
 	struct flow_cache_entry v[1 << FLOW_CACHE_BITS];
 };
 
+/* The sender of a recent ARP or neighbour discovery packet (neighbour.h). */
+struct neighbour_key {
+	struct chaos_addr addr;
+	__u8 mac[6], pad[2];
+};
+
+struct neighbour {
+	__u64 sent_ns;
+	struct chaos_ident ident;
+};
+
 /* This is a separate map because a spin lock cannot be in an mmapable one. */
 struct series_lock {
 	struct bpf_spin_lock lock;

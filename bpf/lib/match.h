@@ -65,6 +65,9 @@ static __always_inline bool match__part(const struct chaos_match *m, struct scra
 		return true;
 	if (m->part == CHAOS_PART_MULTICAST)
 		return pkt->flags & PACKET_MULTICAST;
+	/* A gratuitous ARP goes to the address of its sender, which has no rule for that. */
+	if (m->part == CHAOS_PART_UNICAST)
+		return !(pkt->flags & PACKET_MULTICAST) || !pkt->version;
 	response = (pkt->flags & PACKET_PORTS) && ports__from_server(pkt->sport, pkt->dport);
 	if (pkt->proto == IPPROTO_UDP) {
 		__u8 *last = &p->was_response[(bpf_ntohl(pkt->src.w[3]) * 31 +

@@ -5,6 +5,12 @@
 
 #include "identity.h"
 
+/* Returns whether all that the namespace of @hook sends on its device has the identity of the hook. */
+static __always_inline bool hook__has_one_identity(const struct chaos_hook *hook)
+{
+	return hook->flags & (CHAOS_HOOK_FIXED | CHAOS_HOOK_SENDER);
+}
+
 /* Look up the sender's address of the packet in scratch[0], or the receiver's if @receiver is 1. */
 __global_func int meta__lookup_addr(__u32 receiver)
 {

@@ -32,6 +32,7 @@ enum {
 	IPV6_FRAG_OFFSET = 0xfff8,
 	PKT_TYPE_BROADCAST = 1, /* skb->pkt_type: PACKET_BROADCAST */
 	PKT_TYPE_OTHERHOST = 3, /* PACKET_OTHERHOST */
+	PKT_TYPE_LOOPBACK = 5,
 	/* IPv6 next header values, which have no names in the BTF. */
 	NEXTHDR_HOP = 0,
 	NEXTHDR_ROUTING = 43,

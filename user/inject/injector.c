@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "inject/injector.h"
 #include "inject/context.h"
+#include "inject/faults/packet_sockets.h"
 #include "inject/faults/rate_check.h"
 #include "inject/faults/timeline.h"
 #include "inject/selection/dnat.h"
@@ -20,6 +21,7 @@ struct injector {
 	void *progress_arg;
 	struct timeline *timeline;
 	struct rate_check *rate_check;
+	struct packet_sockets *packet_sockets;
 	struct reconciler *reconciler; /* NULL if the members cannot change */
 	int64_t next_dnat_scan_ns;     /* CLOCK_MONOTONIC */
 	bool took_over; /* it took over the faults of an earlier process that was killed */
@@ -81,6 +83,7 @@ int injector__new(const struct injector_config *cfg, struct injector **ret, stru
 	inj->timeline =
 		timeline__new(&inj->ctx, (cfg->pin_dir ? LEASE_PINNED_S : LEASE_S) * NS_PER_S);
 	inj->rate_check = rate_check__new(&inj->ctx);
+	inj->packet_sockets = packet_sockets__new(&inj->ctx);
 	*ret = inj;
 	return 0;
 }
@@ -109,6 +112,11 @@ void injector__arm(struct injector *inj, int64_t now)
 {
 	timeline__prime(inj->timeline, now);
 	dataplane__arm(inj->ctx.dp, journal__t0(inj->ctx.journal));
+}
+
+void injector__inspect_processes(struct injector *inj)
+{
+	packet_sockets__find_owners(inj->packet_sockets);
 }
 
 void injector__take_over(struct injector *inj)
@@ -214,6 +222,7 @@ void injector__free(struct injector *inj)
 		return;
 	injector__detach(inj);
 	rate_check__free(inj->rate_check);
+	packet_sockets__free(inj->packet_sockets);
 	timeline__free(inj->timeline);
 	impairments__free(inj->ctx.impairments);
 	plan__free(inj->ctx.plan);
@@ -300,6 +309,7 @@ void injector__tick(struct injector *inj, int64_t now)
 	timeline__tick(inj->timeline, now);
 	update_phase(inj);
 	rate_check__tick(inj->rate_check, timeline__faults(inj->timeline), now);
+	packet_sockets__tick(inj->packet_sockets, timeline__faults(inj->timeline), now);
 	if (impairments__tick(inj->ctx.impairments, inj->ctx.dp, last_faulted(inj, now), now))
 		inject_context__resync(&inj->ctx, true);
 }

@@ -84,6 +84,8 @@ int injector__attach(struct injector *inj, const struct injector_hooks *hooks, s
  * its own when the time comes.
  */
 void injector__arm(struct injector *inj, int64_t now);
+/* Call this when the servers are ready, and before the privileges to read their descriptors are dropped. */
+void injector__inspect_processes(struct injector *inj);
 /* Takes over the pinned faults of an earlier process of this run, if any. Call it after arming. */
 void injector__take_over(struct injector *inj);
 /* If an earlier process of this run exited prematurely, records how long the faults were off. */

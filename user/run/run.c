@@ -543,6 +543,7 @@ static int start(struct run *run, struct error *err)
 	if (r)
 		return r;
 	follow_logs(run);
+	injector__inspect_processes(run->injector);
 	r = run__drop_privileges(run->e, run->dir, opts->last, err);
 	if (r)
 		return r;

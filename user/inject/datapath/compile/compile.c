@@ -1729,6 +1729,7 @@ struct placement {
 	 */
 	bool at_sender;
 	enum chaos_match_part part;
+	bool sender_has_multicast; /* see sender_has_multicast() */
 };
 
 static int add_use(struct compiler *c, struct placement p, uint32_t src, uint32_t dst,
@@ -1768,6 +1769,43 @@ static int add_use(struct compiler *c, struct placement p, uint32_t src, uint32_
 	return 0;
 }
 
+static bool is_partition(const struct compiler *c, const struct set_edge *e)
+{
+	return c->plan->faults[e->fault].rule.types == CHAOS_BIT_PARTITION;
+}
+
+/* Returns whether the rule of @e for packets from @src to @dst must move to their sender. */
+static bool needs_sender(const struct compiler *c, const struct set_edge *e, uint32_t src,
+			 uint32_t dst)
+{
+	/* To a rule for any sender, the address before DNAT is as good. It must not hit twice. */
+	return is_anycast_sender(c, src, dst) ||
+	       (is_behind_dnat(c, src, dst) &&
+		(e->from != SET_ANY || is_partition(c, e) || c->plan->dynamic));
+}
+
+static int add_unsplit_uses(struct compiler *c, struct placement p, uint32_t src, uint32_t dst,
+			    struct edge_uses *u)
+{
+	const uint32_t to = compiler__group_location(c, dst);
+	struct placement multicast = p;
+
+	p.at_sender |= p.edge->at_sender && to == LOCATION_REMOTE;
+	if (p.at_sender)
+		return add_use(c, p, src, dst, u);
+	if (!needs_sender(c, p.edge, src, dst)) {
+		if (p.sender_has_multicast && to != LOCATION_NONE)
+			p.part = CHAOS_PART_UNICAST;
+		return add_use(c, p, src, dst, u);
+	}
+	p.at_sender = true;
+	if (p.sender_has_multicast || !location__is_local(to))
+		return add_use(c, p, src, dst, u);
+	/* The sender cannot tell who receives a multicast packet, such as those of VRRP. */
+	multicast.part = CHAOS_PART_MULTICAST;
+	return add_use(c, p, src, dst, u) ?: add_use(c, multicast, src, dst, u);
+}
+
 static int add_uses(struct compiler *c, struct placement p, bool splits, uint32_t src, uint32_t dst,
 		    struct edge_uses *u)
 {
@@ -1775,21 +1813,11 @@ static int add_uses(struct compiler *c, struct placement p, bool splits, uint32_
 		       to = compiler__group_location(c, dst);
 	struct placement responses = p;
 
-	if (p.at_sender || !splits || from == LOCATION_NONE || to == LOCATION_NONE) {
-		struct placement multicast = p;
-
-		p.at_sender |= p.edge->at_sender && to == LOCATION_REMOTE;
-		if (p.at_sender || !(is_behind_dnat(c, src, dst) || is_anycast_sender(c, src, dst)))
-			return add_use(c, p, src, dst, u);
-		/* The sender cannot tell who receives a multicast packet, such as those of VRRP. */
-		p.at_sender = true;
-		multicast.part = CHAOS_PART_MULTICAST;
-		return add_use(c, p, src, dst, u)
-			       ?: (location__is_local(to) ? add_use(c, multicast, src, dst, u) : 0);
-	}
+	if (p.at_sender || !splits || from == LOCATION_NONE || to == LOCATION_NONE)
+		return add_unsplit_uses(c, p, src, dst, u);
 	responses.at_sender = true;
 	/* A partition cannot hit a packet twice, so it takes all that either hook identifies. */
-	if (c->plan->faults[p.edge->fault].rule.types != CHAOS_BIT_PARTITION) {
+	if (!is_partition(c, p.edge)) {
 		responses.part = CHAOS_PART_RESPONSES;
 		p.part = CHAOS_PART_OTHERS;
 	}
@@ -1855,6 +1883,29 @@ static bool *selected_groups(const struct compiler *c, const struct csr *set_gro
 	return v;
 }
 
+/*
+ * To its sender, a multicast packet goes to an unknown address, so an edge to everyone else hits it
+ * there. Returns whether the fault of @e does so at @src, and must not hit it again at the receivers.
+ */
+static bool sender_has_multicast(const struct compiler *c, const struct set_edge *e, uint32_t src)
+{
+	bool found = false;
+
+	if (is_partition(c, e) || c->plan->dynamic || src >= c->n_groups ||
+	    !c->groups[src].of_address || compiler__group_location(c, src) == LOCATION_NONE)
+		return false;
+	for (const struct set_edge *o = c->edges; o < c->edges + c->n_edges; o++) {
+		if (o->fault != e->fault)
+			continue;
+		/* The uses of a fault for one pair share their part, whatever their ports are. */
+		if (o->box != e->box)
+			return false;
+		found |= o->to == SET_ANY &&
+			 (o->from == SET_ANY || compiler__group_has(c, src, o->from));
+	}
+	return found;
+}
+
 static int edge_uses(struct compiler *c, const struct csr *set_groups, const struct set_edge *e,
 		     bool observe_only, struct edge_uses *u)
 {
@@ -1875,6 +1926,7 @@ static int edge_uses(struct compiler *c, const struct csr *set_groups, const str
 	for (size_t i = 0; i < from.n; i++) {
 		if (!list_at(c, &from, i, &s) || compiler__group_has(c, s, excluded))
 			continue;
+		p.sender_has_multicast = !observe_only && sender_has_multicast(c, e, s);
 		for (size_t j = 0; j < to.n; j++) {
 			if (!list_at(c, &to, j, &d) || compiler__group_has(c, d, excluded))
 				continue;
