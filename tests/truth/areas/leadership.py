@@ -281,11 +281,23 @@ def level(t, certain):
     return found
 
 
+def has_late_write(t):
+    """Whether an old leader acknowledged a write that was sent after a newer one had acknowledged one."""
+    def writes(c):
+        return [a for a in t.attempts if a.outcome == 'ok' and a.op == 'add' and a.server == c.node and
+                c.start <= a.ended and a.sent <= c.end]
+    return any(old.start < new.start < old.end and writes(new) and
+               any(min(a.ended for a in writes(new)) < a.sent for a in writes(old))
+               for old in claims(t) for new in claims(t) if old.node != new.node)
+
+
 def levels(t):
     """If the clients hide their server, a level below L3 is only a lower bound, and so are L3 and L4 in place of L5."""
     names = [f'L{n}' for n in range(level(t, True), level(t, False) + 1)]
     if any(w.get('routes') for w in t.workloads()) or stops(t):
         names += [at_least(name) for name in names if name in ('L1', 'L2') or name in ('L3', 'L4') and 'L5' in names]
+    if has_late_write(t):
+        names = [name for name in names if name not in ('L0', 'L1', 'L2')] + [at_least(name) for name in names if name in ('L0', 'L1', 'L2')]
     return one_of(*names)
 
 
