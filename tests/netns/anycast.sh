@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# timeout: 120
+# timeout: 240
 #
 # Two nodes have the same address, and the client's route leads to one of them. A fault hits only the node that it names.
 . "$(dirname "$0")/../lib/tap.sh"
@@ -11,7 +11,7 @@ done
 tmp=$(mktemp -d) || exit 1
 trap 'rm -rf "$tmp"' EXIT
 
-# is_hit SERVER FAULT: prints whether requests that are routed to SERVER timed out.
+# is_hit SERVER FAULT [PREFIX]: prints whether requests that are routed to SERVER timed out.
 is_hit()
 {
 	cat >"$tmp/e.yaml" <<-END
@@ -21,8 +21,9 @@ is_hit()
 		  duration: 4s
 		  lab:
 		    nodes:
-		      a: &server {sh: true, run: "ip addr add 192.0.2.53/32 dev lo; exec python3 -m http.server 80", ready: {tcp: 80, within: 60s}}
+		      a: &server {sh: true, run: "ip addr add 192.0.2.53/${3-32 dev lo}; exec python3 -m http.server 80", ready: {tcp: 80, within: 60s}}
 		      b: *server
+		      peer: {run: sleep 100}
 		      client: {sh: true, run: "ip route add 192.0.2.53 via \${$1.ip}; exec sleep 100", ready: {http: "http://192.0.2.53/", within: 60s}}
 		  faults: [{name: cut, at: 500ms, for: 3s, $2}]
 		  observe:
@@ -38,6 +39,9 @@ for server in a b; do
 	idle=$(tr ab ba <<<$server)
 	is "the responses of $server are lost" true "$(is_hit $server "from: $server, to: client, loss: 100%")"
 	is "$server goes on while $idle is isolated" false "$(is_hit $server "partition: {isolate: $idle}")"
+	is "also if the address has a subnet" false "$(is_hit $server "partition: {isolate: $idle}" "24 dev eth0")"
+	is "and if the client is on its side of a partition" false "$(is_hit $server "partition: {groups: [[$server, client], [$idle, peer]]}")"
+	is "but not if it is on the other" true "$(is_hit $server "partition: {groups: [[$server, peer], [$idle, client]]}")"
 done
 
 # Multicast packets, such as those of VRRP, are identified only at their receivers. Each node saves what it gets.

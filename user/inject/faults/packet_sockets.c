@@ -16,9 +16,8 @@
 #define TABLE_BYTES_MAX (1 << 20)
 
 /* These only watch the traffic, or configure a device. */
-static const char *const bystanders[] = {"chaos",    "tcpdump", "dumpcap", "tshark",
-					 "ngrep",    "iftop",	"nethogs", "lldpd",
-					 "dhclient", "dhcpcd",	"udhcpc"};
+static const char *const bystanders[] = {"tcpdump", "dumpcap", "tshark",   "ngrep",  "iftop",
+					 "nethogs", "lldpd",   "dhclient", "dhcpcd", "udhcpc"};
 
 struct fault_check {
 	int64_t next_ns, interval_ns;
@@ -158,7 +157,8 @@ static bool is_bystander(const char *program)
 	for (size_t i = 0; i < ARRAY_SIZE(bystanders); i++)
 		if (!strcmp(program, bystanders[i]))
 			return true;
-	return false;
+	/* Its own workers read VRRP advertisements. */
+	return !strncmp(program, "chaos", strlen("chaos"));
 }
 
 void packet_sockets__find_owners(struct packet_sockets *c)

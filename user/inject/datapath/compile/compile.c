@@ -42,8 +42,6 @@ struct compiled_group {
 	uint32_t endpoint; /* one of its endpoints, for messages */
 	bool of_address;   /* it has addresses, not only sockets of an owner */
 	bool dnat;	   /* it contains one of dp_plan.dnat_addrs */
-	bool anycast;	   /* another namespace has one of its host addresses too */
-	bool unicast;	   /* it contains a namespace for which that is not so */
 };
 
 /* An address of a namespace, with the group that it has there. */
@@ -57,7 +55,7 @@ struct local_addr {
 struct addr_entry {
 	struct chaos_addr addr;
 	uint8_t len;
-	bool is_host;	 /* discovered without a subnet, as /32 or /128 */
+	bool may_float;	 /* see may_float() */
 	bool discovered; /* on a device of netns; else a static address of the plan */
 	int ifindex;
 	int32_t netns;	 /* -1: none */
@@ -104,6 +102,7 @@ struct compiler {
 	struct chaos_pair *slot_cache;
 	uint32_t exempt_owner;	  /* 0: none */
 	bool adding_owner_groups; /* new groups come from owners, not from addresses */
+	bool *has_anycast;	  /* per netns: another one has one of its addresses too */
 	bool *lo_needed;	  /* per netns */
 };
 
@@ -124,6 +123,8 @@ struct side_conflict {
  * a forwarding namespace.
  */
 enum { LOCATION_NONE, LOCATION_LOCAL, LOCATION_REMOTE, LOCATION_ROUTER };
+/* In the key of a group, this sets apart the namespaces with an anycast address. */
+#define LOCATION_ANYCAST (1U << 31)
 static bool location__is_local(uint32_t location)
 {
 	return location != LOCATION_NONE && location != LOCATION_REMOTE;
@@ -690,6 +691,17 @@ static bool uses_link(const struct dp_member *m, const struct link_info *link)
 	return !m->ifname || (link && !strcmp(m->ifname, link->name));
 }
 
+/*
+ * Returns whether @a is an anycast address or a virtual IP if another namespace has it too. The gateway
+ * of a machine's containers is the same on every machine.
+ */
+static bool may_float(const struct netns_scan *s, const struct link_info *link,
+		      const struct addr_info *a)
+{
+	return a->prefixlen == (a->family == AF_INET ? 32 : 128) ||
+	       (!addr_info__is_link_local(a) && !compile__is_container_bridge(s, link));
+}
+
 static void discovered_entries(struct compiler *c, size_t ns)
 {
 	const struct compile_netns *n = &c->in->netns[ns];
@@ -701,7 +713,6 @@ static void discovered_entries(struct compiler *c, size_t ns)
 			.addr = addr__from(a->family, a->addr),
 			.len = 128,
 			.discovered = true,
-			.is_host = a->prefixlen == (a->family == AF_INET ? 32 : 128),
 			.ifindex = a->ifindex,
 			.netns = (int32_t)ns,
 			.acquired_seq = n->acquired_seq ? n->acquired_seq[i] : 0,
@@ -713,6 +724,7 @@ static void discovered_entries(struct compiler *c, size_t ns)
 		/* Addresses are sorted by device. */
 		if (!link || link->ifindex != a->ifindex)
 			link = netns_scan__link(n->scan, a->ifindex);
+		e.may_float = may_float(n->scan, link, a);
 		for (size_t k = c->netns_instances.off[ns]; k < c->netns_instances.off[ns + 1];
 		     k++) {
 			uint32_t instance = c->netns_instances.v[k];
@@ -831,13 +843,28 @@ static uint32_t compiler__group(struct compiler *c, uint32_t sig, uint32_t locat
 
 static uint32_t compiler__group_location(const struct compiler *c, uint32_t group_id)
 {
-	return *(const uint32_t *)intern__get(&c->num->groups, group_id, NULL);
+	return *(const uint32_t *)intern__get(&c->num->groups, group_id, NULL) & ~LOCATION_ANYCAST;
+}
+
+static bool compiler__is_anycast(const struct compiler *c, uint32_t group_id)
+{
+	return *(const uint32_t *)intern__get(&c->num->groups, group_id, NULL) & LOCATION_ANYCAST;
 }
 
 static uint32_t compiler__location(const struct compiler *c, size_t netns)
 {
 	return c->in->netns[netns].scan->forwards ? LOCATION_ROUTER + (uint32_t)netns
 						  : LOCATION_LOCAL;
+}
+
+/* The group of what the namespace @netns has with @sig. */
+static uint32_t compiler__netns_group(struct compiler *c, uint32_t sig, size_t netns,
+				      uint32_t endpoint)
+{
+	return compiler__group(c, sig,
+			       compiler__location(c, netns) |
+				       (c->has_anycast[netns] ? LOCATION_ANYCAST : 0),
+			       endpoint);
 }
 
 /* The sets of a group, ascending. */
@@ -925,8 +952,7 @@ static struct chaos_ident discovered_ident(struct compiler *c, const struct pref
 
 	for (size_t k = i; k < j && c->entries[k].member != MEMBER_NONE; k++)
 		sig = compiler__sig_union(c, sig, c->member_sig[c->entries[k].member]);
-	ident.group_id =
-		compiler__group(c, sig, compiler__location(c, (size_t)e->netns), ident.endpoint);
+	ident.group_id = compiler__netns_group(c, sig, (size_t)e->netns, ident.endpoint);
 	*ARRAY_ADD(c->local_addrs, c->n_local_addrs) =
 		(struct local_addr){(uint32_t)e->netns, e->ifindex, ident.group_id};
 	return ident;
@@ -1024,21 +1050,16 @@ static void mark_dnat(struct compiler *c)
 	}
 }
 
-static void mark_anycast(struct compiler *c)
+/* Relies on entries[] being sorted. */
+static void find_anycast(struct compiler *c)
 {
-	_cleanup_free_ bool *has_anycast = xcalloc(c->in->n_netns + 1, sizeof(*has_anycast));
-
+	c->has_anycast = xcalloc(c->in->n_netns + 1, sizeof(*c->has_anycast));
 	for (size_t i = 1; i < c->n_entries; i++) {
 		const struct addr_entry *a = &c->entries[i - 1], *b = &c->entries[i];
 
-		if (a->is_host && b->is_host && a->netns != b->netns &&
+		if (a->may_float && b->may_float && a->netns != b->netns &&
 		    !memcmp(&a->addr, &b->addr, sizeof(a->addr)))
-			has_anycast[a->netns] = has_anycast[b->netns] = true;
-	}
-	for (const struct local_addr *a = c->local_addrs;
-	     a && a < c->local_addrs + c->n_local_addrs; a++) {
-		c->groups[a->group_id].anycast |= has_anycast[a->netns];
-		c->groups[a->group_id].unicast |= !has_anycast[a->netns];
+			c->has_anycast[a->netns] = c->has_anycast[b->netns] = true;
 	}
 }
 
@@ -1061,6 +1082,7 @@ static int compiler__idents(struct compiler *c)
 		reported_container_entries(c, i);
 	if (c->n_entries)
 		qsort(c->entries, c->n_entries, sizeof(*c->entries), by_entry);
+	find_anycast(c);
 	c->out->idents = xcalloc(c->n_entries, sizeof(*c->out->idents));
 	c->out->prefixes = xcalloc(c->n_entries, sizeof(*c->out->prefixes));
 	for (size_t i = 0, j; i < c->n_entries; i = j) {
@@ -1077,7 +1099,6 @@ static int compiler__idents(struct compiler *c)
 	while (w->depth)
 		pop(c, w);
 	mark_dnat(c);
-	mark_anycast(c);
 	qsort(c->out->prefixes, c->out->n_prefixes, sizeof(*c->out->prefixes), by_prefix_bytes);
 	return 0;
 }
@@ -1640,14 +1661,10 @@ static bool is_behind_dnat(const struct compiler *c, uint32_t src, uint32_t dst)
 	       location__is_local(compiler__group_location(c, src));
 }
 
-/*
- * The receiver of a packet from an anycast address cannot tell which namespace has sent it. But nor can
- * the sender of a packet to one tell which receives it.
- */
+/* The receiver of a packet from an anycast address cannot tell which namespace has sent it. */
 static bool is_anycast_sender(const struct compiler *c, uint32_t src, uint32_t dst)
 {
-	return src < c->n_groups && c->groups[src].anycast && dst < c->n_groups &&
-	       !(c->groups[src].unicast && c->groups[dst].anycast) && c->groups[dst].of_address &&
+	return compiler__is_anycast(c, src) && dst < c->n_groups && c->groups[dst].of_address &&
 	       location__is_local(compiler__group_location(c, dst));
 }
 
@@ -2352,7 +2369,7 @@ static bool compiler__device(struct compiler *c, size_t netns, const struct link
 		return false;
 	if (!named)
 		ret->endpoint = CHAOS_ENDPOINT_OTHER;
-	ret->group_id = compiler__group(c, sig, compiler__location(c, netns), ret->endpoint);
+	ret->group_id = compiler__netns_group(c, sig, netns, ret->endpoint);
 	return true;
 }
 
@@ -2503,6 +2520,7 @@ static void compiler__reset(struct compiler *c)
 	free(c->local_addrs);
 	free(c->entries);
 	free(c->groups);
+	free(c->has_anycast);
 	free(c->lo_needed);
 }
 
