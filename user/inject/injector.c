@@ -197,6 +197,7 @@ void injector__finish(struct injector *inj, int64_t now, int64_t end_ns)
 	if (!strcmp(journal__phase(inj->ctx.journal), "fault"))
 		journal__set_heal(inj->ctx.journal, now);
 	timeline__finish(inj->timeline, now, end_ns);
+	packet_sockets__tick(inj->packet_sockets, timeline__faults(inj->timeline), now);
 	server_exits__finish(inj->ctx.exits);
 	impairments__finish(inj->ctx.impairments, inj->ctx.dp, last_faulted(inj, now), now);
 }

@@ -12,7 +12,8 @@
 #include <string.h>
 
 /* The interval doubles, since a check reads a file in each namespace that the fault has hit. */
-#define FIRST_INTERVAL_NS (200 * NS_PER_MS)
+#define INTERVAL_MIN_NS (200 * NS_PER_MS)
+#define INTERVAL_MAX_NS (60 * NS_PER_S)
 #define TABLE_BYTES_MAX (1 << 20)
 
 /* These only watch the traffic, or configure a device. */
@@ -21,7 +22,8 @@ static const char *const bystanders[] = {"tcpdump", "dumpcap", "tshark",   "ngre
 
 struct fault_check {
 	int64_t next_ns, interval_ns;
-	int64_t checked_ns;
+	int64_t checked_ns; /* the end of a window before this time has been checked */
+	bool reported;
 };
 
 struct packet_socket {
@@ -233,12 +235,16 @@ void packet_sockets__tick(struct packet_sockets *c, const struct fault_state *fa
 	for (const struct fault_state *fs = faults; fs->f; fs++) {
 		struct fault_check *x = &c->faults[fs->i];
 
-		if (fault__is_process(fs->f) || now < x->next_ns ||
-		    !(fs->active || fs->cleared_ns > x->checked_ns) ||
+		/* The first packets may come at the very end of a window. */
+		const bool is_due =
+			fs->active ? now >= x->next_ns : fs->cleared_ns >= x->checked_ns;
+
+		if (!is_due || x->reported || fault__is_process(fs->f) ||
 		    c->ctx->plan->dp.faults[fs->i].side == CHAOS_AT_SENDER)
 			continue;
-		x->checked_ns = now;
-		x->interval_ns = x->interval_ns ? 2 * x->interval_ns : FIRST_INTERVAL_NS;
-		x->next_ns = check_fault(c, fs, now) ? INT64_MAX : now + x->interval_ns;
+		x->checked_ns = now + 1;
+		x->interval_ns = CLAMP(2 * x->interval_ns, INTERVAL_MIN_NS, INTERVAL_MAX_NS);
+		x->next_ns = now + x->interval_ns;
+		x->reported = check_fault(c, fs, now);
 	}
 }
