@@ -806,7 +806,7 @@ static void a_write_may_outlast_the_overlap(void **state)
 	static const struct {
 		int64_t invoke_ms;
 		bool at_least;
-	} cases[] = {{20200, true}, {11000, false}, {21000, false}};
+	} cases[] = {{20200, true}, {11000, false}, {21000, true}};
 
 	(void)state;
 	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
@@ -830,9 +830,13 @@ static void a_write_may_outlast_the_overlap(void **state)
 static void a_late_write_needs_no_overlap(void **state)
 {
 	static const struct {
-		int64_t invoke_ms;
+		int64_t invoke_ms, return_ms;
 		bool forwards, at_least;
-	} cases[] = {{19990, false, true}, {13000, false, false}, {19990, true, false}};
+	} cases[] = {
+		{19990, 20005, false, true},  {13000, 20005, false, false},
+		{19990, 20005, true, false},  {20100, 20105, false, true}, /* its status is ahead */
+		{22000, 22005, false, false},				   /* it forwards */
+	};
 
 	(void)state;
 	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
@@ -848,10 +852,10 @@ static void a_late_write_needs_no_overlap(void **state)
 		ev__add(&e, "n2", 1, cases[i].forwards ? 5000 : 13990,
 			cases[i].forwards ? 5010 : 14000, "ok");
 		ev__add(&e, "n2", 2, 14000, 14010, "ok");
-		ev__add(&e, "n1", 3, cases[i].invoke_ms, 20005, "ok");
+		ev__add(&e, "n1", 3, cases[i].invoke_ms, cases[i].return_ms, "ok");
 		ev__phase(&e, 30000, "final");
-		ev__final(&e, "n1", 1, 30100, true, "[1,2,3]");
-		ev__final(&e, "n2", 1, 30100, true, "[1,2,3]");
+		ev__final(&e, "n1", 1, 30100, true, "[1,3]");
+		ev__final(&e, "n2", 1, 30100, true, "[1,3]");
 		ev__end(&e, 31000, "complete", 0);
 		ev__analyze(&e, &m);
 		assert_int_equal(m.a.split.level, 0);

@@ -18,8 +18,8 @@
  * A claimant served it if the client sent it to that node or to a follower
  * in its epoch, or if partitions left it no other claimant to reach (connectivity.h). If followers
  * forward writes, an old leader may do so too in the last second of its claim. Such a write neither
- * proves L3 nor rules it out. If no follower accepts writes, the same holds for a write that an old
- * leader accepts after its successor has, whether or not the samples show an overlap.
+ * proves L3 nor rules it out. The same holds for a write that an old leader accepts after its
+ * successor has, unless it may have forwarded it, whether or not the samples show an overlap.
  * L5 allows one second because the old leader needs a heartbeat interval to learn of the new one. An
  * overlap that is only possible does not raise the level, since every normal failover has one as long
  * as a sampling interval.
@@ -516,6 +516,17 @@ static bool is_for_resource(const struct history *h, const struct history_op *o,
 	       (!o->has_partition || r->partition == HISTORY_NONE || o->partition == r->partition);
 }
 
+static bool is_accepted_by_follower(const struct history *h, size_t resource,
+				    const struct history_op *o)
+{
+	struct history_role role;
+
+	return o->outcome == OP_OK && may_change_data(h, o) &&
+	       roles__during(h, resource, workload__server(h, (size_t)o->workload, o->node), o,
+			     &role) &&
+	       !role.claim;
+}
+
 /*
  * Returns, by workload, whether a follower has accepted its writes. That an old leader
  * accepts them then may not show that it acts as one. The caller frees it.
@@ -526,63 +537,96 @@ static bool *accepted_by_followers(const struct history *h, size_t resource)
 
 	for (size_t i = 0; i < h->n_ops; i++) {
 		const struct history_op o = history__op(h, i);
-		struct history_role role;
 
-		if (o.outcome == OP_OK && !v[o.workload] && may_change_data(h, &o))
-			v[o.workload] =
-				roles__during(h, resource,
-					      workload__server(h, (size_t)o.workload, o.node), &o,
-					      &role) &&
-				!role.claim;
+		v[o.workload] = v[o.workload] || is_accepted_by_follower(h, resource, &o);
 	}
 	return v;
 }
 
-/* Returns whether @next began after @old, and certainly lasted throughout @o. */
-static bool is_successor(const struct split_builder *g, const struct claim *old,
-			 const struct claim *next, const struct history_op *o)
+/*
+ * Returns, by workload, whether followers forward its writes. An old leader that accepts one right
+ * after it has stepped down does not show that, since its write path may lag behind its status.
+ */
+static bool *forwarded_workloads(const struct split_builder *g)
 {
-	const int64_t error_ns = error_in(g->h, &(struct clock_view){.host = next->host}, o->host);
+	const struct history *h = g->h;
+	bool *v = xcalloc(h->n_workloads + 1, sizeof(*v));
 
-	return next->node != old->node &&
+	for (size_t i = 0; i < h->n_ops; i++) {
+		struct history_op o = history__op(h, i);
+
+		if (v[o.workload] || o.outcome != OP_OK)
+			continue;
+		if (latest_claim(g->c, workload__server(h, (size_t)o.workload, o.node),
+				 o.invoke_ns))
+			o.invoke_ns -= HEAL_GRACE_NS;
+		v[o.workload] = is_accepted_by_follower(h, g->resource, &o);
+	}
+	return v;
+}
+
+/* Returns the claim under which the server of @o has acknowledged it, if it is a write; or NULL. */
+static const struct claim *claim_of_write(const struct split_builder *g, const struct history_op *o)
+{
+	const struct history *h = g->h;
+
+	if (o->outcome != OP_OK || !may_change_data(h, o) ||
+	    (o->kind == OP_REQUEST && !is_certain_write(h, o)) || o->server ||
+	    h->workloads[o->workload].routes || g->c->independent[o->workload] ||
+	    !is_for_resource(h, o, g->resource))
+		return NULL;
+	return latest_claim(g->c, workload__server(h, (size_t)o->workload, o->node), o->return_ns);
+}
+
+/* Returns whether the write @o of @old was sent after @first, one of its successor @next, had ended. */
+static bool is_late(const struct split_builder *g, const struct claim *old,
+		    const struct history_op *o, const struct claim *next,
+		    const struct history_op *first)
+{
+	const struct clock_view view = {.host = first->host};
+
+	return first->return_ns && next->node != old->node &&
 	       first_part(g->c, old)->inner.start_ns < first_part(g->c, next)->inner.start_ns &&
-	       next->inner.start_ns + error_ns <= o->invoke_ns &&
-	       o->return_ns + error_ns <= next->inner.end_ns;
+	       first->return_ns + error_in(g->h, &view, o->host) < o->invoke_ns;
+}
+
+static bool is_cut_off(const struct connectivity *c, const struct history_op *o, int node)
+{
+	const struct components *g;
+	const int component = connectivity__component(c, o, &g);
+
+	return component >= 0 && g->of[node] != component;
 }
 
 /*
  * Returns whether an old leader acknowledged a write that was sent after its successor had acknowledged
- * one. No correct handover does that, however short it is.
+ * one, and cannot have forwarded it. No correct handover does that, however short it is.
  */
 static bool has_late_write(const struct split_builder *g)
 {
 	const struct history *h = g->h;
-	_cleanup_free_ bool *any_role = accepted_by_followers(h, g->resource);
+	_cleanup_(connectivity__free) struct connectivity c = {0};
+	_cleanup_free_ bool *forwarded = forwarded_workloads(g);
 	/* By claim: its first write, whose return_ns is 0 if there is none. */
 	_cleanup_free_ struct history_op *first = xcalloc(g->c->n + 1, sizeof(*first));
 
+	connectivity__compute(h, &h->resources[g->resource].nodes, &c);
 	for (size_t i = 0; i < h->n_ops; i++) {
 		const struct history_op o = history__op(h, i);
-		const struct claim *claim;
+		const struct claim *claim = claim_of_write(g, &o);
 
-		if (o.outcome != OP_OK || o.kind != OP_ADD || !may_change_data(h, &o) || o.server ||
-		    any_role[o.workload] || g->c->independent[o.workload] ||
-		    !is_for_resource(h, &o, g->resource))
+		/* Any node of an HTTP service may be right to serve it. */
+		if (!claim || (forwarded[o.workload] && o.kind == OP_REQUEST))
 			continue;
-		claim = latest_claim(g->c, workload__server(h, (size_t)o.workload, o.node),
-				     o.return_ns);
-		if (!claim || h->workloads[o.workload].routes)
-			continue;
-		if (!first[claim - g->c->v].return_ns)
+		if (!first[claim - g->c->v].return_ns &&
+		    (!forwarded[o.workload] ||
+		     (o.invoke_ns >= claim->inner.start_ns && o.return_ns <= claim->inner.end_ns)))
 			first[claim - g->c->v] = o;
 		for (size_t k = 0; k < h->nodes.n; k++) {
 			const struct claim *next = latest_claim(g->c, (int)k, o.return_ns);
-			const struct history_op *f = next ? &first[next - g->c->v] : NULL;
 
-			if (f && f->return_ns && is_successor(g, claim, next, &o) &&
-			    f->return_ns + error_in(h, &(struct clock_view){.host = f->host},
-						    o.host) <
-				    o.invoke_ns)
+			if (next && is_late(g, claim, &o, next, &first[next - g->c->v]) &&
+			    (!forwarded[o.workload] || is_cut_off(&c, &o, next->node)))
 				return true;
 		}
 	}
@@ -1036,7 +1080,7 @@ static bool ends_in_gap(const struct claims *c, const struct timing *t)
 
 static enum split_doubt find_doubt(const struct split_builder *g)
 {
-	if (has_late_write(g))
+	if (g->c->n > 1 && has_late_write(g))
 		return DOUBT_LATE_WRITE;
 	if (!g->served.maybe_both)
 		return DOUBT_NONE;
