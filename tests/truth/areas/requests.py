@@ -568,15 +568,17 @@ def a_relapse_belongs_to_the_last_heal(t, _):
 def a_delay_that_outlasts_a_partition_hides_no_slow_recovery(t, _):
     if t.s['family'] != 'comeback' or t.s['seed'] % 8 != 2:
         return
-    for delay_at, down in (6, 0), (6, 10), (6, 13.5), (7.5, 0), (7.5, 4):
+    for delays, down in [([(6, 15)], 0), ([(6, 15)], 10), ([(6, 15)], 13.5), ([(7.5, 15)], 0), ([(7.5, 15)], 4),
+                         ([(7, 2), (9, 6)], 5), ([(7.5, 14), (10, 2)], 10), ([(7.5 + i, 0.5) for i in range(8)], 5)]:
         s = emptied(t.s, duration=28, expect=['recovery.time <= 2s'])
         add_nodes(s, 1, 1)
         add_workload(s, 'http', ['c1'], 'n1', rate=20)
         add_fault(s, 'partition', 4, 3, sides=[['n1'], ['c1']])
-        add_fault(s, 'delay', delay_at, 15, source='c1', target='n1', latency=0.01)
+        for at, length in delays:
+            add_fault(s, 'delay', at, length, source='c1', target='n1', latency=0.01)
         add_episode(s, 'errors', ['n1'], 7, 7 + down)
         if ((verdict := chaos.run_virtual(s)[1].summary['verdict']) == 'pass') != (not down):
-            yield f'a recovery of {down} s with a delay from {delay_at} s gives {verdict}'
+            yield f'a recovery of {down} s with the delays {delays} gives {verdict}'
 
 
 @prop

@@ -311,7 +311,7 @@ static void judge_outlasted_heals(const struct history *h, const struct timing *
 				  const struct history_fault *f)
 {
 	for (size_t k = 0; k < f->actual.n; k++) {
-		const struct window w = timing__outlasting(h, t, f->actual.v[k].end_ns);
+		const struct window w = timing__outlasting(h, t, f->actual.v[k]);
 		const size_t first = LOWER_BOUND(e.n, i, e.v[i].send_ns < w.start_ns);
 
 		/* If it is true at first, what makes it false later is the other fault. */

@@ -358,33 +358,54 @@ struct window timing__last_healed(const struct timing *t, int64_t until_ns)
 	return window__intersect(last, (struct window){last.end_ns - length_ns, last.end_ns});
 }
 
-/* Returns whether a fault that may put a server out of service is active in @w, or any begins in it after @from_ns. */
-static bool has_new_fault_or_outage(const struct history *h, struct window w, int64_t from_ns)
-{
-	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++)
-		for (size_t k = windows__after(&f->actual, w.start_ns);
-		     k < f->actual.n && f->actual.v[k].start_ns < w.end_ns; k++)
-			if (history_fault__is_outage(f) || f->actual.v[k].start_ns > from_ns)
-				return true;
-	return false;
-}
-
 /* A shorter time between two faults is too short to show a recovery, so it is as if they overlapped. */
 #define ADJACENT_NS NS_PER_S
 
-struct window timing__outlasting(const struct history *h, const struct timing *t, int64_t heal_ns)
+static bool stops_service(const struct history_fault *f)
 {
-	const size_t k = windows__after(&t->foreground, heal_ns);
-	const struct window none = {heal_ns, heal_ns};
-	int64_t end_ns;
+	return history_fault__is_outage(f) && !(f->types.n == 1 && !strcmp(f->types.v[0], "clock"));
+}
 
-	if (k == t->foreground.n || t->foreground.v[k].start_ns >= heal_ns + ADJACENT_NS)
-		return none;
-	end_ns = CLAMP(t->end_ns, heal_ns, t->foreground.v[k].end_ns);
-	if (has_new_fault_or_outage(h, (struct window){heal_ns + SIMULTANEOUS_NS, end_ns},
-				    MAX(heal_ns, t->foreground.v[k].start_ns) + SIMULTANEOUS_NS))
-		return none;
-	return (struct window){heal_ns, end_ns};
+/* Returns when the first outage begins that lasts beyond @at_ns, or the end of the timeline. */
+static int64_t next_outage(const struct history *h, const struct timing *t, int64_t at_ns)
+{
+	int64_t next_ns = t->end_ns;
+
+	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++) {
+		const size_t k = windows__after(&f->actual, at_ns);
+
+		if (k < f->actual.n && stops_service(f))
+			next_ns = MIN(next_ns, f->actual.v[k].start_ns);
+	}
+	return next_ns;
+}
+
+/* Returns the last end of the faults that began after @from_ns, and are active at or right after @at_ns. */
+static int64_t adjacent_end(const struct history *h, int64_t from_ns, int64_t at_ns)
+{
+	int64_t end_ns = at_ns;
+
+	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++) {
+		const size_t k = windows__after(&f->actual, at_ns);
+
+		if (k < f->actual.n && f->actual.v[k].start_ns >= from_ns &&
+		    f->actual.v[k].start_ns - ADJACENT_NS < at_ns && !stops_service(f))
+			end_ns = MAX(end_ns, f->actual.v[k].end_ns);
+	}
+	return end_ns;
+}
+
+struct window timing__outlasting(const struct history *h, const struct timing *t,
+				 struct window outage)
+{
+	const int64_t limit_ns = next_outage(h, t, outage.end_ns + SIMULTANEOUS_NS);
+	int64_t end_ns = outage.end_ns, before_ns;
+
+	do {
+		before_ns = end_ns;
+		end_ns = adjacent_end(h, outage.start_ns + SIMULTANEOUS_NS, end_ns);
+	} while (end_ns > before_ns && end_ns < limit_ns);
+	return (struct window){outage.end_ns, MAX(outage.end_ns, MIN(end_ns, limit_ns))};
 }
 
 void timing__free(struct timing *t)

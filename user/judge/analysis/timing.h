@@ -94,10 +94,11 @@ static inline int64_t timing__first_foreground(const struct timing *t)
 	return t->foreground.n ? t->foreground.v[0].start_ns : INT64_MAX;
 }
 /*
- * Returns the time from @heal_ns, the end of an outage, in which only faults on packets go on that are
- * no background. They may also begin within a second after it. The window is empty if there are none, or if a further fault begins before they end.
+ * Returns the time from the end of @outage in which faults that began later go on, with pauses of less
+ * than a second, up to the next outage. The window is empty if there are none.
  */
-struct window timing__outlasting(const struct history *h, const struct timing *t, int64_t heal_ns);
+struct window timing__outlasting(const struct history *h, const struct timing *t,
+				 struct window outage);
 
 void timing__free(struct timing *t);
 

@@ -1454,15 +1454,18 @@ static void analyze_inner_heal(const struct history *h, const struct timing *t,
 }
 
 /*
- * A fault on packets may begin during an outage, and outlast it. If the service comes back in that time,
+ * A fault on packets may begin during an outage or right after it, and outlast it. If the service comes back in that time,
  * the last heal does not show how long it took. Either fault may have kept it down, so that is an upper bound.
  */
 static void check_outlasted_heal(const struct history *h, const struct timing *t,
-				 const struct goodput_bins *b, int64_t heal_ns, struct recovery *r)
+				 const struct goodput_bins *b, struct window outage,
+				 struct recovery *r)
 {
-	const struct window w = timing__outlasting(h, t, heal_ns);
+	const struct window w = timing__outlasting(h, t, outage);
+	const int64_t heal_ns = w.start_ns;
 	const size_t next = windows__after(&t->foreground, w.end_ns);
-	const int64_t next_ns = next < t->foreground.n ? t->foreground.v[next].start_ns : t->end_ns;
+	const int64_t next_ns =
+		next < t->foreground.n ? MAX(t->foreground.v[next].start_ns, w.end_ns) : t->end_ns;
 
 	if (window__length(w) < INTERVAL_MIN_NS)
 		return;
@@ -2026,7 +2029,7 @@ void recovery__compute(const struct history *h, const struct timing *t, const st
 		analyze_inner_heal(h, t, &b, &t->inner_heals[k], ret);
 	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++)
 		for (size_t k = 0; history_fault__is_outage(f) && k < f->actual.n; k++)
-			check_outlasted_heal(h, t, &b, f->actual.v[k].end_ns, ret);
+			check_outlasted_heal(h, t, &b, f->actual.v[k], ret);
 	check_masked_heal(h, t, &b, ret);
 	for (size_t i = 0; i < b.n; i++) {
 		if (b.v[i].bins && recovery__stops_early(h, t, i / 2))
