@@ -380,7 +380,9 @@ static bool describe_queue(const struct description *t)
 		put(t, "%v was popped twice: %o, %o", pops[0]->value, pops[0], pops[1]);
 	} else if (n_pops == 1 && n_pushes <= 1 && !empty) {
 		*t->anomaly = "unexpected";
-		put(t, n_pushes ? "%o, before it was pushed" : "%o, which was never pushed",
+		put(t,
+		    n_pushes ? "%o, before it was pushed"
+			     : "%o, which was never pushed, or whose push had failed",
 		    pops[0]);
 	} else if (n_pushes == 1 && !n_pops && empty) {
 		*t->anomaly = "lost";

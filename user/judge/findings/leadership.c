@@ -100,6 +100,11 @@ static bool has_writers(const struct finding *f)
 
 static void claims_only(struct finding *f)
 {
+	if (!level(f) && f->a->split.v[f->index].doubt)
+		finding__add(
+			f,
+			"Possible split brain: an old leader of %s acknowledged a write that was sent after its successor had acknowledged one, although no sample shows both as leader",
+			resource_name(f));
 	if (level(f) != 1)
 		return;
 	if (!has_writers(f))

@@ -840,7 +840,7 @@ static void a_late_write_needs_no_overlap(void **state)
 
 	(void)state;
 	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
-		_cleanup_finished_ struct finished_record m;
+		_cleanup_json_ json_t *s = NULL;
 		struct ev_record e;
 
 		start(&e);
@@ -856,10 +856,9 @@ static void a_late_write_needs_no_overlap(void **state)
 		ev__phase(&e, 30000, "final");
 		ev__final(&e, "n1", 1, 30100, true, "[1,3]");
 		ev__final(&e, "n2", 1, 30100, true, "[1,3]");
-		ev__end(&e, 31000, "complete", 0);
-		ev__analyze(&e, &m);
-		assert_int_equal(m.a.split.level, 0);
-		assert_int_equal(m.a.split.level_at_least, cases[i].at_least);
+		s = ev__complete(&e, 31000);
+		assert_int_equal(ev__has_finding(s, "Possible split brain"), cases[i].at_least);
+		assert_int_equal(ev__has_finding(s, "No split brain"), !cases[i].at_least);
 	}
 }
 
