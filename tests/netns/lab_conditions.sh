@@ -31,7 +31,7 @@ spec:
           # Each line: the monotonic clock, the offset of the wall clock, and the duration of a 0.1 s wait, which
           # the C library implements with an absolute wall-clock deadline.
           clock.py: &clock |
-            import multiprocessing, time
+            import ctypes, multiprocessing, os, time
             def offset():
                 while True:
                     m, wall = time.monotonic(), time.time()
@@ -39,9 +39,12 @@ spec:
                         return m, wall - m
             start = offset()[1]
             never = multiprocessing.Semaphore(0)
-            while True:
+            def futex():  # as std::future waits: FUTEX_WAIT_BITSET | FUTEX_CLOCK_REALTIME
+                deadline = (ctypes.c_long * 2)(*divmod(time.time_ns() + 10**8, 10**9))
+                ctypes.CDLL(None).syscall({'x86_64': 202, 'aarch64': 98}[os.uname().machine], ctypes.byref(ctypes.c_int()), 9 | 256, 0, deadline, None, -1)
+            for wait in [futex, lambda: never.acquire(timeout=0.1)] * 10000:
                 m, off = offset()
-                never.acquire(timeout=0.1)
+                wait()
                 print(m, off - start, time.monotonic() - m, flush=True)
         run: python3 \${dir}/clock.py
         ready: &ready {command: 'test -s \${dir}/python3.log', within: 60s}

@@ -11,20 +11,28 @@
 #include "lab/clock_page.h"
 
 #include <dlfcn.h>
+#include <errno.h>
 #include <fcntl.h>
+#include <linux/futex.h>
+#include <mqueue.h>
 #include <pthread.h>
 #include <semaphore.h>
+#include <stdarg.h>
 #include <stdlib.h>
 #include <sys/mman.h>
 #include <sys/syscall.h>
 #include <sys/time.h>
 #include <sys/timerfd.h>
+#include <threads.h>
 #include <time.h>
 #include <unistd.h>
 
 #define NS_PER_S 1000000000LL
 /* A time after 2004 must be on the wall clock, since no host has such an uptime. */
 #define WALL_S (1LL << 30)
+
+/* A later deadline stands for none, and would overflow in nanoseconds. */
+#define FOREVER_S (1LL << 32)
 
 static struct clock_page *page;
 
@@ -122,7 +130,7 @@ int timespec_get(struct timespec *ts, int base)
 /* Translate @t from the skewed clock to the kernel's. */
 static const struct timespec *unskew(const struct timespec *t, struct timespec *buf)
 {
-	if (!t || t->tv_sec < WALL_S)
+	if (!t || t->tv_sec < WALL_S || t->tv_sec > FOREVER_S)
 		return t;
 	*buf = timespec_of(t->tv_sec * NS_PER_S + t->tv_nsec - skew_ns());
 	return buf;
@@ -141,30 +149,37 @@ static void *next(const char *name)
 	if (!libc_function)                     \
 	libc_function = (__typeof__(libc_function))next(#name)
 
-int pthread_cond_timedwait(pthread_cond_t *restrict c, pthread_mutex_t *restrict m,
-			   const struct timespec *restrict t)
-{
-	struct timespec buf;
+/* Overrides @name, whose last parameter @t is an absolute time. The other arguments pass unchanged. */
+#define TIMED(type, name, parameters, ...)                          \
+	type name parameters                                        \
+	{                                                           \
+		struct timespec buf;                                \
+                                                                    \
+		NEXT(name);                                         \
+		return libc_function(__VA_ARGS__, unskew(t, &buf)); \
+	}
+#define DEADLINE const struct timespec *t
 
-	NEXT(pthread_cond_timedwait);
-	return libc_function(c, m, unskew(t, &buf));
-}
-
-int pthread_mutex_timedlock(pthread_mutex_t *restrict m, const struct timespec *restrict t)
-{
-	struct timespec buf;
-
-	NEXT(pthread_mutex_timedlock);
-	return libc_function(m, unskew(t, &buf));
-}
-
-int sem_timedwait(sem_t *restrict s, const struct timespec *restrict t)
-{
-	struct timespec buf;
-
-	NEXT(sem_timedwait);
-	return libc_function(s, unskew(t, &buf));
-}
+TIMED(int, pthread_cond_timedwait, (pthread_cond_t * c, pthread_mutex_t *m, DEADLINE), c, m)
+TIMED(int, pthread_mutex_timedlock, (pthread_mutex_t * m, DEADLINE), m)
+TIMED(int, pthread_rwlock_timedrdlock, (pthread_rwlock_t * l, DEADLINE), l)
+TIMED(int, pthread_rwlock_timedwrlock, (pthread_rwlock_t * l, DEADLINE), l)
+TIMED(int, pthread_timedjoin_np, (pthread_t thread, void **ret, DEADLINE), thread, ret)
+TIMED(int, sem_timedwait, (sem_t * s, DEADLINE), s)
+TIMED(int, cnd_timedwait, (cnd_t * c, mtx_t *m, DEADLINE), c, m)
+TIMED(int, mtx_timedlock, (mtx_t * m, DEADLINE), m)
+TIMED(int, mq_timedsend, (mqd_t q, const char *v, size_t n, unsigned int priority, DEADLINE), q, v,
+      n, priority)
+TIMED(ssize_t, mq_timedreceive, (mqd_t q, char *v, size_t n, unsigned int *priority, DEADLINE), q,
+      v, n, priority)
+#if __GLIBC_PREREQ(2, 30)
+TIMED(int, pthread_cond_clockwait, (pthread_cond_t * c, pthread_mutex_t *m, clockid_t id, DEADLINE),
+      c, m, id)
+TIMED(int, pthread_mutex_clocklock, (pthread_mutex_t * m, clockid_t id, DEADLINE), m, id)
+TIMED(int, pthread_rwlock_clockrdlock, (pthread_rwlock_t * l, clockid_t id, DEADLINE), l, id)
+TIMED(int, pthread_rwlock_clockwrlock, (pthread_rwlock_t * l, clockid_t id, DEADLINE), l, id)
+TIMED(int, sem_clockwait, (sem_t * s, clockid_t id, DEADLINE), s, id)
+#endif
 
 int clock_nanosleep(clockid_t id, int flags, const struct timespec *t, struct timespec *left)
 {
@@ -186,3 +201,66 @@ int timerfd_settime(int fd, int flags, const struct itimerspec *t, struct itimer
 	changed.it_value = *unskew(&t->it_value, &buf);
 	return libc_function(fd, flags, &changed, old);
 }
+
+int timer_settime(timer_t timer, int flags, const struct itimerspec *t, struct itimerspec *old)
+{
+	struct itimerspec changed;
+	struct timespec buf;
+
+	NEXT(timer_settime);
+	if (!t || !(flags & TIMER_ABSTIME))
+		return libc_function(timer, flags, t, old);
+	changed = *t;
+	changed.it_value = *unskew(&t->it_value, &buf);
+	return libc_function(timer, flags, &changed, old);
+}
+
+#if defined(__x86_64__) || defined(__aarch64__)
+enum { SYSCALL_ARGUMENTS = 6, FUTEX_TIMEOUT_ARGUMENT = 3, ERRNO_MAX = 4095 };
+
+/* Allocators call syscall() as they start, so the one of the C library cannot be looked up. */
+static long raw_syscall(long number, const long *v)
+{
+#ifdef __x86_64__
+	register long r10 __asm__("r10") = v[3], r8 __asm__("r8") = v[4], r9 __asm__("r9") = v[5];
+
+	__asm__ volatile("syscall"
+			 : "+a"(number)
+			 : "D"(v[0]), "S"(v[1]), "d"(v[2]), "r"(r10), "r"(r8), "r"(r9)
+			 : "rcx", "r11", "memory");
+	return number;
+#else
+	register long x8 __asm__("x8") = number, x0 __asm__("x0") = v[0], x1 __asm__("x1") = v[1],
+			 x2 __asm__("x2") = v[2], x3 __asm__("x3") = v[3], x4 __asm__("x4") = v[4],
+			 x5 __asm__("x5") = v[5];
+
+	__asm__ volatile("svc 0"
+			 : "+r"(x0)
+			 : "r"(x8), "r"(x1), "r"(x2), "r"(x3), "r"(x4), "r"(x5)
+			 : "memory");
+	return x0;
+#endif
+}
+
+/* The futures of libstdc++ wait on a futex themselves. */
+long syscall(long number, ...)
+{
+	long v[SYSCALL_ARGUMENTS], r;
+	struct timespec buf;
+	va_list ap;
+
+	va_start(ap, number);
+	for (int i = 0; i < SYSCALL_ARGUMENTS; i++)
+		v[i] = va_arg(ap, long);
+	va_end(ap);
+	if (number == SYS_futex &&
+	    ((int)v[1] & ~FUTEX_PRIVATE_FLAG) == (FUTEX_WAIT_BITSET | FUTEX_CLOCK_REALTIME))
+		v[FUTEX_TIMEOUT_ARGUMENT] =
+			(long)unskew((const struct timespec *)v[FUTEX_TIMEOUT_ARGUMENT], &buf);
+	r = raw_syscall(number, v);
+	if (r >= 0 || r < -ERRNO_MAX)
+		return r;
+	errno = (int)-r;
+	return -1;
+}
+#endif
