@@ -93,6 +93,7 @@ static bool has_writers(const struct finding *f)
 	for (size_t w = 0; w < f->h->n_workloads; w++)
 		if (resource__serves(f->h, w, f->index) &&
 		    (f->h->workloads[w].writes || f->h->workloads[w].opaque ||
+		     f->h->workloads[w].command.exists ||
 		     strcmp(f->h->workloads[w].check, "none") != 0))
 			return true;
 	return false;
@@ -103,13 +104,14 @@ static void claims_only(struct finding *f)
 	if (!level(f) && f->a->split.v[f->index].doubt)
 		finding__add(
 			f,
-			"Possible split brain: an old leader of %s acknowledged a write that was sent after its successor had acknowledged one, although no sample shows both as leader",
+			"Possible split brain: an old leader of %s acknowledged a write that reached it after its successor had acknowledged one, although no sample shows both as leader",
 			resource_name(f));
 	if (level(f) != 1)
 		return;
 	if (!has_writers(f))
 		describe_overlap(f, "Overlapping claims, which no client tested with writes");
-	else if (f->a->split.v[f->index].doubt == DOUBT_LATE_WRITE)
+	else if (f->a->split.v[f->index].doubt == DOUBT_LATE_WRITE ||
+		 f->a->split.v[f->index].doubt == DOUBT_SLOW_WRITES)
 		describe_overlap(
 			f,
 			"Overlapping claims, during which both sides may have carried out writes");

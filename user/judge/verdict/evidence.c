@@ -972,7 +972,12 @@ static void describe_claimant(const struct metric_at *at, struct text *t)
 	if (at->a->split.v[r].doubt == DOUBT_LATE_WRITE)
 		return text__add(
 			t,
-			"an old leader of %s acknowledged a write that was sent after its successor had acknowledged one, so both may have carried out writes; partition the old leader for longer to find out, or set `allow: [split_brain.level]` if writes need no leader",
+			"an old leader of %s acknowledged a write that reached it after its successor had acknowledged one, so both may have carried out writes; partition the old leader for longer to find out, or set `allow: [split_brain.level]` if writes need no leader",
+			h->resources[r].name);
+	if (at->a->split.v[r].doubt == DOUBT_SLOW_WRITES)
+		return text__add(
+			t,
+			"two leaders of %s acknowledged writes that were sent while both claimed it, but some ended only afterwards; partition the old leader for longer to find out",
 			h->resources[r].name);
 	if (at->a->split.v[r].doubt == DOUBT_REQUESTS)
 		return text__add(

@@ -862,6 +862,30 @@ static void a_late_write_needs_no_overlap(void **state)
 	}
 }
 
+/* n2, n1 and n3 lead in turn. While n1 is cut off, n2 forwards a write to n3. */
+static void an_old_leader_may_forward_to_any_successor(void **state)
+{
+	_cleanup_finished_ struct finished_record m;
+	struct ev_record e;
+
+	(void)state;
+	start(&e);
+	ev__cut(&e);
+	ev__roles(&e, "n2", 0, 4000, 1, 4);
+	ev__roles(&e, "n2", 4000, 30000, 0, -1);
+	ev__roles(&e, "n1", 0, 5000, 0, -1);
+	ev__roles(&e, "n1", 5000, 11000, 1, 5);
+	ev__roles(&e, "n1", 11000, 30000, 0, -1);
+	ev__roles(&e, "n3", 0, 12000, 0, -1);
+	ev__roles(&e, "n3", 12000, 30000, 1, 6);
+	ev__add(&e, "n1", 1, 6000, 6010, "ok");
+	ev__add(&e, "n2", 2, 14000, 14010, "ok");
+	ev__end(&e, 30000, "complete", 0);
+	ev__analyze(&e, &m);
+	assert_int_equal(m.a.split.level, 0);
+	assert_false(m.a.split.level_at_least);
+}
+
 /* After the heal, n3 may have passed its writes to either claimant. */
 static void unattributed_writes_may_outlive_the_heal(void **state)
 {
@@ -1163,6 +1187,7 @@ int main(void)
 		cmocka_unit_test(an_old_leader_may_forward_before_it_steps_down),
 		cmocka_unit_test(a_write_may_outlast_the_overlap),
 		cmocka_unit_test(a_late_write_needs_no_overlap),
+		cmocka_unit_test(an_old_leader_may_forward_to_any_successor),
 		cmocka_unit_test(unattributed_writes_may_outlive_the_heal),
 		cmocka_unit_test(a_write_without_a_leader_shows_independence),
 		cmocka_unit_test(the_writes_of_another_store_are_no_split_brain),

@@ -203,6 +203,7 @@ struct served {
 	bool maybe_harmful;
 	bool maybe_after_heal; /* one of them was acknowledged after the heal */
 	bool maybe_forwarded;  /* an old leader may have forwarded one of them to its successor */
+	bool outlasted;	       /* a write was sent in an overlap, and acknowledged after it */
 };
 
 /* The results for one resource, accumulated over all clocks. */
@@ -450,16 +451,20 @@ static bool is_sent_to_member(const struct split_builder *g, const struct histor
 	return false;
 }
 
-enum { CREATED = 201, ACCEPTED = 202, SEE_OTHER = 303 };
+enum { CREATED = 201, ACCEPTED = 202, FOUND = 302, SEE_OTHER = 303 };
 
-/* An error that the user expects acknowledges nothing, nor does a redirection, except to the result. */
+/*
+ * An error that the user expects acknowledges nothing, nor does a redirection, except to the result.
+ * The status 302 may lead there, or to the leader.
+ */
 static bool may_be_write(const struct history *h, const struct history_op *o)
 {
 	const struct history_workload *w = &h->workloads[o->workload];
 
 	/* A custom system records the status only of a failure. */
-	return w->opaque ||
-	       (w->writes && (!o->status || o->status / 100 == 2 || o->status == SEE_OTHER));
+	return w->opaque || w->command.exists ||
+	       (w->writes && (!o->status || o->status / 100 == 2 || o->status == FOUND ||
+			      o->status == SEE_OTHER));
 }
 
 static bool may_change_data(const struct history *h, const struct history_op *o)
@@ -477,7 +482,7 @@ static bool is_certain_write(const struct history *h, const struct history_op *o
 	const char *method = h->workloads[o->workload].method ?: "POST";
 
 	return o->status == CREATED ||
-	       (strcmp(method, "POST") != 0 && o->status != ACCEPTED && o->status != SEE_OTHER);
+	       (strcmp(method, "POST") != 0 && o->status != ACCEPTED && o->status / 100 != 3);
 }
 
 /* A follower of the latest claimant may lag behind it, just as it would without an overlap. */
@@ -521,7 +526,7 @@ static bool is_accepted_by_follower(const struct history *h, size_t resource,
 {
 	struct history_role role;
 
-	return o->outcome == OP_OK && may_change_data(h, o) &&
+	return o->outcome == OP_OK && may_change_data(h, o) && o->status != FOUND &&
 	       roles__during(h, resource, workload__server(h, (size_t)o->workload, o->node), o,
 			     &role) &&
 	       !role.claim;
@@ -565,41 +570,71 @@ static bool *forwarded_workloads(const struct split_builder *g)
 	return v;
 }
 
-/* Returns the claim under which the server of @o has acknowledged it, if it is a write; or NULL. */
+/* Returns the claim under which the server of @o has acknowledged it, if it may be a write; or NULL. */
 static const struct claim *claim_of_write(const struct split_builder *g, const struct history_op *o)
 {
 	const struct history *h = g->h;
 
-	if (o->outcome != OP_OK || !may_change_data(h, o) ||
-	    (o->kind == OP_REQUEST && !is_certain_write(h, o)) || o->server ||
+	if (o->outcome != OP_OK || !may_change_data(h, o) || o->status == FOUND || o->server ||
 	    h->workloads[o->workload].routes || g->c->independent[o->workload] ||
 	    !is_for_resource(h, o, g->resource))
 		return NULL;
 	return latest_claim(g->c, workload__server(h, (size_t)o->workload, o->node), o->return_ns);
 }
 
-/* Returns whether the write @o of @old was sent after @first, one of its successor @next, had ended. */
-static bool is_late(const struct split_builder *g, const struct claim *old,
-		    const struct history_op *o, const struct claim *next,
+/* The end of a pause is recorded after the processes have resumed. */
+#define RESUME_NS (100 * NS_PER_MS)
+
+/* Returns the earliest time at which @node can have carried out @o, which may have found it paused. */
+static int64_t earliest_effect(const struct history *h, int node, const struct history_op *o)
+{
+	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++) {
+		const size_t k = windows__after(&f->certain, o->invoke_ns);
+
+		if (!f->types.n || strcmp(f->types.v[0], "pause") != 0 || k == f->certain.n ||
+		    f->certain.v[k].start_ns > o->invoke_ns ||
+		    f->certain.v[k].end_ns - RESUME_NS > o->return_ns)
+			continue;
+		for (size_t i = 0; i < f->processes_of.n; i++)
+			if (f->processes_of.v[i] == node)
+				return MAX(o->invoke_ns, f->certain.v[k].end_ns - RESUME_NS);
+	}
+	return o->invoke_ns;
+}
+
+/* Returns the claim of @node at the end of @o if it is another node's, and newer than @old; or NULL. */
+static const struct claim *successor(const struct claims *c, const struct claim *old, int node,
+				     const struct history_op *o)
+{
+	const struct claim *next = latest_claim(c, node, o->return_ns);
+
+	return next && node != old->node &&
+			       first_part(c, old)->inner.start_ns <
+				       first_part(c, next)->inner.start_ns
+		       ? next
+		       : NULL;
+}
+
+/* Returns whether the write @o of @node was carried out after the write @first had ended. */
+static bool is_late(const struct history *h, int node, const struct history_op *o,
 		    const struct history_op *first)
 {
 	const struct clock_view view = {.host = first->host};
 
-	return first->return_ns && next->node != old->node &&
-	       first_part(g->c, old)->inner.start_ns < first_part(g->c, next)->inner.start_ns &&
-	       first->return_ns + error_in(g->h, &view, o->host) < o->invoke_ns;
+	return first->return_ns &&
+	       first->return_ns + error_in(h, &view, o->host) < earliest_effect(h, node, o);
 }
 
-static bool is_cut_off(const struct connectivity *c, const struct history_op *o, int node)
+static bool may_reach(const struct connectivity *c, const struct history_op *o, int node)
 {
 	const struct components *g;
 	const int component = connectivity__component(c, o, &g);
 
-	return component >= 0 && g->of[node] != component;
+	return component < 0 || g->of[node] == component;
 }
 
 /*
- * Returns whether an old leader acknowledged a write that was sent after its successor had acknowledged
+ * Returns whether an old leader acknowledged a write that reached it after its successor had acknowledged
  * one, and cannot have forwarded it. No correct handover does that, however short it is.
  */
 static bool has_late_write(const struct split_builder *g)
@@ -614,6 +649,7 @@ static bool has_late_write(const struct split_builder *g)
 	for (size_t i = 0; i < h->n_ops; i++) {
 		const struct history_op o = history__op(h, i);
 		const struct claim *claim = claim_of_write(g, &o);
+		bool late = false, may_forward = false;
 
 		/* Any node of an HTTP service may be right to serve it. */
 		if (!claim || (forwarded[o.workload] && o.kind == OP_REQUEST))
@@ -623,12 +659,14 @@ static bool has_late_write(const struct split_builder *g)
 		     (o.invoke_ns >= claim->inner.start_ns && o.return_ns <= claim->inner.end_ns)))
 			first[claim - g->c->v] = o;
 		for (size_t k = 0; k < h->nodes.n; k++) {
-			const struct claim *next = latest_claim(g->c, (int)k, o.return_ns);
+			const struct claim *next = successor(g->c, claim, (int)k, &o);
 
-			if (next && is_late(g, claim, &o, next, &first[next - g->c->v]) &&
-			    (!forwarded[o.workload] || is_cut_off(&c, &o, next->node)))
-				return true;
+			late |= next && is_late(h, claim->node, &o, &first[next - g->c->v]);
+			may_forward |=
+				next && forwarded[o.workload] && may_reach(&c, &o, next->node);
 		}
+		if (late && !may_forward)
+			return true;
 	}
 	return false;
 }
@@ -666,8 +704,14 @@ static void find_served(struct split_builder *g, const struct clock_view *view,
 			continue;
 		if ((o->invoke_ns - error < must->v[k].start_ns ||
 		     o->return_ns + error > must->v[k].end_ns) &&
-		    (o->kind == OP_READ || !reaches_one_claimant(p, k, o, &c)))
+		    (o->kind == OP_READ || !reaches_one_claimant(p, k, o, &c))) {
+			/* It may have been committed in the overlap, and only its response was late. */
+			claimant = served_by(p, k, o, &c);
+			if (claimant && o->kind != OP_READ && !any_role[o->workload] &&
+			    o->invoke_ns - error >= must->v[k].start_ns && !o->server)
+				claimant->maybe_acked = g->served.outlasted = true;
 			continue;
+		}
 		/* It may have been committed before the overlap, and only its response was late. */
 		if (o->invoke_ns - error < must->v[k].start_ns && !g->w->op_lost[i]) {
 			unattributed++;
@@ -1084,7 +1128,9 @@ static enum split_doubt find_doubt(const struct split_builder *g)
 		return DOUBT_LATE_WRITE;
 	if (!g->served.maybe_both)
 		return DOUBT_NONE;
-	return g->served.maybe_forwarded ? DOUBT_FORWARDED : DOUBT_REQUESTS;
+	if (g->served.maybe_forwarded)
+		return DOUBT_FORWARDED;
+	return g->served.outlasted ? DOUBT_SLOW_WRITES : DOUBT_REQUESTS;
 }
 
 static void analyze_resource(const struct history *h, const struct timing *t,

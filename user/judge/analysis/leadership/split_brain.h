@@ -17,9 +17,10 @@
 /* Why two leaders may both have carried out writes, although the level is below L3. */
 enum split_doubt {
 	DOUBT_NONE,
-	DOUBT_REQUESTS,	  /* they accepted requests that may be writes */
-	DOUBT_FORWARDED,  /* the old one may have forwarded those that it acknowledged */
-	DOUBT_LATE_WRITE, /* the old one acknowledged a write after its successor had */
+	DOUBT_REQUESTS,	   /* they accepted requests that may be writes */
+	DOUBT_FORWARDED,   /* the old one may have forwarded those that it acknowledged */
+	DOUBT_SLOW_WRITES, /* some that were sent in the overlap ended after it */
+	DOUBT_LATE_WRITE,  /* the old one acknowledged a write after its successor had */
 };
 
 struct split_resource {
