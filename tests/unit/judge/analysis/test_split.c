@@ -862,6 +862,47 @@ static void a_late_write_needs_no_overlap(void **state)
 	}
 }
 
+/* A write that is sent to a paused leader before its successor's first is carried out after it. */
+static void a_write_waits_in_a_paused_leader(void **state)
+{
+	(void)state;
+	for (int64_t invoke_ms = 9990; invoke_ms <= 10010; invoke_ms += 20) {
+		_cleanup_finished_ struct finished_record m;
+		struct ev_record e;
+
+		ev__run(&e,
+			(struct ev_run){
+				.faults =
+					"{\"name\":\"stop\",\"parts\":[\"pause\"],\"windows\":[[10000" MS_JSON
+					",20000" MS_JSON "]],\"processes_of\":[\"n1\"]}"});
+		ev__armed(&e, "stop", 10000);
+		ev__cleared(&e, "stop", 20000, 0);
+		ev__roles(&e, "n1", 0, 10000, 1, 5);
+		ev__roles(&e, "n1", 20020, 30000, 0, 6);
+		ev__roles(&e, "n2", 0, 12000, 0, 5);
+		ev__roles(&e, "n2", 12000, 30000, 1, 6);
+		ev__add(&e, "n2", 1, 14000, 14010, "ok");
+		ev__add(&e, "n1", 2, invoke_ms, 20005, "ok");
+		ev__end(&e, 30000, "complete", 0);
+		ev__analyze(&e, &m);
+		assert_int_equal(m.a.split.level_at_least, invoke_ms > 10000);
+	}
+}
+
+/* Both writes are sent during the overlap and end after it, so neither is later than the other. */
+static void slow_writes_may_lie_in_the_overlap(void **state)
+{
+	_cleanup_json_ json_t *s = NULL;
+	struct ev_record e;
+
+	(void)state;
+	both_claim(&e, 20500);
+	ev__add(&e, "n1", 1, 20200, 21500, "ok");
+	ev__add(&e, "n2", 2, 20200, 21500, "ok");
+	s = ev__complete(&e, 30000);
+	assert_true(ev__has_finding(s, "both sides may have carried out writes (at least L1)"));
+}
+
 /* n2, n1 and n3 lead in turn. While n1 is cut off, n2 forwards a write to n3. */
 static void an_old_leader_may_forward_to_any_successor(void **state)
 {
@@ -869,8 +910,9 @@ static void an_old_leader_may_forward_to_any_successor(void **state)
 	struct ev_record e;
 
 	(void)state;
-	start(&e);
-	ev__cut(&e);
+	ev__run(&e, (struct ev_run){.resources = THREE_ROLES});
+	ev__armed(&e, "cut", 10000);
+	ev__cleared(&e, "cut", 20000, 5);
 	ev__roles(&e, "n2", 0, 4000, 1, 4);
 	ev__roles(&e, "n2", 4000, 30000, 0, -1);
 	ev__roles(&e, "n1", 0, 5000, 0, -1);
@@ -967,9 +1009,12 @@ static void unchecked_requests_may_be_writes(void **state)
 	static const struct {
 		const char *keys, *level;
 		bool at_least;
-	} cases[] = {{"", "L1", false},
-		     {",\"opaque\":true", "L1", true},
-		     {",\"writes\":true,\"method\":\"PUT\"", "L3", false}};
+		int status;
+	} cases[] = {{"", "L1", false, 200},
+		     {",\"opaque\":true", "L1", true, 200},
+		     {",\"writes\":true,\"method\":\"PUT\"", "L3", false, 200},
+		     {",\"writes\":true,\"method\":\"PUT\"", "L1", true, 302},
+		     {",\"writes\":true,\"method\":\"PUT\"", "L1", false, 307}};
 
 	(void)state;
 	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
@@ -988,8 +1033,8 @@ static void unchecked_requests_may_be_writes(void **state)
 				&e,
 				"{\"t_ns\":13010000000,\"type\":\"op\",\"workload\":\"w\",\"client\":%d,\"node\":\"n%d\","
 				"\"op\":\"request\",\"intended_ns\":13000000000,\"invoke_ns\":13000000000,"
-				"\"return_ns\":13010000000,\"outcome\":\"ok\"}",
-				node, node);
+				"\"return_ns\":13010000000,\"outcome\":\"ok\",\"status\":%d}",
+				node, node, cases[i].status);
 		s = ev__complete(&e, 30000);
 		assert_string_at(s, "split_brain.level", cases[i].level);
 		assert_int_equal(ev__has_finding(s, "(at least L1)"), cases[i].at_least);
@@ -1188,6 +1233,8 @@ int main(void)
 		cmocka_unit_test(a_write_may_outlast_the_overlap),
 		cmocka_unit_test(a_late_write_needs_no_overlap),
 		cmocka_unit_test(an_old_leader_may_forward_to_any_successor),
+		cmocka_unit_test(a_write_waits_in_a_paused_leader),
+		cmocka_unit_test(slow_writes_may_lie_in_the_overlap),
 		cmocka_unit_test(unattributed_writes_may_outlive_the_heal),
 		cmocka_unit_test(a_write_without_a_leader_shows_independence),
 		cmocka_unit_test(the_writes_of_another_store_are_no_split_brain),
