@@ -56,6 +56,11 @@ static void describe_overlap(struct finding *f, const char *headline)
 	if (finding__ns(f, ".must_overlap_s") < NS_PER_US)
 		finding__add(f, "at the time of one sample, and possibly for %s",
 			     finding__seconds(f, ".may_overlap_s").v);
+	else if (f->h->resources[f->index].nodes.n > s->n_nodes &&
+		 s->may_ns - s->must_ns > NS_PER_S)
+		finding__add(f, "for %s (certain); any two nodes may have for %s in all",
+			     finding__seconds(f, ".must_overlap_s").v,
+			     finding__seconds(f, ".may_overlap_s").v);
 	else
 		finding__add(f, "for %s (certain), %s (possible)",
 			     finding__seconds(f, ".must_overlap_s").v,
