@@ -91,7 +91,8 @@ like "the clock jumps, is behind, and is restored" '^0 3600 (0 )?behind 0$' \
 	"$(seen clock '{ print ($2 < -9.9 && $2 > -13) ? "behind" : $2 < -0.5 ? int($2) : int($2 + 0.5) }')"
 is "it is also slow" 0.5 "$(seen clock '$2 < -9.9 && !m { m = $1; off = $2 } $2 < -9.9 { lost = off - $2; took = $1 - m }
 	END { printf "%.1f", took ? lost / took : 0 }')"
-is "timed waits keep their duration" "" "$(seen clock '$3 < 0.05 || $3 > 30')"
+# The clock is 11 s behind when it is restored, and that step ends the last wait.
+is "timed waits keep their duration" "" "$(seen clock '($3 < 0.05 && $2 > -10.9) || $3 > 30')"
 is "other nodes are unaffected" "" "$(seen apart '$2 > 0.5 || $2 < -0.5')"
 if [ "$static" ]; then
 	! grep -q '"level":"warning".*stalled' "$tmp/run/events.jsonl" || flaky "the run was stalled"
@@ -112,6 +113,37 @@ if [ "$static" ]; then
 	like "a clock fault that reached no process is not a success" "Verdict: unknown.*fault .jump. (reached no process|was never armed.*chaos was stalled)" "$out"
 else
 	skip "a process that the fault cannot reach is reported" "no static busybox"
+fi
+cat >"$tmp/tick.py" <<'END'
+import multiprocessing, time
+never, due = multiprocessing.Semaphore(0), time.time()
+while True:
+    due += 0.1
+    while time.time() < due:
+        never.acquire(timeout=due - time.time())
+    print(time.monotonic(), flush=True)
+END
+# tick COMMAND: runs it beside COMMAND, with a clock that is behind.
+tick()
+{
+	cat >"$tmp/tick.yaml" <<-END
+		apiVersion: netchaos.dev/v1alpha1
+		kind: Experiment
+		spec:
+		  duration: 4s
+		  lab: {nodes: {n1: {run: [python3 $tmp/tick.py, $1], ready: {command: 'test -s \${dir}/python3.log', within: 60s}}}}
+		  faults: [{name: back, at: 500ms, for: 1s, to: n1, clock: {behind: 1h}}]
+	END
+	rm -rf "$tmp/tick"
+	"$CHAOS" run -o "$tmp/tick" "$tmp/tick.yaml" 2>&1 | tr -s '\n ' ' '
+}
+tick "sleep 100" >/dev/null
+is "a wait ends when the restored clock passes its deadline" true \
+	"$(awk 'NR == 1 { first = $1 } END { print ($1 - first > 2.5) ? "true" : "false" }' "$tmp/tick/nodes/n1/python3.log")"
+if command -v etcd >/dev/null; then
+	like "another process does not hide a Go program" "Verdict: unknown.*etcd on n1 is written in Go" "$(tick etcd)"
+else
+	skip "another process does not hide a Go program" "no etcd"
 fi
 is "a disk is filled while a server writes" "" "$(jq -r 'select(.type == "note" and .level == "error").text' "$tmp/run/events.jsonl")"
 like "a directory name that LD_PRELOAD would split is refused" "needs a path without spaces and colons" \

@@ -14,7 +14,8 @@ struct clock_page {
 	int64_t offset_ns; /* how far the wall clock is ahead; negative if it is behind */
 	int64_t drift_ppb; /* additional ns for each second since @since_ns (CLOCK_MONOTONIC) */
 	int64_t since_ns;
-	uint64_t reads; /* how often a skewed time was read since the clock was last correct */
+	int64_t until_ns; /* when the clock is to be restored (CLOCK_MONOTONIC), or INT64_MAX */
+	uint64_t reads;	  /* how often a skewed time was read since the clock was last correct */
 };
 
 #endif

@@ -239,11 +239,12 @@ static int prepare_faults(const struct lab *lab, struct running_node *n, struct 
 }
 
 int lab__set_clock(struct lab *lab, const char *node, int64_t offset_ns, double drift,
-		   int64_t since_ns)
+		   struct window during)
 {
 	const struct running_node *n = lab_nodes__find(lab->nodes, node);
 	/* Write a drift of 0 first, so that the old drift is never used with the new @since_ns. */
-	struct clock_page page = {.offset_ns = offset_ns, .since_ns = since_ns};
+	struct clock_page page = {
+		.offset_ns = offset_ns, .since_ns = during.start_ns, .until_ns = during.end_ns};
 
 	if (!n || n->clock < 0)
 		return -ENOENT;

@@ -11,6 +11,7 @@
 #ifndef CHAOS_LAB_H
 #define CHAOS_LAB_H
 
+#include "lib/window.h"
 #include "lab/logs.h"
 #include "spec/experiment/experiment.h"
 #include "lib/error.h"
@@ -144,11 +145,13 @@ int lab__restart(struct lab *lab, const char *node, const char *comm, struct err
 
 /*
  * Advance the wall clock of the node's processes by @offset_ns, plus @drift times the time since
- * @since_ns (CLOCK_MONOTONIC). Returns -ENOENT if no fault of the experiment changes this node's
- * clock.
+ * the start of @during (CLOCK_MONOTONIC). Its end is when the caller plans to restore the clock, or
+ * INT64_MAX. Returns -ENOENT if no fault of the experiment changes this node's clock.
  */
 int lab__set_clock(struct lab *lab, const char *node, int64_t offset_ns, double drift,
-		   int64_t since_ns);
+		   struct window during);
+/* Returns the name of a Go program on the node, which ignores that clock, or NULL. The caller frees it. */
+char *lab__find_go_program(const struct lab *lab, const char *node);
 /* Has a process of the node read a skewed time since the clock was last correct? */
 bool lab__clock_was_read(const struct lab *lab, const char *node);
 

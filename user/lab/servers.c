@@ -12,6 +12,7 @@
 #include "lib/array.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
+#include "lib/file.h"
 #include "lib/os/process.h"
 
 #include <fcntl.h>
@@ -572,6 +573,34 @@ int lab__kill(struct lab *lab, const char *node, const char *comm, int sig)
 	const struct running_node *n = lab_nodes__find(lab->nodes, node);
 
 	return n ? procs__kill(&lab->pidns, &n->id, comm, sig) : -ENOENT;
+}
+
+#define GO_NOTE_WITHIN_BYTES 32768
+
+/* The linker of Go puts a note of type 4 with the name "Go" near the start of each executable. */
+static bool is_go_program(pid_t pid)
+{
+	static const struct {
+		uint32_t type;
+		char name[4];
+	} note = {4, "Go"};
+	_cleanup_free_ char *path = xasprintf("/proc/%d/exe", pid), *head = NULL;
+	size_t n;
+
+	return !file__read_at(AT_FDCWD, path, GO_NOTE_WITHIN_BYTES, true, &head, &n) &&
+	       memmem(head, n, &note, sizeof(note));
+}
+
+char *lab__find_go_program(const struct lab *lab, const char *node)
+{
+	const struct running_node *n = lab_nodes__find(lab->nodes, node);
+	_cleanup_free_ struct lab_process *v = NULL;
+	const size_t n_processes = n ? procs__list(&lab->pidns, &v) : 0;
+
+	for (size_t i = 0; i < n_processes; i++)
+		if (netns_id__equal(&v[i].netns, &n->id) && is_go_program(v[i].id.pid))
+			return xstrdup(v[i].comm);
+	return NULL;
 }
 
 /* Marks the servers that have one of the processes of @t. The exit of any other is its own. */

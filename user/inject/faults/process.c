@@ -10,6 +10,7 @@
 
 #include <signal.h>
 #include <string.h>
+#include <sys/param.h>
 #include <sys/pidfd.h>
 
 /* Processes that are not paused may keep starting ones that match. */
@@ -21,7 +22,7 @@ struct process_fault_state {
 	const struct fault *f;
 	bool active;
 	bool failed;		    /* processes outside the lab could not be paused or killed */
-	int64_t start_ns;	    /* run time */
+	struct window during;	    /* as planned, in run time */
 	struct ptrace_stop **stops; /* of the paused processes outside the lab */
 	size_t n_stops;
 	json_t *containers;	 /* the IDs of those of its pods that a pause has seen, as keys */
@@ -353,9 +354,11 @@ static int set_clock(const struct process_faults *pf, const struct process_fault
 		     const char *node)
 {
 	const struct clock_fault *c = &fs->f->clock;
+	const int64_t t0_ns = journal__t0(pf->ctx->journal);
 
 	return lab__set_clock(pf->ctx->lab, node, c->ahead_ns - c->behind_ns, c->fast - c->slow,
-			      journal__t0(pf->ctx->journal) + fs->start_ns);
+			      (struct window){t0_ns + fs->during.start_ns,
+					      t0_ns + MIN(fs->during.end_ns, INT64_MAX - t0_ns)});
 }
 
 static bool fails_disk(const struct fault *f)
@@ -431,8 +434,9 @@ bool process_fault__detects_hits(const struct fault *f)
 	return has_type(f, FAULT_CLOCK) || fault__affects_syncs(f);
 }
 
-unsigned int process_faults__begin(struct process_faults *pf, size_t fault, int64_t t_ns)
+unsigned int process_faults__begin(struct process_faults *pf, size_t fault, struct window during)
 {
+	const int64_t t_ns = during.start_ns;
 	struct process_fault_state *fs = &pf->faults[fault];
 	const struct fault *f = fs->f;
 	struct process_list outside = {.spares_ssh = pf->ctx->e->has_ssh};
@@ -441,7 +445,7 @@ unsigned int process_faults__begin(struct process_faults *pf, size_t fault, int6
 	int n, r;
 
 	fs->active = true;
-	fs->start_ns = t_ns;
+	fs->during = during;
 	if (has_type(f, FAULT_COMMAND))
 		return pf->ctx->hooks.start_commands(pf->ctx->hooks.arg, f);
 	fs->syncs_at_start = count_syncs(pf, f);
@@ -549,13 +553,27 @@ static bool is_kept_by_another(const struct process_faults *pf, const struct fau
 	return false;
 }
 
+/* Another process that has read the skewed clock must not hide that the server has not. */
+static void report_go_program(const struct process_faults *pf, const struct fault *f,
+			      const char *node)
+{
+	_cleanup_free_ char *program = lab__find_go_program(pf->ctx->lab, node);
+
+	if (program)
+		journal__impair_now(
+			pf->ctx->journal, IMPAIRMENT_MEMBER_MISSED, f->name,
+			"%s: %s on %s is written in Go, so its clock was not changed; if it is not the target, run it on another node",
+			f->name, program, node);
+}
+
 /* Restores the clock, or the speed or the free space of the disk. */
 static void revert_clock_or_disk(struct process_faults *pf, const struct fault *f, const char *node)
 {
 	const bool was_read = lab__clock_was_read(pf->ctx->lab, node);
-	int r = has_type(f, FAULT_CLOCK) ? lab__set_clock(pf->ctx->lab, node, 0, 0, 0)
-		: slows_disk(f)		 ? update_disk_latency(pf, node)
-					 : lab__fill_disk(pf->ctx->lab, node, false);
+	int r = has_type(f, FAULT_CLOCK)
+			? lab__set_clock(pf->ctx->lab, node, 0, 0, (struct window){0})
+		: slows_disk(f) ? update_disk_latency(pf, node)
+				: lab__fill_disk(pf->ctx->lab, node, false);
 
 	if (r == -ENODATA)
 		journal__impair_now(
@@ -571,6 +589,8 @@ static void revert_clock_or_disk(struct process_faults *pf, const struct fault *
 			pf->ctx->journal, NOTE_WARNING,
 			"%s: no process of %s used the changed clock: the fault cannot reach programs in Go and statically linked programs",
 			f->name, node);
+	else if (has_type(f, FAULT_CLOCK))
+		report_go_program(pf, f, node);
 }
 
 static int revert_on_node(struct process_faults *pf, const struct process_fault_state *fs,

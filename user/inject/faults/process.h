@@ -18,10 +18,10 @@ struct process_faults *process_faults__new(const struct inject_context *ctx);
 void process_faults__free(struct process_faults *pf);
 
 /*
- * Applies the fault, which starts at run time @t_ns. Returns the number of affected processes or
+ * Applies the fault, which is planned for @during, in run time. Returns the number of affected processes or
  * pods.
  */
-unsigned int process_faults__begin(struct process_faults *pf, size_t fault, int64_t t_ns);
+unsigned int process_faults__begin(struct process_faults *pf, size_t fault, struct window during);
 /*
  * Extends an active pause to the containers that its pods have got since the last call. Returns the
  * number of their processes.

@@ -897,7 +897,8 @@ static void record_hit(struct timeline *tl, struct fault_state *fs, int64_t t_ns
 
 static void begin_process_fault(struct timeline *tl, struct fault_state *fs, int64_t t_ns)
 {
-	unsigned int n = process_faults__begin(tl->processes, fs->i, t_ns);
+	unsigned int n = process_faults__begin(
+		tl->processes, fs->i, (struct window){t_ns, fs->windows->v[fs->next].end_ns});
 
 	fs->processes += n;
 	fs->failed = process_faults__has_failed(tl->processes, fs->i);

@@ -20,6 +20,7 @@
 #include <stdarg.h>
 #include <stdlib.h>
 #include <sys/mman.h>
+#include <sys/param.h>
 #include <sys/syscall.h>
 #include <sys/time.h>
 #include <sys/timerfd.h>
@@ -127,12 +128,27 @@ int timespec_get(struct timespec *ts, int base)
 
 /* ---- absolute timeouts ---- */
 
-/* Translate @t from the skewed clock to the kernel's. */
+/* chaos may restore the clock a little later than planned. */
+#define RESTORE_MARGIN_NS (20 * NS_PER_S / 1000)
+
+/*
+ * Translate @t from the skewed clock to the kernel's. A clock that is behind jumps forward when it is
+ * restored, which ends the waits whose deadline it passes.
+ */
 static const struct timespec *unskew(const struct timespec *t, struct timespec *buf)
 {
+	int64_t ns, skew, left_ns;
+
 	if (!t || t->tv_sec < WALL_S || t->tv_sec > FOREVER_S)
 		return t;
-	*buf = timespec_of(t->tv_sec * NS_PER_S + t->tv_nsec - skew_ns());
+	ns = t->tv_sec * NS_PER_S + t->tv_nsec;
+	skew = skew_ns();
+	*buf = timespec_of(ns - skew);
+	if (skew >= 0)
+		return buf;
+	left_ns = MAX(page->until_ns - now(CLOCK_MONOTONIC), 0);
+	if (left_ns < ns - skew - now(CLOCK_REALTIME) - RESTORE_MARGIN_NS)
+		*buf = timespec_of(MAX(ns, now(CLOCK_REALTIME) + left_ns + RESTORE_MARGIN_NS));
 	return buf;
 }
 
