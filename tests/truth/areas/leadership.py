@@ -843,6 +843,19 @@ def a_leader_that_outlasts_a_cut_has_not_stepped_down(t, _):
 
 
 @prop
+def a_leader_that_resumes_its_term_has_not_stepped_down(t, _):
+    if t.real or t.s['family'] != 'failover' or t.s['seed'] % 8 != 3:
+        return
+    s = three_servers(t)
+    add_fault(s, 'partition', 1, 3, sides=isolate(s, 'n1'))
+    for node, start, end, epoch in ('n1', 0, 1.3, 1), ('n1', 1.8, 6, 1), ('n2', 3, FOREVER, 2):
+        add_episode(s, 'lead', [node], start, end, epoch=epoch)
+    found = chaos.run_virtual(s)[1].summary['availability']
+    if abs(found['t_stepdown_s'] - 5) > 0.3 or abs(found['t_elect_s'] - 2) > 0.3:
+        yield f"t_stepdown is {found['t_stepdown_s']} and t_elect {found['t_elect_s']}, not 5 s and 2 s"
+
+
+@prop
 def a_forgotten_term_has_two_leaders(t, _):
     if t.real or t.s['family'] != 'failover' or t.s['seed'] % 8 != 2:
         return

@@ -513,17 +513,41 @@ static int64_t blind_at_end(const struct claim *x)
 	return x->outer.end_ns - x->inner.end_ns;
 }
 
+/* Returns whether the probes of @x failed from some time until the record ended, so that it may have ended. */
+static bool ends_unseen(const struct claims *c, const struct claim *x)
+{
+	x = last_part(c, x);
+	return x->end == CLAIM_RECORD_ENDED && blind_at_end(x) > c->tolerated_ns;
+}
+
+/* A leader that is back in the same epoch before any other has neither stepped down nor been elected. */
+static const struct claim *skip_interruptions(const struct claims *c, const struct claim *old,
+					      struct window *w)
+{
+	for (const struct claim *x; old && old->epoch != HISTORY_NONE &&
+				    (x = successor(c, old, *w)) && x->node == old->node &&
+				    x->epoch == old->epoch;) {
+		old = x;
+		w->start_ns = x->inner.start_ns;
+	}
+	return old;
+}
+
 /* Follows @old, which may be NULL, until @until_ns. @had_leader says that there has been a leader. */
 static void measure_failover(const struct claims *c, const struct timing *t,
 			     const struct claim *old, bool had_leader, int64_t until_ns,
 			     struct failover *v)
 {
-	const struct claim *next = successor(c, old, (struct window){v->at_ns, until_ns});
-	int64_t end = old ? end_of(c, old) : HISTORY_NONE;
+	struct window w = {v->at_ns, until_ns};
+	const struct claim *next;
+	int64_t end;
 
+	v->old_throughout = old && lasts_without_gap(old) && !ends_unseen(c, old);
+	old = skip_interruptions(c, old, &w);
+	next = successor(c, old, w);
+	end = old ? end_of(c, old) : HISTORY_NONE;
 	v->old = old ? old->node : -1;
 	v->elected = next ? next->node : -1;
-	v->old_throughout = old && lasts_without_gap(old);
 	v->stepdown_ns = v->elect_ns = v->old_end_ns = v->elected_end_ns = HISTORY_NONE;
 	/* Without a successor, a later end belongs to a later fault. */
 	if (end != HISTORY_NONE && end >= v->at_ns && (next || end <= until_ns)) {
@@ -532,7 +556,7 @@ static void measure_failover(const struct claims *c, const struct timing *t,
 		v->stepdown_at_most = is_coarse(c, v->stepdown_ns, blind_at_end(last_part(c, old)));
 		v->old_end_at_most = is_coarse(c, v->old_end_ns, blind_at_end(last_part(c, old)));
 	} else if (old && next && last_part(c, old)->end == CLAIM_RECORD_ENDED &&
-		   last_part(c, next)->end == CLAIM_RECORD_ENDED) {
+		   last_part(c, next)->end == CLAIM_RECORD_ENDED && !ends_unseen(c, old)) {
 		v->stepdown_ns = HISTORY_NEVER;
 		v->old_end_ns = after_heal(v, HISTORY_NEVER);
 	}
@@ -625,6 +649,8 @@ static void find_failovers(const struct history *h, const struct timing *t, cons
 		}
 		if (v.stepdown_ns == HISTORY_NONE)
 			stepdown.pending_ns = max_ns(stepdown.pending_ns, d[i].no_quorum_ns);
+		if (v.elected >= 0 && old && ends_unseen(c, old))
+			stepdown.pending_ns = max_ns(stepdown.pending_ns, t->end_ns - v.at_ns);
 		if (v.stepdown_ns == HISTORY_NONE && v.elect_ns == HISTORY_NONE)
 			continue;
 		/* The partition may be a fault that began later. */
