@@ -838,7 +838,7 @@ static const struct metric_list links = {.names = NAMES_EDGES}; /* see explore/l
 	.needs = {&need_roles}, .unit = UNIT_SECONDS, .label = true,                      \
 	.field = MEMBER(struct failover, member), .why_no_phase = FROM_FAULT
 #define NO_SAMPLE "no role probe of this resource returned a valid result"
-#define NO_STEPDOWN "no leader that was cut off stepped down"
+#define NO_STEPDOWN "no leader that was cut off was seen to step down"
 #define NO_ELECTION "no new leader was seen after a fault"
 
 #define PERCENTILE(name, of, step, q, sampled, in, text)                                        \
@@ -1336,7 +1336,7 @@ const struct metric metric_table[] = {
 	 .unit = UNIT_SECONDS,
 	 .field = OF(slowdown.ns),
 	 .at_least = OF(slowdown.at_least),
-	 .if_at_least = "responses were still slow after the last heal, or too few came before the first fault; the run needs more time without a fault",
+	 .if_at_least = "the clients at one node waited over 10 s for a response without a fault, or the run needs more time without a fault: responses were still slow after the last heal, or too few came before the first fault",
 	 .help = "Longest slowdown: a time in which the median service time of a workload, or of its clients at one node, was ten times its baseline, and at least 100 ms above it. "
 		 "Faults, the 5 s after each, and shed requests are excluded. Timeouts extend a slowdown of 3 s or more that they adjoin. "
 		 "It needs 1 s, significantly more slow responses than are usual, and five of them, or three that are each 1 s above the baseline.",

@@ -903,6 +903,44 @@ static void slow_writes_may_lie_in_the_overlap(void **state)
 	assert_true(ev__has_finding(s, "both sides may have carried out writes (at least L1)"));
 }
 
+static void a_leader_whose_probes_fail_may_have_stepped_down(void **state)
+{
+	_cleanup_finished_ struct finished_record m;
+	struct ev_record e;
+
+	(void)state;
+	ev__cut(&e);
+	ev__roles(&e, "n1", 0, 11000, 1, 5);
+	ev__roles(&e, "n1", 11000, 30000, -1, -1);
+	ev__roles(&e, "n2", 0, 12000, 0, 5);
+	ev__roles(&e, "n2", 12000, 30000, 1, 6);
+	ev__end(&e, 30000, "complete", 0);
+	ev__analyze(&e, &m);
+	assert_true(m.a.failovers[0].elect_ns > 0);
+	assert_true(m.a.failovers[0].stepdown_ns == HISTORY_NONE);
+}
+
+/* The only client at n2 waits for one response while n1 serves. */
+static void a_stall_of_one_node_bounds_the_slowdown(void **state)
+{
+	(void)state;
+	for (int64_t stall_ms = 9000; stall_ms <= 12000; stall_ms += 3000) {
+		_cleanup_finished_ struct finished_record m;
+		struct ev_record e;
+
+		ev__run(&e, (struct ev_run){.faults = "", .resources = ""});
+		for (int64_t ms = 0; ms < 30000; ms += 100) {
+			ev__add(&e, "n1", ms, ms, ms + 1, "ok");
+			if (ms <= 5000 || ms > 5000 + stall_ms)
+				ev__add(&e, "n2", ms + 1, ms, ms + (ms == 5000 ? stall_ms : 1),
+					"ok");
+		}
+		ev__end(&e, 30000, "complete", 0);
+		ev__analyze(&e, &m);
+		assert_int_equal(m.a.slowdown.at_least, stall_ms > 10000);
+	}
+}
+
 /* n2, n1 and n3 lead in turn. While n1 is cut off, n2 forwards a write to n3. */
 static void an_old_leader_may_forward_to_any_successor(void **state)
 {
@@ -1235,6 +1273,8 @@ int main(void)
 		cmocka_unit_test(an_old_leader_may_forward_to_any_successor),
 		cmocka_unit_test(a_write_waits_in_a_paused_leader),
 		cmocka_unit_test(slow_writes_may_lie_in_the_overlap),
+		cmocka_unit_test(a_leader_whose_probes_fail_may_have_stepped_down),
+		cmocka_unit_test(a_stall_of_one_node_bounds_the_slowdown),
 		cmocka_unit_test(unattributed_writes_may_outlive_the_heal),
 		cmocka_unit_test(a_write_without_a_leader_shows_independence),
 		cmocka_unit_test(the_writes_of_another_store_are_no_split_brain),

@@ -603,6 +603,43 @@ static void add_series(const struct history *h, const struct samples *s, size_t 
 		ret->at_end || ends_slow(h, s, timing__load_end(h, s->t, series / 2), upper_ns);
 }
 
+/* A shorter stall would pass as an outage, too. */
+#define STALL_NS (10 * NS_PER_S)
+
+/* Returns whether nothing that was sent after @x returned within @w, away from its edges. */
+static bool is_silent(const struct samples *s, const struct request_sample *x, struct window w)
+{
+	for (; x < s->v + s->n && x->sent_ns < w.end_ns; x++)
+		if (returned(x) > w.start_ns + PAUSE_NS && returned(x) < w.end_ns - PAUSE_NS)
+			return false;
+	return true;
+}
+
+/*
+ * Returns whether the clients at one node waited for long while no fault was active. That gives too
+ * few responses for an episode, and is no outage while the other nodes serve.
+ */
+static bool has_stall(const struct samples *s)
+{
+	const int64_t usual_ns = lowest_median(s, FEW_SAMPLES, INT64_MIN);
+
+	for (const struct request_sample *x = s->v; x < s->v + s->n; x++) {
+		const int64_t ends_ns[] = {x->sent_ns, returned(x)};
+
+		for (size_t i = 0; i < ARRAY_SIZE(ends_ns) && x->accepted && x->ns > STALL_NS;
+		     i++) {
+			const struct window w =
+				window__intersect(fault_free_around(s->t, ends_ns[i]),
+						  (struct window){x->sent_ns, returned(x)});
+
+			if (window__length(w) > STALL_NS && slowdown__is_slow(x->ns, usual_ns) &&
+			    is_silent(s, x, w))
+				return true;
+		}
+	}
+	return false;
+}
+
 static void add_clients(const struct history *h, const struct timing *t, size_t series, int node,
 			size_t n_ops, struct slowdown *ret)
 {
@@ -611,6 +648,7 @@ static void add_clients(const struct history *h, const struct timing *t, size_t 
 	collect(h, series, node, n_ops, &s);
 	mark_reference(&s);
 	add_series(h, &s, series, ret);
+	ret->at_least |= node >= 0 && has_stall(&s);
 }
 
 /* A slowdown at one node replaces that of all clients only if it is clearly longer. */

@@ -10,7 +10,7 @@
 
 struct slowdown {
 	int64_t ns;    /* 0 if there was none, HISTORY_NONE if no workload has a baseline */
-	bool at_least; /* the end of the run or a small baseline may hide a longer one */
+	bool at_least; /* the end of the run, a small baseline or a stall may hide a longer one */
 	bool at_end;   /* a slowdown lasted until the end of the load */
 
 	/* These are set if @ns is positive. */
