@@ -589,7 +589,7 @@ static void revert_clock_or_disk(struct process_faults *pf, const struct fault *
 			pf->ctx->journal, NOTE_WARNING,
 			"%s: no process of %s used the changed clock: the fault cannot reach programs in Go and statically linked programs",
 			f->name, node);
-	else if (has_type(f, FAULT_CLOCK))
+	if (has_type(f, FAULT_CLOCK))
 		report_go_program(pf, f, node);
 }
 
