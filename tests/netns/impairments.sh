@@ -75,6 +75,8 @@ bg+=("$victim")
 for attempt in 1 2; do
 	[ $attempt = 1 ] || flaky "the pause ended before the controller was stopped"
 	start inject pause --to "pid:$victim" --for 2s
+	# A controller that is stopped while it still looks for the process would also begin late.
+	wait_until 2 grep -qi '^State:.t' "/proc/$victim/status"
 	kill -STOP "$fault"
 	grep -q cleared "$tmp/fault" || break
 	kill -CONT "$fault"

@@ -98,6 +98,8 @@ kill_once()
 	start_something "$([ $((n % 3)) -eq 0 ] && echo lab || echo inject)"
 	random "$span"
 	at=$random_is
+	# The forked shell loses a SIGINT that arrives just before it executes chaos.
+	while [ "/proc/$pid/exe" -ef "$BASH" ]; do :; done
 	pause "$at"
 	name="$n: SIG$signal of $what after $at ms"
 	[ ! -d /run/chaos ] || while_registered=$((while_registered + 1))
