@@ -178,6 +178,28 @@ static bool is_complete(const char *xml)
 	return *last == '/' && !strncmp(last + 1, root, strcspn(root, BLANKS "/>"));
 }
 
+/* An error of a suite itself, as in its setup, is outside of all test cases. It counts as one that failed. */
+static void parse_suite_errors(struct result_sink *to, const char *xml, int64_t end_ns)
+{
+	const char *suite = NULL;
+	bool in_testcase = false;
+
+	for (const char *s = next_tag(xml); s; s = next_tag(s)) {
+		struct result x = {.end_ns = end_ns, .cause = CAUSE_OTHER};
+		struct text error = text__in(x.error, sizeof(x.error));
+
+		suite = is_tag(s, "testsuite") ? s : suite;
+		if (s == suite || is_tag(s, "testcase") || is_tag(s, "/testcase"))
+			in_testcase = is_tag(s, "testcase");
+		if (!suite || in_testcase || (!is_tag(s, "failure") && !is_tag(s, "error")))
+			continue;
+		add_attribute(&error, suite, "name");
+		text__add(&error, ": ");
+		add_message(&error, s);
+		to->found(&x, to->arg);
+	}
+}
+
 void junit__parse(struct result_sink *to, const char *xml, int64_t from_ns, int64_t to_ns)
 {
 	double left = 0, scale;
@@ -199,4 +221,5 @@ void junit__parse(struct result_sink *to, const char *xml, int64_t from_ns, int6
 		if (parse_testcase(s, &x))
 			to->found(&x, to->arg);
 	}
+	parse_suite_errors(to, xml, to_ns);
 }

@@ -422,6 +422,22 @@ static void junit_messages_outside_of_the_attribute(void **state)
 	}
 }
 
+static void an_error_of_a_suite_is_a_failure(void **state)
+{
+	static const char xml[] =
+		"<testsuites><testsuite name='s'><testcase name='a'></testcase><error message='teardown'/></testsuite>"
+		"<testsuite name='t'><failure>setup</failure></testsuite></testsuites>";
+	struct collected c = {0};
+	struct result_parser p = {.sink = {collect, &c}};
+
+	(void)state;
+	junit__parse(&p.sink, xml, 0, NOW_NS);
+	assert_int_equal(c.n, 3);
+	assert_int_equal(c.v[0].cause, CAUSE_NONE);
+	assert_string_equal(c.v[1].error, "s: teardown");
+	assert_string_equal(c.v[2].error, "t: setup");
+}
+
 static void truncated_junit(void **state)
 {
 	(void)state;
@@ -456,6 +472,7 @@ int main(void)
 		cmocka_unit_test(k6_checks_are_counted_by_name),
 		cmocka_unit_test(junit),
 		cmocka_unit_test(junit_messages_outside_of_the_attribute),
+		cmocka_unit_test(an_error_of_a_suite_is_a_failure),
 		cmocka_unit_test(truncated_junit),
 	};
 
