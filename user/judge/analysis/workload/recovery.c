@@ -1453,9 +1453,18 @@ static void analyze_inner_heal(const struct history *h, const struct timing *t,
 	}
 }
 
+static bool has_severe_fault(const struct history *h, struct window w)
+{
+	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++)
+		if (f->severe && windows__overlap(&f->actual, w))
+			return true;
+	return false;
+}
+
 /*
  * A fault on packets may begin during an outage or right after it, and outlast it. If the service comes back in that time,
  * the last heal does not show how long it took. Either fault may have kept it down, so that is an upper bound.
+ * It is one even if the service comes back later, unless that fault is severe enough to explain an outage.
  */
 static void check_outlasted_heal(const struct history *h, const struct timing *t,
 				 const struct goodput_bins *b, struct window outage,
@@ -1481,7 +1490,7 @@ static void check_outlasted_heal(const struct history *h, const struct timing *t
 			x = recovery_in(h, t, b, i,
 					(struct window){heal_ns, MIN(next_ns, t->end_ns)}, false);
 		if (is_recovered(x) && x.ns >= DOWN_MIN_NS &&
-		    x.ns + b->v[i].usual_ns <= window__length(w) &&
+		    (x.ns + b->v[i].usual_ns <= window__length(w) || !has_severe_fault(h, w)) &&
 		    has_failures(b, i, (struct window){heal_ns, heal_ns + x.ns}))
 			record_recovery(r, i, upper_bound(x.ns), heal_ns, RECOVERY_OBSERVED);
 	}
