@@ -363,7 +363,7 @@ struct window timing__last_healed(const struct timing *t, int64_t until_ns)
 
 static bool stops_service(const struct history_fault *f)
 {
-	return history_fault__is_outage(f) && !(f->types.n == 1 && !strcmp(f->types.v[0], "clock"));
+	return history_fault__is_outage(f) && !f->clock;
 }
 
 /* Returns when the first outage begins that lasts beyond @at_ns, or the end of the timeline. */

@@ -114,7 +114,7 @@ struct history_fault {
 	struct history_names types; /* "partition", "loss" ... */
 	bool partition;		    /* or a loss or a reject of 100 %, which has no sides */
 	bool command;		    /* an operator's action, which runs in @processes_of */
-	bool slow_disk;
+	bool slow_disk, pause, clock;
 	bool severe;		/* a delay or a loss that may look like a partition */
 	bool filtered;		/* it affects only the packets that its `match` selects */
 	struct windows windows; /* as planned */

@@ -290,6 +290,8 @@ static void parse_fault_plan(struct event_parser *ep, struct history *h, const j
 		f->partition |= !strcmp(f->types.v[p], "partition");
 		f->command |= !strcmp(f->types.v[p], "command");
 		f->slow_disk |= !strcmp(f->types.v[p], "disk latency");
+		f->pause |= !strcmp(f->types.v[p], "pause");
+		f->clock |= !strcmp(f->types.v[p], "clock");
 	}
 }
 

@@ -148,18 +148,13 @@ static void connections__free(struct connections *c)
 	free(c->herd.v);
 }
 
-static bool is_pause(const struct history_fault *f)
-{
-	return f->types.n && !strcmp(f->types.v[0], "pause");
-}
-
 /* Returns the end of the pause during which @a was sent, or HISTORY_T_MAX. */
 static int64_t resumed_at(const struct history *h, const struct history_op *a)
 {
 	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++) {
 		const size_t k = windows__after(&f->actual, a->invoke_ns);
 
-		if (is_pause(f) && k < f->actual.n && f->actual.v[k].start_ns <= a->invoke_ns)
+		if (f->pause && k < f->actual.n && f->actual.v[k].start_ns <= a->invoke_ns)
 			return f->actual.v[k].end_ns;
 	}
 	return HISTORY_T_MAX;
@@ -563,7 +558,7 @@ static bool is_paused(const struct history *h, const struct history_listen *l)
 	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++)
 		for (size_t i = 0; i < f->processes_of.n; i++)
 			if (h->endpoint_of[f->processes_of.v[i]] == h->endpoint_of[l->node] &&
-			    is_pause(f) &&
+			    f->pause &&
 			    windows__overlap(&f->actual,
 					     (struct window){l->t_ns - HERD_BIN_NS, l->t_ns}))
 				return true;

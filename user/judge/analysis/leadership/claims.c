@@ -505,8 +505,7 @@ static int64_t resume_time(const struct history *h, const struct history_role *s
 	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++) {
 		const size_t k = windows__after(&f->actual, s->send_ns);
 
-		if (f->types.n && !strcmp(f->types.v[0], "pause") &&
-		    has_processes_of(h, f, s->node) && k < f->actual.n &&
+		if (f->pause && has_processes_of(h, f, s->node) && k < f->actual.n &&
 		    f->actual.v[k].start_ns <= s->send_ns &&
 		    f->actual.v[k].end_ns < s->recv_ns + h->resources[s->resource].every_ns)
 			return MIN(f->actual.v[k].end_ns, s->recv_ns);

@@ -182,8 +182,7 @@ static bool isolates_standby(const struct connectivity *net, const struct histor
 static enum failover_need need_of(const struct history_fault *f)
 {
 	for (size_t i = 0; !f->partition && i < f->types.n; i++)
-		if (!strncmp(f->types.v[i], "disk", strlen("disk")) ||
-		    !strcmp(f->types.v[i], "clock"))
+		if (!strncmp(f->types.v[i], "disk", strlen("disk")) || f->clock)
 			return NEED_NONE;
 	return f->filtered ? NEED_POSSIBLE : NEED_CERTAIN;
 }
