@@ -540,7 +540,11 @@ static void log_claim(struct probe_set *ps, struct instance_probe *pr, const str
 	if (st->claim && st->epoch >= 0)
 		snprintf(epoch, sizeof(epoch), ", epoch %lld", (long long)st->epoch);
 	journal__log(ps->cfg->journal, now, "%s: %s %s to lead%s", pr->spec->resource,
-		     pr->instance->name, st->claim ? "claims" : "no longer claims", epoch);
+		     pr->instance->name,
+		     st->claim						? "claims"
+		     : !strcmp(st->role, probe_role_names[PROBE_ERROR]) ? "is no longer seen"
+									: "no longer claims",
+		     epoch);
 }
 
 void probe_set__log_transitions(struct probe_set *ps, int64_t now)

@@ -354,10 +354,16 @@ def _(t):
     cuts = [a for f in t.faults.values() if f.spec['kind'] == 'partition' for a, _ in f.windows]
     returns = [b for f in t.faults.values() if f.spec['kind'] in ('partition', 'pause', 'kill') for _, b in f.windows]
 
+    def first_break(at, margin):
+        for start, end, _ in sorted(overlaps(t, margin), key=lambda x: x[0]):
+            at = max(at, end) if start <= at + 1 else at
+        return at
+
     def longest(margin):
         on_return = [(start, min([end] + [a for a in cuts if a > heal]))
                      for start, end, _ in overlaps(t, margin) for heal in returns if heal <= start <= heal + 1]
-        return max((overlap_time(t, margin, *w) for w in [*healed(t, margin), *on_return]), default=0)
+        unbroken = [(heal, min(end, first_break(heal, margin))) for heal, end in healed(t, margin)]
+        return max((overlap_time(t, margin, *w) for w in unbroken + on_return), default=0)
     return unless_ongoing(t, between(longest(-sampling_error(t)), longest(t.slack)))
 
 

@@ -1125,7 +1125,7 @@ const struct metric metric_table[] = {
 	{RESOURCE("outlived_heal_s"), .unit = UNIT_SECONDS,
 	 .field = MEMBER(struct split_resource, outlived_ns),
 	 .at_least = MEMBER(struct split_resource, ongoing),
-	 .help = "Longest time for which two claims that overlapped during a fault still did so after its heal. An overlap that begins within 1 s of the end of a partition or a fault on processes counts too, as when a paused leader returns.",
+	 .help = "Longest time for which two claims that overlapped during a fault still did so after its heal, without a break of over 1 s. An overlap that begins within 1 s of the end of a partition or a fault on processes counts too, as when a paused leader returns.",
 	 .if_absent = "no fault was healed", .worse = WORSE_HIGHER, .why_no_phase = FROM_FAULT},
 	{RESOURCE("t_stepdown_s"), .unit = UNIT_SECONDS, .get = resource_stepdown, .so_far = since_fault_start,
 	 .help = "Longest time from the start of a fault until the old leader stepped down, or stopped responding to anything and did not come back as the leader.",

@@ -765,14 +765,16 @@ static void find_served(struct split_builder *g, const struct clock_view *view,
 
 /* ---- one resource ---- */
 
-static int64_t length_in(const struct windows *w, struct window in)
+/* Returns how much of @healed the overlaps @w cover until they first pause for over a second. */
+static int64_t length_from_heal(const struct windows *w, struct window healed)
 {
-	int64_t sum = 0;
+	int64_t sum = 0, last_ns = healed.start_ns;
 
-	for (size_t i = windows__after(w, in.start_ns);
-	     window__exists(in) && i < w->n && w->v[i].start_ns < in.end_ns; i++)
-		sum += (w->v[i].end_ns < in.end_ns ? w->v[i].end_ns : in.end_ns) -
-		       (w->v[i].start_ns > in.start_ns ? w->v[i].start_ns : in.start_ns);
+	for (size_t i = windows__after(w, healed.start_ns);
+	     i < w->n && w->v[i].start_ns - NS_PER_S <= last_ns; i++) {
+		sum += window__length(window__intersect(w->v[i], healed));
+		last_ns = w->v[i].end_ns;
+	}
 	return sum;
 }
 
@@ -1082,7 +1084,7 @@ static void add_certain(struct split_builder *g, const struct clock_view *view,
 	if (g->t->cut.n > (g->t->heal_ns == HISTORY_NONE) && s->outlived_ns < 0)
 		s->outlived_ns = 0;
 	for (size_t i = 0; i < healed.n; i++) {
-		const int64_t outlived = length_in(&w, healed.v[i]);
+		const int64_t outlived = length_from_heal(&w, healed.v[i]);
 
 		if (outlived && outlived > s->outlived_ns)
 			s->outlived_ns = outlived;
