@@ -533,26 +533,11 @@ static bool is_accepted_by_follower(const struct history *h, size_t resource,
 }
 
 /*
- * Returns, by workload, whether a follower has accepted its writes. That an old leader
- * accepts them then may not show that it acts as one. The caller frees it.
+ * Returns, by workload, whether a follower has accepted its writes. That an old leader accepts them
+ * then may not show that it acts as one. The write path of an old leader may lag behind its status,
+ * so it counts as a follower only @grace_ns after it has stepped down. The caller frees the result.
  */
-static bool *accepted_by_followers(const struct history *h, size_t resource)
-{
-	bool *v = xcalloc(h->n_workloads + 1, sizeof(*v));
-
-	for (size_t i = 0; i < h->n_ops; i++) {
-		const struct history_op o = history__op(h, i);
-
-		v[o.workload] = v[o.workload] || is_accepted_by_follower(h, resource, &o);
-	}
-	return v;
-}
-
-/*
- * Returns, by workload, whether followers forward its writes. An old leader that accepts one right
- * after it has stepped down does not show that, since its write path may lag behind its status.
- */
-static bool *forwarded_workloads(const struct split_builder *g)
+static bool *accepted_by_followers(const struct split_builder *g, int64_t grace_ns)
 {
 	const struct history *h = g->h;
 	bool *v = xcalloc(h->n_workloads + 1, sizeof(*v));
@@ -564,7 +549,7 @@ static bool *forwarded_workloads(const struct split_builder *g)
 			continue;
 		if (latest_claim(g->c, workload__server(h, (size_t)o.workload, o.node),
 				 o.invoke_ns))
-			o.invoke_ns -= HEAL_GRACE_NS;
+			o.invoke_ns -= grace_ns;
 		v[o.workload] = is_accepted_by_follower(h, g->resource, &o);
 	}
 	return v;
@@ -640,7 +625,7 @@ static bool has_late_write(const struct split_builder *g)
 {
 	const struct history *h = g->h;
 	_cleanup_(connectivity__free) struct connectivity c = {0};
-	_cleanup_free_ bool *forwarded = forwarded_workloads(g);
+	_cleanup_free_ bool *forwarded = accepted_by_followers(g, HEAL_GRACE_NS);
 	/* By claim: its first write, whose return_ns is 0 if there is none. */
 	_cleanup_free_ struct history_op *first = xcalloc(g->c->n + 1, sizeof(*first));
 
@@ -685,7 +670,7 @@ static void find_served(struct split_builder *g, const struct clock_view *view,
 	if (!must->n)
 		return;
 	names = leader_names(h, g->resource);
-	any_role = accepted_by_followers(h, g->resource);
+	any_role = accepted_by_followers(g, 0);
 	comparable = all_have_names(p, names) && clients_use_names(h, names);
 	connectivity__compute(h, &h->resources[g->resource].nodes, &c);
 	for (size_t i = 0; i < h->n_ops; i++) {
