@@ -873,6 +873,45 @@ static void a_storm_may_be_spread_over_a_pool(void **state)
 		json_string_value(json_object_get(at(s, "unknown"), "herd.kind")) ?: "", "pool"));
 }
 
+/* The workload sends ten times as often when it fails fast. That explains nothing of n3's storm. */
+static void a_closed_loop_does_not_speed_up_other_clients(void **state)
+{
+	struct ev_record e;
+	_cleanup_json_ json_t *s = NULL;
+
+	(void)state;
+	start_with_partition(&e, NULL);
+	bins(&e, (struct herd_series){"n3", "n2", 80, 100, 300, more_in_the_fault});
+	for (int i = 0, ms = 0; ms < 30000; i++) {
+		const bool fails = ms >= 10000 && ms < 20000;
+
+		request(&e, i, 0, ms, ms, ms + 1, fails ? "fail" : "ok", "");
+		ms += fails ? 200 : 2000;
+	}
+	s = ev__until(&e, 30000, "end");
+	assert_string_at(s, "herd.kind", "retry storm");
+}
+
+/* In the traffic, each request has its response. Only the workload knows that those were errors. */
+static void a_flood_may_follow_error_responses(void **state)
+{
+	(void)state;
+	for (int errors = 0; errors < 2; errors++) {
+		_cleanup_json_ json_t *s = NULL;
+		struct ev_record e;
+
+		start_with_partition(&e, NULL);
+		bins(&e, (struct herd_series){"n3", "n2", 80, 100, 300, flood_syn,
+					      .first_bytes = flood_syn});
+		for (int i = 0, ms = 0; ms < 30000; i++, ms += 200)
+			request(&e, i, 0, ms, ms, ms + 1,
+				errors && ms >= 10000 && ms < 20000 ? "fail" : "ok", "");
+		s = ev__until(&e, 30000, "end");
+		assert_int_equal(any_contains(at(s, "herd.evidence"), "kind", "reconnect flood"),
+				 errors);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -892,8 +931,10 @@ int main(void)
 		cmocka_unit_test(more_connections_need_not_be_retries),
 		cmocka_unit_test(a_few_retries_are_not_a_storm),
 		cmocka_unit_test(an_intermediary_retries),
+		cmocka_unit_test(a_closed_loop_does_not_speed_up_other_clients),
 		cmocka_unit_test(a_harmless_fault_changes_no_kind),
 		cmocka_unit_test(a_load_that_stays_is_no_flood),
+		cmocka_unit_test(a_flood_may_follow_error_responses),
 		cmocka_unit_test(the_backlog_of_one_client_is_no_flood),
 		cmocka_unit_test(a_short_connect_timeout_is_no_retry),
 		cmocka_unit_test(the_reads_of_a_replica_are_no_flood),

@@ -642,6 +642,47 @@ static void a_pool_may_hide_a_stampede(void **state)
 	assert_true(json_is_null(at(s, "herd.kind")));
 }
 
+static void a_backend_on_the_same_port_hides_no_stampede(void **state)
+{
+	_cleanup_json_ json_t *s = NULL;
+	struct ev_record e;
+
+	(void)state;
+	ev__run(&e, (struct ev_run){.faults = "{\"name\":\"cut\"}",
+				    .workloads = HTTP,
+				    .more_nodes = ",\"n4\""});
+	ev__armed(&e, "cut", 14000);
+	ev__cleared(&e, "cut", 16000, 5);
+	bins(&e, (struct herd_series){"n1", "n2", 80, 100, 300, downstream, downstream, downstream,
+				      .data = downstream});
+	bins(&e, (struct herd_series){"n2", "n4", 8080, 100, 300, .data = downstream,
+				      .responses = downstream});
+	bins(&e, (struct herd_series){"n2", "n3", 8080, 100, 300, upstream, upstream, upstream_end,
+				      .data = upstream});
+	for (int i = 0; i < 16; i++)
+		request(&e, i, 0, 14950, 14950, 15250, "ok", ",\"key\":0");
+	s = ev__until(&e, 30000, "end");
+	assert_null_at(s, "herd.kind");
+}
+
+/* Twelve fetches begin at once, while the requests for one key go on and do not wait. */
+static void a_reload_in_the_background_is_no_stampede(void **state)
+{
+	_cleanup_json_ json_t *s = NULL;
+	struct ev_record e;
+
+	(void)state;
+	ev__run(&e, (struct ev_run){.faults = "", .workloads = HTTP});
+	bins(&e,
+	     (struct herd_series){"n1", "n2", 80, 100, 300, downstream, downstream, downstream});
+	bins(&e,
+	     (struct herd_series){"n2", "n3", 8080, 100, 300, upstream, upstream, upstream_end});
+	for (int i = 0, ms = 14000; ms < 16000; i++, ms += 10)
+		request(&e, i, 0, ms, ms, ms + 1, "ok", ",\"key\":0");
+	s = ev__until(&e, 30000, "end");
+	assert_null_at(s, "herd.kind");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -651,6 +692,7 @@ int main(void)
 		cmocka_unit_test(a_series_of_fetches_is_no_stampede),
 		cmocka_unit_test(the_backlog_of_the_clients_is_not_a_stampede),
 		cmocka_unit_test(a_load_balancer_is_not_a_cache),
+		cmocka_unit_test(a_backend_on_the_same_port_hides_no_stampede),
 		cmocka_unit_test(cluster_members_are_not_caches),
 		cmocka_unit_test(a_purge_hides_no_stampede),
 		cmocka_unit_test(many_keys_prove_no_stampede),
@@ -659,6 +701,7 @@ int main(void)
 		cmocka_unit_test(misses_with_several_calls_are_no_retries),
 		cmocka_unit_test(writes_have_no_key),
 		cmocka_unit_test(background_fetches_are_not_a_stampede),
+		cmocka_unit_test(a_reload_in_the_background_is_no_stampede),
 		cmocka_unit_test(a_stampede_on_pooled_connections),
 		cmocka_unit_test(a_refilling_pool_is_not_a_stampede),
 		cmocka_unit_test(a_plain_proxy_is_not_a_cache),

@@ -314,6 +314,11 @@ static bool failed_in_fault(const struct history *h, const struct herd *x,
 		return herd_metric__health(h, x, m, e, &e->active) != HEALTH_SERVED ||
 		       attempts__count(&x->workloads[m->workload].attempts, &e->active).failed >=
 			       BURST_MIN;
+	/* An error response looks like any other in the traffic, but a workload has seen it. */
+	for (const struct herd_metric *w = x->v; w < x->v + x->n; w++)
+		if (herd_metric__reaches(h, w, m) == REACH_DIRECT &&
+		    herd_metric__health(h, x, w, e, &e->active) == HEALTH_FAILING)
+			return true;
 	before = service__rates(h, m->bins, e->baseline);
 	fault = service__rates_in(h, m->bins, &e->active);
 	return service__is_failing(&fault, &before);

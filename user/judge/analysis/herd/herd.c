@@ -21,7 +21,7 @@
  *
  *   peak to baseline (PBR)  highest bin of 0.1 s since the first fault / mean of the baseline
  *   amplification           attempt rate in the fault window / attempt rate in the baseline
- *   attempts per operation  attempts / operations, for those scheduled in the fault window
+ *   attempts per operation  attempts / operations, for those due in the fault window and sent
  *   Fano factor             of the heal window, where a herd is worst; without a heal, of the
  *                           time since the first fault
  *   synchrony               the highest over the periods from the start of a fault to the start

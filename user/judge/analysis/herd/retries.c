@@ -180,6 +180,36 @@ static double backlog_per_s(const struct history *h, int workload, const struct 
 	return n ? n * NS_PER_S / (double)windows__length(in) : 0;
 }
 
+static bool runs_on(const struct history *h, int workload, int node)
+{
+	const struct history_nodes *nodes = &h->workloads[workload].nodes;
+
+	for (size_t i = 0; i < nodes->n; i++)
+		if (h->endpoint_of[nodes->v[i]] == h->endpoint_of[node])
+			return true;
+	return !nodes->n;
+}
+
+/* Returns the requests per second in @w from the nodes that no workload runs on or sends to. */
+static double independent_requests(const struct history *h, const struct herd *x,
+				   const struct herd_metric *m, struct window w)
+{
+	double per_s = 0;
+
+	for (size_t i = m->bins.first; i < m->bins.last; i++) {
+		const int client = h->bins[i].client;
+		bool driven = client == HISTORY_OTHER;
+
+		for (const struct herd_metric *k = x->v; k < x->v + x->n && !driven; k++)
+			driven = k->reach && (k->reach[client + 1] ||
+					      herd_metric__reaches(h, k, m) == REACH_INDIRECT ||
+					      runs_on(h, k->workload, client));
+		if (!driven)
+			per_s += service__rates(h, (struct service_bins){i, i + 1}, w).requests;
+	}
+	return per_s;
+}
+
 static struct own_load find_own_load(const struct history *h, const struct herd *x,
 				     const struct herd_metric *m, const struct episode *e)
 {
@@ -223,6 +253,7 @@ static double expected_requests(const struct history *h, const struct herd *x,
 	/* A later fault must not decide whether the end of the run is long after this heal. */
 	struct window end = {x->run.end.end_ns - HERD_HEAL_NS, x->run.end.end_ns};
 	const struct window heal = episodes__heal(e->active.v[e->active.n - 1], end.end_ns);
+	const double independent = fmin(base, independent_requests(h, x, m, e->baseline));
 
 	/* Load that is still served long after the heal rose for a reason of its own. */
 	if (x->metastable != 1 && end.start_ns >= heal.end_ns) {
@@ -231,8 +262,8 @@ static double expected_requests(const struct history *h, const struct herd *x,
 		base = fmax(base, service__rates(h, m->bins, end).responses -
 					  find_own_load(h, x, m, &at_end).added);
 	}
-	return fmax(base * own->growth + own->added + fmax(0, own->sampling - own->sampling_before),
-		    own->direct);
+	base = independent + (base - independent) * own->growth;
+	return fmax(base + own->added + fmax(0, own->sampling - own->sampling_before), own->direct);
 }
 
 /*

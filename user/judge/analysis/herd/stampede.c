@@ -141,6 +141,7 @@ static double packets_in(const struct history_bins *b, enum bins_count counter, 
 
 struct forwarding {
 	double received, sent; /* packets with payload, since an idle pool sends TCP keepalives */
+	double to_server;      /* the part of @sent that went to the server in question */
 };
 
 /* All servers on the port of @up count, because a load balancer divides its requests among them. */
@@ -157,19 +158,43 @@ static struct forwarding forwarding_in(const struct history *h, const struct his
 			f.received += packets_in(b, counter, w);
 		else if (b->client == up->client && b->port == up->port && b->proto == up->proto)
 			f.sent += packets_in(b, counter, w);
+		if (bins_match(b, up, up->client))
+			f.to_server += packets_in(b, counter, w);
 	}
 	return f;
 }
 
-/* True if the node sends more than one packet upstream for each two that it receives downstream. */
-static bool forwards_most(const struct history *h, const struct timing *t, const struct herd *x,
-			  const struct history_bins *up, const struct history_bins *down)
+static struct forwarding usual_forwarding(const struct history *h, const struct timing *t,
+					  const struct herd *x, const struct history_bins *up,
+					  const struct history_bins *down)
 {
-	struct forwarding f = forwarding_in(h, up, down, x->run.baseline);
+	const struct forwarding f = forwarding_in(h, up, down, x->run.baseline);
 
-	if (f.received < BASELINE_PACKETS_MIN)
-		f = forwarding_in(h, up, down, (struct window){0, t->end_ns});
+	return f.received >= BASELINE_PACKETS_MIN
+		       ? f
+		       : forwarding_in(h, up, down, (struct window){0, t->end_ns});
+}
+
+/* True if the node sends more than one packet upstream for each two that it receives downstream. */
+static bool forwards_most(struct forwarding f)
+{
 	return f.received > 0 && 2 * f.sent > f.received;
+}
+
+/*
+ * Returns whether the server of @up may be another service on the same port as those to which the
+ * node forwards: it gets hardly any of those requests, and takes over few of them during the faults.
+ */
+static bool may_only_share_port(const struct history *h, const struct herd *x,
+				const struct history_bins *up, const struct history_bins *down,
+				struct forwarding usual)
+{
+	const struct forwarding later =
+		forwarding_in(h, up, down, (struct window){x->run.baseline.end_ns, HISTORY_T_MAX});
+
+	return 10 * usual.to_server < usual.sent &&
+	       4 * (later.sent - later.to_server) * usual.received >
+		       3 * (usual.sent - usual.to_server) * later.received;
 }
 
 static double responses_in(const struct history *h, const struct herd_metric *m, int64_t from_ns,
@@ -692,6 +717,7 @@ static void evaluate(const struct history *h, const struct timing *t, const stru
 	struct window peak, rise;
 	double times;
 	int64_t keys, fetches;
+	bool awaited;
 
 	conn_series__collect(h, t, edge, edge->client, &up);
 	conn_series__collect(h, t, service, ALL_CLIENTS, &in);
@@ -754,12 +780,14 @@ static void evaluate(const struct history *h, const struct timing *t, const stru
 			"a service got more connections at once than the cache got requests, so each request may need several keys of it";
 		return;
 	}
-	if (fetches <= FRAGMENTS_MAX * keys && may_be_fan_out(h, &up, &c)) {
+	awaited = 2 * most_reads_waiting(h, rise) >= fetches;
+	if (keys > 0 && (fetches <= FRAGMENTS_MAX * keys || !awaited) &&
+	    may_be_fan_out(h, &up, &c)) {
 		best->doubt =
 			"a service got several connections at once for each key of a cache, but they were not seen to grow with the requests, so each key may need several of the service";
 		return;
 	}
-	if (keys <= 0 && h->n_attempts && 2 * most_reads_waiting(h, rise) < fetches) {
+	if (keys <= 0 && h->n_attempts && !awaited) {
 		best->doubt =
 			"a service got many connections at once, but few reads were waiting for them, so the traffic does not show that they were fetches of a cache";
 		return;
@@ -777,20 +805,28 @@ static void check_cache(const struct history *h, const struct timing *t, const s
 {
 	for (size_t d = 0; d < x->n; d++) {
 		const struct herd_metric *down = &x->v[d];
-		_cleanup_(stampede__free) struct stampede of_peer = {0};
+		_cleanup_(stampede__free) struct stampede doubtful = {0};
+		const struct history_bins *service;
+		struct forwarding f;
 
-		if (down == up || !down->is_first ||
-		    h->bins[down->bins.first].proto != IPPROTO_TCP ||
-		    h->bins[down->bins.first].server != edge->client ||
-		    forwards_most(h, t, x, edge, &h->bins[down->bins.first]))
+		if (down == up || !down->is_first)
 			continue;
-		if (!are_peers(h, edge->client, edge->server, &h->bins[down->bins.first])) {
+		service = &h->bins[down->bins.first];
+		if (service->proto != IPPROTO_TCP || service->server != edge->client)
+			continue;
+		f = usual_forwarding(h, t, x, edge, service);
+		if (forwards_most(f) && !may_only_share_port(h, x, edge, service, f))
+			continue;
+		if (!forwards_most(f) && !are_peers(h, edge->client, edge->server, service)) {
 			evaluate(h, t, x, down, edge, up->service, best);
 			continue;
 		}
 		if (h->n_attempts)
-			evaluate(h, t, x, down, edge, up->service, &of_peer);
-		if (of_peer.fetches)
+			evaluate(h, t, x, down, edge, up->service, &doubtful);
+		if (forwards_most(f) && (doubtful.fetches || doubtful.doubt))
+			best->doubt =
+				"a server sent many fetches at once to another, which may be the origin of a cache, or a standby of the servers with the same port to which it forwards its requests";
+		else if (doubtful.fetches)
 			best->doubt =
 				"a server sent many fetches at once to another, but they may be members of a cluster: that one calls it too, or has other clients on the same port";
 	}
