@@ -77,6 +77,7 @@
  */
 #define P_VALUE_RECOVERED 0.001
 #define P_VALUE_DOWN 0.01
+#define PROOF_MIN 10 /* this many suffice after one or two failures */
 #define PROOF_MAX 30 /* this many successes always suffice */
 
 /* A response may take this many times as long as the slowest of a short baseline. */
@@ -491,6 +492,11 @@ static bool has_recovered(const struct cusum *c, int64_t now)
 	/* Rare requests are too few for the statistics, but here one of them was merely slow. */
 	if (!c->failed && c->served >= c->due && c->up_ns != HISTORY_NONE &&
 	    now - c->up_ns >= FINAL_NS)
+		return true;
+	/* One or two failures right after the heal say little about the error rate of a service that is down. */
+	if (c->up_ns != HISTORY_NONE && c->down_due - c->down_served < LIMIT_REQUESTS &&
+	    c->served - c->down_served >= fmax(PROOF_MIN, c->due - c->down_due) &&
+	    now - c->up_ns >= MAX(RECOVERY_NEVER_NS, c->longest_up_ns))
 		return true;
 	return c->up_ns != HISTORY_NONE && p_value_if_down(c) < P_VALUE_RECOVERED &&
 	       now - c->up_ns >= c->longest_up_ns;
