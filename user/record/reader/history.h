@@ -115,6 +115,7 @@ struct history_fault {
 	bool partition;		    /* or a loss or a reject of 100 %, which has no sides */
 	bool command;		    /* an operator's action, which runs in @processes_of */
 	bool slow_disk, pause, clock;
+	bool kill;		/* or a restart */
 	bool severe;		/* a delay or a loss that may look like a partition */
 	bool filtered;		/* it affects only the packets that its `match` selects */
 	struct windows windows; /* as planned */
@@ -836,6 +837,15 @@ static inline bool history__attempt(const struct history *h, size_t i, struct hi
 	history_ops__advance(&h->ops, at);
 	*ret = history__unpack(&h->ops, &h->ops.v[at]);
 	return !ret->merged && ret->invoke_ns != HISTORY_NONE;
+}
+
+static inline bool history_fault__has_processes_of(const struct history *h,
+						   const struct history_fault *f, int node)
+{
+	for (size_t i = 0; i < f->processes_of.n; i++)
+		if (f->processes_of.v[i] == node || f->processes_of.v[i] == h->endpoint_of[node])
+			return true;
+	return false;
 }
 
 #endif

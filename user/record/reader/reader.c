@@ -291,6 +291,7 @@ static void parse_fault_plan(struct event_parser *ep, struct history *h, const j
 		f->command |= !strcmp(f->types.v[p], "command");
 		f->slow_disk |= !strcmp(f->types.v[p], "disk latency");
 		f->pause |= !strcmp(f->types.v[p], "pause");
+		f->kill |= !strcmp(f->types.v[p], "kill") || !strcmp(f->types.v[p], "restart");
 		f->clock |= !strcmp(f->types.v[p], "clock");
 	}
 }

@@ -938,6 +938,58 @@ static void a_diverged_read_replica_fails_by_default(void **state)
 	assert_string_at(s, "defaults.0.verdict", "fail");
 }
 
+/* The primary moves from n1 to n2 at 12 s, where the lock is held until 25 s. */
+static void a_new_primary_may_only_report_conflicts(void **state)
+{
+#define LEASE ",\"lease_ns\":25000000000"
+	_cleanup_json_ json_t *s = NULL;
+	struct ev_record e;
+
+	(void)state;
+	start(&e,
+	      "{\"name\":\"w\",\"system\":\"mine\",\"check\":\"lock\",\"nodes\":[\"n1\",\"n2\"]}",
+	      NULL);
+	op(&e, 1, 0, 1, "acquire", "1", "ok", LEASE);
+	for (int ms = 100; ms < 25000; ms += 100) {
+		const int primary = ms < 12000 ? 1 : 2;
+
+		op(&e, primary, ms, ms + 1, "acquire", "2", "fail",
+		   ",\"cause\":\"conflict\"" LEASE);
+		op(&e, 3 - primary, ms + 50, ms + 51, "acquire", "3", "fail",
+		   ",\"cause\":\"error_response\"" LEASE);
+	}
+	op(&e, 2, 25100, 25101, "acquire", "4", "ok", LEASE);
+	s = finish(&e);
+	assert_number(s, "requests.failed", 0);
+}
+
+/* The client program of a custom system reports an error for n1, which is a follower or dead. */
+static void a_killed_server_refuses_nothing(void **state)
+{
+	(void)state;
+	for (int killed = 0; killed < 2; killed++) {
+		_cleanup_json_ json_t *s = NULL;
+		struct ev_record e;
+
+		ev__run(&e,
+			(struct ev_run){
+				.faults =
+					killed ? "{\"name\":\"cut\",\"parts\":[\"kill\"],\"processes_of\":[\"n1\"]}"
+					       : NULL,
+				.workloads =
+					"{\"name\":\"w\",\"system\":\"mine\",\"check\":\"set\",\"nodes\":[\"n1\",\"n2\"]}"});
+		ev__armed(&e, "cut", 10000);
+		ev__cleared(&e, "cut", 20000, 5);
+		for (int ms = 10100; ms < 20000; ms += 100) {
+			op(&e, 2, ms, ms + 1, "add", "1", "ok", "");
+			op(&e, 1, ms + 50, ms + 51, "add", "2", "unknown",
+			   ",\"cause\":\"error_response\"");
+		}
+		s = finish(&e);
+		assert_number(s, "requests.failed", killed ? 99 : 0);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -946,6 +998,8 @@ int main(void)
 		cmocka_unit_test(operations_of_one_host_keep_their_order),
 		cmocka_unit_test(queue_on_two_hosts),
 		cmocka_unit_test(a_lock_that_nobody_gets),
+		cmocka_unit_test(a_killed_server_refuses_nothing),
+		cmocka_unit_test(a_new_primary_may_only_report_conflicts),
 		cmocka_unit_test(a_read_of_an_invalid_value_is_wrong),
 		cmocka_unit_test(lost_update),
 		cmocka_unit_test(a_check_needs_an_acknowledged_write),

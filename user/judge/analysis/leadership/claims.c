@@ -160,24 +160,15 @@ bool roles__claims_around(const struct history *h, size_t r, int node, const str
 /* The longest time that a server may need to start. */
 #define START_NS (10 * NS_PER_S)
 
-static bool has_processes_of(const struct history *h, const struct history_fault *f, int node)
-{
-	for (size_t i = 0; i < f->processes_of.n; i++)
-		if (f->processes_of.v[i] == node || f->processes_of.v[i] == h->endpoint_of[node])
-			return true;
-	return false;
-}
-
 /* Returns a fault that ended processes of @node during @w, preferably all; or NULL. */
 static const struct history_fault *find_kill(const struct history *h, int node, struct window w)
 {
 	const struct history_fault *found = NULL;
 
 	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++) {
-		if (!f->types.n || !system__has("kill restart", f->types.v[0]) ||
-		    !windows__overlap(&f->actual, w))
+		if (!f->kill || !windows__overlap(&f->actual, w))
 			continue;
-		if (has_processes_of(h, f, node) && (!found || found->process))
+		if (history_fault__has_processes_of(h, f, node) && (!found || found->process))
 			found = f;
 	}
 	return found;
@@ -505,7 +496,7 @@ static int64_t resume_time(const struct history *h, const struct history_role *s
 	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++) {
 		const size_t k = windows__after(&f->actual, s->send_ns);
 
-		if (f->pause && has_processes_of(h, f, s->node) && k < f->actual.n &&
+		if (f->pause && history_fault__has_processes_of(h, f, s->node) && k < f->actual.n &&
 		    f->actual.v[k].start_ns <= s->send_ns &&
 		    f->actual.v[k].end_ns < s->recv_ns + h->resources[s->resource].every_ns)
 			return MIN(f->actual.v[k].end_ns, s->recv_ns);

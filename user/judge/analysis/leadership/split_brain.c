@@ -576,12 +576,10 @@ static int64_t earliest_effect(const struct history *h, int node, const struct h
 	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++) {
 		const size_t k = windows__after(&f->certain, o->invoke_ns);
 
-		if (!f->pause || k == f->certain.n || f->certain.v[k].start_ns > o->invoke_ns ||
-		    f->certain.v[k].end_ns - RESUME_NS > o->return_ns)
-			continue;
-		for (size_t i = 0; i < f->processes_of.n; i++)
-			if (f->processes_of.v[i] == node)
-				return MAX(o->invoke_ns, f->certain.v[k].end_ns - RESUME_NS);
+		if (f->pause && history_fault__has_processes_of(h, f, node) && k < f->certain.n &&
+		    f->certain.v[k].start_ns <= o->invoke_ns &&
+		    f->certain.v[k].end_ns - RESUME_NS <= o->return_ns)
+			return MAX(o->invoke_ns, f->certain.v[k].end_ns - RESUME_NS);
 	}
 	return o->invoke_ns;
 }

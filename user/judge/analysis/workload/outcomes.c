@@ -77,6 +77,7 @@ struct site {
 	int64_t reads_pending;	/* served since its last refused write */
 	int64_t replica_reads;	/* served between two refused writes */
 	int64_t refused_reads;
+	size_t next_refusal;	 /* is_promoted() has found that this operation is one */
 	bool is_read_replica;	 /* finals__is_read_replica(), if it has refused a read */
 	int64_t last_failure_ns; /* when a request that was sent last failed */
 };
@@ -172,6 +173,17 @@ static bool writes_only_after_reads(const struct history_workload *w)
 	return !strcmp(w->check, "cas");
 }
 
+/* Returns whether a fault kept all processes of @server from running when @o ended. */
+static bool is_stopped(const struct history *h, int server, const struct history_op *o)
+{
+	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++)
+		if ((f->kill || f->pause) && !f->process &&
+		    history_fault__has_processes_of(h, f, server) &&
+		    windows__overlap(&f->actual, (struct window){o->return_ns - 1, o->return_ns}))
+			return true;
+	return false;
+}
+
 /* Returns whether the server of @o is a replica, as far as its role and its reads show. */
 static bool may_be_replica(const struct classifier *c, const struct history_op *o)
 {
@@ -180,6 +192,9 @@ static bool may_be_replica(const struct classifier *c, const struct history_op *
 	const int server = workload__server(c->h, (size_t)o->workload, o->node);
 	bool known_follower = false;
 
+	/* The error is then that of the client program. */
+	if (server >= 0 && is_stopped(c->h, server, o))
+		return false;
 	if (o->kind == OP_READ && o->outcome != OP_FAIL && s->refuses_reads)
 		return false;
 	if ((c->baseline[o->workload].several || c->has_refusals[o->workload]) &&
@@ -329,6 +344,32 @@ static void find_failing_primaries(struct classifier *c)
 	}
 }
 
+/*
+ * A new primary may only report conflicts until the lease of a lock has expired. Returns whether
+ * operation @i, @o, is such a one: its server has refused writes, but does not before it accepts one.
+ */
+static bool is_promoted(const struct classifier *c, size_t i, const struct history_op *o)
+{
+	struct site *s = site_of(c, o);
+
+	if (o->cause != CAUSE_CONFLICT || o->verb != VERB_ACQUIRE ||
+	    s->refusing_ns == HISTORY_NONE || i < s->next_refusal)
+		return false;
+	while (++i < c->h->n_ops) {
+		const struct history_op next = history__op(c->h, i);
+
+		if (site_of(c, &next) != s || next.kind != OP_ADD)
+			continue;
+		if (next.outcome == OP_OK)
+			break;
+		if (is_refused(c, &next, OP_ADD)) {
+			s->next_refusal = i;
+			return false;
+		}
+	}
+	return true;
+}
+
 static void find_replicas(struct classifier *c)
 {
 	const size_t n_sites = c->h->n_workloads * c->h->nodes.n;
@@ -356,6 +397,10 @@ static void find_replicas(struct classifier *c)
 			s->has_refused = s->refuses_reads = true;
 			s->refusing_ns =
 				s->refusing_ns == HISTORY_NONE ? o.return_ns : s->refusing_ns;
+		}
+		if (is_promoted(c, i, &o)) {
+			end_refusals(c, s, o.return_ns);
+			s->acked = true;
 		}
 		/* A replica also reports a conflict, if it compares before it tries to write. */
 		if (o.kind == OP_ADD && request__is_served(&o) &&
