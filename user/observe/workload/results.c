@@ -18,6 +18,12 @@ static int64_t end_of(struct result_parser *p, double start, int64_t duration_ns
 	return p->has_fraction ? end_ns : CLAMP(now_ns, end_ns, end_ns + NS_PER_S);
 }
 
+/* awk, Perl and C print a truth value as 0 or 1. */
+static bool is_truth_value(const json_t *j, bool value)
+{
+	return json_is_number(j) ? json_number_value(j) == value : j == json_boolean(value);
+}
+
 static bool parse_operation(struct result_parser *p, const json_t *o, int64_t now_ns)
 {
 	const json_t *ok = json_object_get(o, "ok"), *start = json_object_get(o, "start");
@@ -28,7 +34,8 @@ static bool parse_operation(struct result_parser *p, const json_t *o, int64_t no
 			   .is_timed_by_arrival = !json_is_number(start),
 			   .is_test = test};
 
-	if (!json_is_boolean(ok) || !json_is_number(json_object_get(o, "duration")))
+	if ((!is_truth_value(ok, true) && !is_truth_value(ok, false)) ||
+	    !json_is_number(json_object_get(o, "duration")))
 		return false;
 	/* This is no quote in a log, so a wrong `start` must not go unnoticed. */
 	p->has_results = true;
@@ -40,7 +47,7 @@ static bool parse_operation(struct result_parser *p, const json_t *o, int64_t no
 	if (json__number(o, "duration", 0) < 0 ||
 	    (given && !json_is_string(given) && !json_is_null(given)))
 		return false;
-	if (json_is_false(ok)) {
+	if (is_truth_value(ok, false)) {
 		x.cause = *cause ? CAUSE_NONE : CAUSE_ERROR_RESPONSE;
 		for (enum cause c = CAUSE_NOT_SENT; c <= CAUSE_WRONG_RESPONSE; c++)
 			x.cause = strcmp(cause, cause_names[c]) ? x.cause : c;

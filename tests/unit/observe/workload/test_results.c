@@ -102,7 +102,7 @@ static void malformed_lines_are_counted(void **state)
 	} cases[] = {
 		{"{\"ok\": false, \"duration\": null}", 1},
 		{"{\"ok\": false, \"error\": \"refused\"}", 1},
-		{"{\"ok\" : 0, \"duration\": 1}", 1},
+		{"{\"ok\" : 2, \"duration\": 1}", 1},
 		{"{\"ok\": false, \"duration\": NaN}", 1},
 		{"{\"ok\": false, \"duration\": 1, \"error\": \"\xff\"}", 1},
 		{"..{\"ok\": false, \"duration\": 1}", 1},
@@ -453,12 +453,25 @@ static void truncated_junit(void **state)
 	}
 }
 
+static void ok_may_be_0_or_1(void **state)
+{
+	struct collected c = {0};
+	struct result_parser p = {.sink = {collect, &c}};
+
+	(void)state;
+	assert_true(parse(&p, "{\"ok\": 1, \"duration\": 1}"));
+	assert_true(parse(&p, "{\"ok\": 0, \"duration\": 1}"));
+	assert_int_equal(c.v[0].cause, CAUSE_NONE);
+	assert_int_equal(c.v[1].cause, CAUSE_ERROR_RESPONSE);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(json_lines),
 		cmocka_unit_test(start_in_whole_seconds),
 		cmocka_unit_test(malformed_lines_are_counted),
+		cmocka_unit_test(ok_may_be_0_or_1),
 		cmocka_unit_test(k6),
 		cmocka_unit_test(k6_logs_json_after_a_login),
 		cmocka_unit_test(k6_logs_a_failed_grpc_connection),
