@@ -49,7 +49,6 @@ spec:
         run: python3 \${dir}/clock.py
         ready: &ready {command: 'test -s \${dir}/python3.log', within: 60s}
       apart: {files: {clock.py: *clock}, run: 'python3 \${dir}/clock.py', ready: *ready}
-      idle: {run: sleep 1000}
       disk:
         disk: 1mb
         # It lists the disk at each start, and then prints whether each write succeeds.
@@ -58,7 +57,7 @@ spec:
       busy: {disk: 40mb, run: "nice sh -c 'while :; do dd if=/dev/zero of=disk/data bs=4k count=8000 2>/dev/null; done'"}
   faults:
     - {name: busy, at: 100ms, every: 100ms, for: 50ms, times: 50, to: busy, disk: full}
-    - {name: jump, at: 500ms, for: 2s, to: [clock, idle], clock: 1h}
+    - {name: jump, at: 500ms, for: 2s, to: clock, clock: 1h}
     - {name: drift, at: 3500ms, for: 2s, to: clock, clock: {behind: 10s, slow: 50%}}
     - {name: full, at: 1s, for: 2s, to: disk, disk: full}
     - {name: again, at: 4s, to: disk, restart: true}
@@ -94,9 +93,6 @@ is "it is also slow" 0.5 "$(seen clock '$2 < -9.9 && !m { m = $1; off = $2 } $2 
 # The clock is 11 s behind when it is restored, and that step ends the last wait.
 is "timed waits keep their duration" "" "$(seen clock '($3 < 0.05 && $2 > -10.9) || $3 > 30')"
 is "other nodes are unaffected" "" "$(seen apart '$2 > 0.5 || $2 < -0.5')"
-! grep -q '"level":"warning".*stalled' "$tmp/run/events.jsonl" || flaky "the run was stalled"
-is "a node that never reads the clock is reported" "jump: no process of idle used the changed clock" \
-	"$(jq -r 'select(.type == "note" and .level == "warning" and (.text | test("stalled") | not)).text' "$tmp/run/events.jsonl")"
 if [ "$static" ]; then
 	cat >"$tmp/unreached.yaml" <<-END
 		apiVersion: netchaos.dev/v1alpha1
@@ -140,7 +136,7 @@ tick "sleep 100" >/dev/null
 is "a wait ends when the restored clock passes its deadline" true \
 	"$(awk 'NR == 1 { first = $1 } END { print ($1 - first > 2.5) ? "true" : "false" }' "$tmp/tick/nodes/n1/python3.log")"
 sed -e 's/, sleep 100//' -e 's/nodes: {/&n2: {run: env -i sleep 100}, /' -e 's/to: n1/to: [n1, n2]/' "$tmp/tick.yaml" >"$tmp/two.yaml"
-like "another node does not hide one that the fault cannot reach" "Verdict: unknown.*sleep on n2 is statically linked or runs without LD_PRELOAD" \
+like "another node does not hide one that the fault cannot reach" "Verdict: unknown.*no process of n2 used the changed clock" \
 	"$("$CHAOS" run -o "$tmp/two" "$tmp/two.yaml" 2>&1 | tr -s '\n ' ' ')"
 if command -v etcd >/dev/null; then
 	like "another process does not hide a Go program" "Verdict: unknown.*etcd on n1 is written in Go" "$(tick etcd)"

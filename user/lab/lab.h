@@ -150,12 +150,8 @@ int lab__restart(struct lab *lab, const char *node, const char *comm, struct err
  */
 int lab__set_clock(struct lab *lab, const char *node, int64_t offset_ns, double drift,
 		   struct window during);
-#define CLOCK_LIBRARY "chaos-clock.so" /* in the node's directory */
-/*
- * Returns the name of a program on the node that this clock cannot reach, or NULL. The caller frees
- * it. @ret_why completes a sentence about that program.
- */
-char *lab__find_unskewed_program(const struct lab *lab, const char *node, const char **ret_why);
+/* Returns the name of a Go program on the node, which ignores that clock, or NULL. The caller frees it. */
+char *lab__find_go_program(const struct lab *lab, const char *node);
 /* Has a process of the node read a skewed time since the clock was last correct? */
 bool lab__clock_was_read(const struct lab *lab, const char *node);
 

@@ -591,35 +591,15 @@ static bool is_go_program(pid_t pid)
 	       memmem(head, n, &note, sizeof(note));
 }
 
-#define MAPS_MAX_BYTES (16 << 20)
-
-static bool lacks_clock_library(pid_t pid)
-{
-	_cleanup_free_ char *path = xasprintf("/proc/%d/maps", pid), *maps = NULL;
-	size_t n;
-
-	return !file__read_at(AT_FDCWD, path, MAPS_MAX_BYTES, false, &maps, &n) && n &&
-	       !strstr(maps, "/" CLOCK_LIBRARY);
-}
-
-/* The commands of probes and clients run without the library, so its absence alone proves nothing. */
-char *lab__find_unskewed_program(const struct lab *lab, const char *node, const char **ret_why)
+char *lab__find_go_program(const struct lab *lab, const char *node)
 {
 	const struct running_node *n = lab_nodes__find(lab->nodes, node);
 	_cleanup_free_ struct lab_process *v = NULL;
 	const size_t n_processes = n ? procs__list(&lab->pidns, &v) : 0;
 
-	for (size_t i = 0; i < n_processes; i++) {
-		if (!netns_id__equal(&v[i].netns, &n->id))
-			continue;
-		if (is_go_program(v[i].id.pid))
-			*ret_why = "is written in Go";
-		else if (!lab__clock_was_read(lab, node) && lacks_clock_library(v[i].id.pid))
-			*ret_why = "is statically linked or runs without LD_PRELOAD";
-		else
-			continue;
-		return xstrdup(v[i].comm);
-	}
+	for (size_t i = 0; i < n_processes; i++)
+		if (netns_id__equal(&v[i].netns, &n->id) && is_go_program(v[i].id.pid))
+			return xstrdup(v[i].comm);
 	return NULL;
 }
 

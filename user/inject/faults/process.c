@@ -555,33 +555,31 @@ static bool is_kept_by_another(const struct process_faults *pf, const struct fau
 
 /* Another process or node that has read the skewed clock must not hide that this server has not. */
 static void report_unskewed(const struct process_faults *pf, const struct fault *f,
-			    const char *node)
+			    const char *node, bool was_read)
 {
-	const char *why;
-	_cleanup_free_ char *program = lab__find_unskewed_program(pf->ctx->lab, node, &why);
+	_cleanup_free_ char *program = lab__find_go_program(pf->ctx->lab, node);
 
 	if (program)
 		journal__impair_now(
 			pf->ctx->journal, IMPAIRMENT_MEMBER_MISSED, f->name,
-			"%s: %s on %s %s, so its clock was not changed; if it is not the target, run it on another node",
-			f->name, program, node, why);
-	else if (!lab__clock_was_read(pf->ctx->lab, node))
-		journal__note(pf->ctx->journal, NOTE_WARNING,
-			      "%s: no process of %s used the changed clock", f->name, node);
+			"%s: %s on %s is written in Go, so its clock was not changed; if it is not the target, run it on another node",
+			f->name, program, node);
+	else if (!was_read)
+		journal__impair_now(
+			pf->ctx->journal, IMPAIRMENT_MEMBER_MISSED, f->name,
+			"%s: no process of %s used the changed clock; the fault cannot reach statically linked programs, or chaos's own clients",
+			f->name, node);
 }
 
 /* Restores the clock, or the speed or the free space of the disk. */
 static void revert_clock_or_disk(struct process_faults *pf, const struct fault *f, const char *node)
 {
-	int r;
+	const bool was_read = lab__clock_was_read(pf->ctx->lab, node);
+	int r = has_type(f, FAULT_CLOCK)
+			? lab__set_clock(pf->ctx->lab, node, 0, 0, (struct window){0})
+		: slows_disk(f) ? update_disk_latency(pf, node)
+				: lab__fill_disk(pf->ctx->lab, node, false);
 
-	if (has_type(f, FAULT_CLOCK)) {
-		report_unskewed(pf, f, node);
-		r = lab__set_clock(pf->ctx->lab, node, 0, 0, (struct window){0});
-	} else {
-		r = slows_disk(f) ? update_disk_latency(pf, node)
-				  : lab__fill_disk(pf->ctx->lab, node, false);
-	}
 	if (r == -ENODATA)
 		journal__impair_now(
 			pf->ctx->journal, IMPAIRMENT_FAULT_FAILED, f->name,
@@ -591,6 +589,8 @@ static void revert_clock_or_disk(struct process_faults *pf, const struct fault *
 		journal__impair_now(pf->ctx->journal, IMPAIRMENT_FAULT_FAILED, f->name,
 				    "%s: the effect on %s could not be undone: %s", f->name, node,
 				    strerror(-r));
+	if (has_type(f, FAULT_CLOCK))
+		report_unskewed(pf, f, node, was_read);
 }
 
 static int revert_on_node(struct process_faults *pf, const struct process_fault_state *fs,
