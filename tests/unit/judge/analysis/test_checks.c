@@ -949,6 +949,10 @@ static void a_new_primary_may_only_report_conflicts(void **state)
 	start(&e,
 	      "{\"name\":\"w\",\"system\":\"mine\",\"check\":\"lock\",\"nodes\":[\"n1\",\"n2\"]}",
 	      NULL);
+	ev__roles(&e, "n1", 0, 12000, 1, 1);
+	ev__roles(&e, "n1", 12000, 30000, 0, 2);
+	ev__roles(&e, "n2", 0, 11960, 0, 1);
+	ev__roles(&e, "n2", 11960, 30000, 1, 2);
 	op(&e, 1, 0, 1, "acquire", "1", "ok", LEASE);
 	for (int ms = 100; ms < 25000; ms += 100) {
 		const int primary = ms < 12000 ? 1 : 2;
@@ -967,7 +971,8 @@ static void a_new_primary_may_only_report_conflicts(void **state)
 static void a_killed_server_refuses_nothing(void **state)
 {
 	(void)state;
-	for (int killed = 0; killed < 2; killed++) {
+	for (int k = 0; k < 3; k++) {
+		const bool killed = k == 1, unresponsive = k == 2;
 		_cleanup_json_ json_t *s = NULL;
 		struct ev_record e;
 
@@ -980,13 +985,14 @@ static void a_killed_server_refuses_nothing(void **state)
 					"{\"name\":\"w\",\"system\":\"mine\",\"check\":\"set\",\"nodes\":[\"n1\",\"n2\"]}"});
 		ev__armed(&e, "cut", 10000);
 		ev__cleared(&e, "cut", 20000, 5);
+		ev__roles(&e, "n1", 10000, 20100, unresponsive ? -1 : 0, 1);
 		for (int ms = 10100; ms < 20000; ms += 100) {
 			op(&e, 2, ms, ms + 1, "add", "1", "ok", "");
 			op(&e, 1, ms + 50, ms + 51, "add", "2", "unknown",
 			   ",\"cause\":\"error_response\"");
 		}
 		s = finish(&e);
-		assert_number(s, "requests.failed", killed ? 99 : 0);
+		assert_number(s, "requests.failed", killed || unresponsive ? 99 : 0);
 	}
 }
 

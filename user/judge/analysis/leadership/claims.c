@@ -146,6 +146,19 @@ bool roles__claims_around(const struct history *h, size_t r, int node, const str
 	return false;
 }
 
+bool roles__fail_around(const struct history *h, size_t r, int node, const struct history_op *o)
+{
+	const size_t next = LOWER_BOUND(h->n_roles, i,
+					is_sent_before(&h->roles[i], (int)r, node, o->return_ns));
+
+	if (!next || next == h->n_roles)
+		return false;
+	for (const struct history_role *s = &h->roles[next - 1]; s <= &h->roles[next]; s++)
+		if (s->resource != (int)r || s->node != node || s->role != ROLE_ERROR)
+			return false;
+	return true;
+}
+
 /* ---- unresponsive nodes ---- */
 
 /*

@@ -77,7 +77,6 @@ struct site {
 	int64_t reads_pending;	/* served since its last refused write */
 	int64_t replica_reads;	/* served between two refused writes */
 	int64_t refused_reads;
-	size_t next_refusal;	 /* is_promoted() has found that this operation is one */
 	bool is_read_replica;	 /* finals__is_read_replica(), if it has refused a read */
 	int64_t last_failure_ns; /* when a request that was sent last failed */
 };
@@ -203,7 +202,8 @@ static bool may_be_replica(const struct classifier *c, const struct history_op *
 	for (size_t r = 0; r < c->h->n_resources && server >= 0; r++) {
 		if (!has_role(c->h, o, r))
 			continue;
-		if (roles__claims_around(c->h, r, server, o))
+		if (roles__claims_around(c->h, r, server, o) ||
+		    roles__fail_around(c->h, r, server, o))
 			return false;
 		known_follower |= is_member(c->h, r, server);
 	}
@@ -345,29 +345,20 @@ static void find_failing_primaries(struct classifier *c)
 }
 
 /*
- * A new primary may only report conflicts until the lease of a lock has expired. Returns whether
- * operation @i, @o, is such a one: its server has refused writes, but does not before it accepts one.
+ * A new primary may only report conflicts until the lease of a lock has expired. A replica may
+ * report them too, so only the role tells whether @o is one of a server that has been promoted.
  */
-static bool is_promoted(const struct classifier *c, size_t i, const struct history_op *o)
+static bool is_promoted(const struct classifier *c, const struct history_op *o)
 {
-	struct site *s = site_of(c, o);
+	const int server = workload__server(c->h, (size_t)o->workload, o->node);
 
-	if (o->cause != CAUSE_CONFLICT || o->verb != VERB_ACQUIRE ||
-	    s->refusing_ns == HISTORY_NONE || i < s->next_refusal)
+	if (o->cause != CAUSE_CONFLICT || o->verb != VERB_ACQUIRE || server < 0 ||
+	    site_of(c, o)->refusing_ns == HISTORY_NONE)
 		return false;
-	while (++i < c->h->n_ops) {
-		const struct history_op next = history__op(c->h, i);
-
-		if (site_of(c, &next) != s || next.kind != OP_ADD)
-			continue;
-		if (next.outcome == OP_OK)
-			break;
-		if (is_refused(c, &next, OP_ADD)) {
-			s->next_refusal = i;
-			return false;
-		}
-	}
-	return true;
+	for (size_t r = 0; r < c->h->n_resources; r++)
+		if (has_role(c->h, o, r) && roles__claims_around(c->h, r, server, o))
+			return true;
+	return false;
 }
 
 static void find_replicas(struct classifier *c)
@@ -398,7 +389,7 @@ static void find_replicas(struct classifier *c)
 			s->refusing_ns =
 				s->refusing_ns == HISTORY_NONE ? o.return_ns : s->refusing_ns;
 		}
-		if (is_promoted(c, i, &o)) {
+		if (is_promoted(c, &o)) {
 			end_refusals(c, s, o.return_ns);
 			s->acked = true;
 		}
