@@ -892,6 +892,11 @@ static void a_closed_loop_does_not_speed_up_other_clients(void **state)
 	assert_string_at(s, "herd.kind", "retry storm");
 }
 
+static int burst_after_heal(int i)
+{
+	return i == 202 ? 60 : 1;
+}
+
 /* In the traffic, each request has its response. Only the workload knows that those were errors. */
 static void a_flood_may_follow_error_responses(void **state)
 {
@@ -901,14 +906,16 @@ static void a_flood_may_follow_error_responses(void **state)
 		struct ev_record e;
 
 		start_with_partition(&e, NULL);
-		bins(&e, (struct herd_series){"n3", "n2", 80, 100, 300, flood_syn,
-					      .first_bytes = flood_syn});
+		bins(&e, (struct herd_series){"n3", "n2", 80, 100, 300, burst_after_heal,
+					      .first_bytes = burst_after_heal});
 		for (int i = 0, ms = 0; ms < 30000; i++, ms += 200)
 			request(&e, i, 0, ms, ms, ms + 1,
 				errors && ms >= 10000 && ms < 20000 ? "fail" : "ok", "");
 		s = ev__until(&e, 30000, "end");
-		assert_int_equal(any_contains(at(s, "herd.evidence"), "kind", "reconnect flood"),
-				 errors);
+		if (errors)
+			assert_null_at(s, "herd.kind");
+		else
+			assert_string_at(s, "herd.kind", "none");
 	}
 }
 

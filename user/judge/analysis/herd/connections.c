@@ -314,14 +314,20 @@ static bool failed_in_fault(const struct history *h, const struct herd *x,
 		return herd_metric__health(h, x, m, e, &e->active) != HEALTH_SERVED ||
 		       attempts__count(&x->workloads[m->workload].attempts, &e->active).failed >=
 			       BURST_MIN;
-	/* An error response looks like any other in the traffic, but a workload has seen it. */
+	before = service__rates(h, m->bins, e->baseline);
+	fault = service__rates_in(h, m->bins, &e->active);
+	return service__is_failing(&fault, &before);
+}
+
+/* An error response looks like any other in the traffic, but a workload may have seen it. */
+static bool failed_for_workload(const struct history *h, const struct herd *x,
+				const struct herd_metric *m, const struct episode *e)
+{
 	for (const struct herd_metric *w = x->v; w < x->v + x->n; w++)
 		if (herd_metric__reaches(h, w, m) == REACH_DIRECT &&
 		    herd_metric__health(h, x, w, e, &e->active) == HEALTH_FAILING)
 			return true;
-	before = service__rates(h, m->bins, e->baseline);
-	fault = service__rates_in(h, m->bins, &e->active);
-	return service__is_failing(&fault, &before);
+	return false;
 }
 
 static struct window find_calm(const struct history *h, const struct herd *x,
@@ -407,6 +413,7 @@ static struct burst find_burst(const struct history *h, const struct timing *t, 
 	struct burst b = {HERD_SIGNS, e};
 	struct window fault = e->active.v[0], baseline = e->baseline;
 	double peak;
+	bool failed;
 
 	if (!c.m->service) {
 		const struct window span = x->workloads[c.m->workload].attempts.span;
@@ -428,11 +435,16 @@ static struct burst find_burst(const struct history *h, const struct timing *t, 
 	    recurs(&c, b.heal, peak))
 		return b;
 	b.sign = SIGN_BURST;
-	if (!failed_in_fault(h, x, c.m, e) || count_tried(h, c.m, e) < FAILURES_MIN ||
-	    is_new_load(h, x, &c, e, b.heal, peak) || check_backlog(h, x, &c, b.heal))
+	failed = failed_in_fault(h, x, c.m, e);
+	if ((!failed && !failed_for_workload(h, x, c.m, e)) ||
+	    count_tried(h, c.m, e) < FAILURES_MIN || is_new_load(h, x, &c, e, b.heal, peak) ||
+	    check_backlog(h, x, &c, b.heal))
 		return b;
 	if (window__length(baseline) < HERD_BASELINE_MIN_NS)
 		x->kind_unknown = HERD_NO_BASELINE;
+	else if (!failed)
+		x->kind_unknown =
+			"a burst of connections followed a heal, but the traffic does not show whether their clients had got errors, as a workload had";
 	else if (BACKLOG_FACTOR * count_tried(h, c.m, e) < surplus_in(&c, b.heal) &&
 		 mean_in(&c.all, fault) < c.baseline / 2)
 		x->kind_unknown =

@@ -201,9 +201,8 @@ static double independent_requests(const struct history *h, const struct herd *x
 		bool driven = client == HISTORY_OTHER;
 
 		for (const struct herd_metric *k = x->v; k < x->v + x->n && !driven; k++)
-			driven = k->reach && (k->reach[client + 1] ||
-					      herd_metric__reaches(h, k, m) == REACH_INDIRECT ||
-					      runs_on(h, k->workload, client));
+			driven = k->reach &&
+				 (k->reach[client + 1] || runs_on(h, k->workload, client));
 		if (!driven)
 			per_s += service__rates(h, (struct service_bins){i, i + 1}, w).requests;
 	}
@@ -352,6 +351,9 @@ static enum herd_sign service_sign(const struct history *h, struct herd *x,
 	expected = expected_requests(h, x, m, e, &before, &own);
 	least = least_storm(expected, expected, s);
 	rest = fmax(own.direct, expected - own.removed);
+	/* Other clients may share the node of a workload, whose attempts need one connection each. */
+	if (own.all == own.direct && own.growth > INFERRED_STORM)
+		rest = fmin(rest, before.requests + own.direct + own.sampling);
 	failing = service__is_failing(&fault, &before);
 	if (fault.requests < least) {
 		if (failing && syn >= least_storm(rest, rest - own.direct, s) &&
