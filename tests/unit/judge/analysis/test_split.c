@@ -1259,6 +1259,25 @@ static void sweep_as_brute_force(void **state)
 	}
 }
 
+static void a_sampling_gap_does_not_end_an_overlap(void **state)
+{
+	struct ev_record e;
+	_cleanup_finished_ struct finished_record m;
+
+	(void)state;
+	start(&e);
+	ev__armed(&e, "cut", 10000);
+	ev__cleared(&e, "cut", 20000, 5);
+	ev__roles(&e, "n1", 0, 21000, 1, 1);
+	ev__roles(&e, "n1", 24000, 28000, 1, 1);
+	ev__roles(&e, "n1", 28000, 30000, 0, 2);
+	ev__roles(&e, "n2", 0, 12000, 0, 1);
+	ev__roles(&e, "n2", 12000, 30000, 1, 2);
+	ev__phase(&e, 30000, "final");
+	ev__analyze(&e, &m);
+	assert_in_range(m.a.split.v[0].outlived_ns, MS(4900), MS(5000));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -1304,6 +1323,7 @@ int main(void)
 		cmocka_unit_test(only_writes_to_the_partition_count),
 		cmocka_unit_test(it_outlives_the_last_heal),
 		cmocka_unit_test(a_later_overlap_has_not_outlived_the_heal),
+		cmocka_unit_test(a_sampling_gap_does_not_end_an_overlap),
 		cmocka_unit_test(a_sampling_gap_may_hide_the_worst),
 		cmocka_unit_test(sweep_as_brute_force),
 	};

@@ -748,13 +748,26 @@ static void find_served(struct split_builder *g, const struct clock_view *view,
 
 /* ---- one resource ---- */
 
-/* Returns how much of @healed the overlaps @w cover until they first pause for over a second. */
-static int64_t length_from_heal(const struct windows *w, struct window healed)
+static bool has_sampling_gap(const struct claims *c, struct window w)
+{
+	for (size_t i = 0; i < c->n_gaps; i++)
+		if (window__exists(window__intersect(c->gaps[i].w, w)))
+			return true;
+	return false;
+}
+
+/* Returns how much of @healed the overlaps @w cover until they are seen to pause for over a second. */
+static int64_t length_from_heal(const struct claims *c, const struct windows *w,
+				struct window healed)
 {
 	int64_t sum = 0, last_ns = healed.start_ns;
 
 	for (size_t i = windows__after(w, healed.start_ns);
-	     i < w->n && w->v[i].start_ns - NS_PER_S <= last_ns; i++) {
+	     i < w->n && w->v[i].start_ns < healed.end_ns; i++) {
+		const struct window pause = {last_ns, w->v[i].start_ns};
+
+		if (window__length(pause) > NS_PER_S && !has_sampling_gap(c, pause))
+			break;
 		sum += window__length(window__intersect(w->v[i], healed));
 		last_ns = w->v[i].end_ns;
 	}
@@ -1067,7 +1080,7 @@ static void add_certain(struct split_builder *g, const struct clock_view *view,
 	if (g->t->cut.n > (g->t->heal_ns == HISTORY_NONE) && s->outlived_ns < 0)
 		s->outlived_ns = 0;
 	for (size_t i = 0; i < healed.n; i++) {
-		const int64_t outlived = length_from_heal(&w, healed.v[i]);
+		const int64_t outlived = length_from_heal(g->c, &w, healed.v[i]);
 
 		if (outlived && outlived > s->outlived_ns)
 			s->outlived_ns = outlived;
