@@ -150,7 +150,8 @@ static bool parse_testcase(const char *testcase, struct result *x)
 	     s && !is_tag(s, "/testcase") && !is_tag(s, "testcase") && !is_tag(s, "/testsuite");
 	     s = next_tag(s)) {
 		skipped |= is_tag(s, "skipped");
-		if (!is_tag(s, "failure") && !is_tag(s, "error"))
+		/* node:test reports the expected failure of a `todo` test after its <skipped>. */
+		if ((skipped || !is_tag(s, "failure")) && !is_tag(s, "error"))
 			continue;
 		x->cause = CAUSE_OTHER;
 		add_attribute(&error, testcase, "name");
@@ -188,7 +189,7 @@ static void parse_suite_errors(struct result_sink *to, const char *xml, int64_t 
 		struct result x = {.end_ns = end_ns, .cause = CAUSE_OTHER};
 		struct text error = text__in(x.error, sizeof(x.error));
 
-		suite = is_tag(s, "testsuite") ? s : suite;
+		suite = is_tag(s, "testsuite") || is_tag(s, "testsuites") ? s : suite;
 		if (s == suite || is_tag(s, "testcase") || is_tag(s, "/testcase"))
 			in_testcase = is_tag(s, "testcase");
 		if (!suite || in_testcase || (!is_tag(s, "failure") && !is_tag(s, "error")))
