@@ -570,7 +570,7 @@ def a_delay_that_outlasts_a_partition_hides_no_slow_recovery(t, _):
         return
     for delays, down in [([(6, 15)], 0), ([(6, 15)], 10), ([(6, 15)], 13.5), ([(7.5, 15)], 0), ([(7.5, 15)], 4),
                          ([(7, 2), (9, 6)], 5), ([(7.5, 14), (10, 2)], 10), ([(7.5 + i, 0.5) for i in range(8)], 5),
-                         ([(6, 4.5)], 4), ([(7.5, 3)], 4)]:
+                         ([(6, 4.5)], 4), ([(6, 2.8)], 3), ([(7.5, 3)], 4)]:
         s = emptied(t.s, duration=28, expect=['recovery.time <= 2s'])
         add_nodes(s, 1, 1)
         add_workload(s, 'http', ['c1'], 'n1', rate=20)

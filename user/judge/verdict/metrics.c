@@ -1125,7 +1125,7 @@ const struct metric metric_table[] = {
 	{RESOURCE("outlived_heal_s"), .unit = UNIT_SECONDS,
 	 .field = MEMBER(struct split_resource, outlived_ns),
 	 .at_least = MEMBER(struct split_resource, ongoing),
-	 .help = "Longest time for which two claims that overlapped during a fault still did so after its heal, without a break of over 1 s. An overlap that begins within 1 s of the end of a partition or a fault on processes counts too, as when a paused leader returns.",
+	 .help = "Longest time for which two claims that overlapped during a fault still did so after its heal, until the samples show a break of over 1 s. An overlap that begins within 1 s of the end of a partition or a fault on processes counts too, as when a paused leader returns.",
 	 .if_absent = "no fault was healed", .worse = WORSE_HIGHER, .why_no_phase = FROM_FAULT},
 	{RESOURCE("t_stepdown_s"), .unit = UNIT_SECONDS, .get = resource_stepdown, .so_far = since_fault_start,
 	 .help = "Longest time from the start of a fault until the old leader stepped down, or stopped responding to anything and did not come back as the leader.",
@@ -1697,7 +1697,7 @@ const struct metric metric_table[] = {
 	 .is_finite = has_recovered,
 	 .so_far = unrecovered_for,
 	 .help = "Longest time from a heal until a workload's goodput was back at 90 % of its baseline, or 80 % in a closed loop, and stayed there for 10 s. With a rate, that is the share of the requests that succeed and are not lost, not counting those that replicas declined; a late response counts when it arrives, so a stall of over 1 s is a relapse. For a command, it also lasts while late responses clearly lower its rate. Significantly more shed requests than usual count too, and so do conflicts that cost a quarter of the transfers or half of other writes; if they last, or a closed loop has slowed down again at the end, it is a lower bound. "
-		 "Faults that overlap are healed together, unless one lies within another; a recovery under a delay or a loss that outlasts an outage is an upper bound. So is one in which all clients may only have waited for TCP to retransmit. "
+		 "Faults that overlap are healed together, unless one lies within another; a recovery of 1 s or more under a fault on packets that outlasts an outage by 2 s, or a mild delay or loss that does by 0.5 s, is an upper bound. So is one in which all clients may only have waited for TCP to retransmit. "
 		 "It is a lower bound if the next fault began first, at least 1 s after the heal, and an upper bound if requests are too rare or the clients could not run. "
 		 "It is `never` if goodput was still lower at the end of the run, after at least 5 s without a fault; intervals of 2 s or more between faults add up.",
 	 .needs = {&need_faults, &need_workloads},

@@ -40,6 +40,7 @@
 #include "lib/compare.h"
 #include "lib/memory.h"
 #include "judge/analysis/intervals.h"
+#include "systems/system.h"
 
 #include <math.h>
 #include <stdlib.h>
@@ -1459,12 +1460,15 @@ static void analyze_inner_heal(const struct history *h, const struct timing *t,
 	}
 }
 
-static bool has_severe_fault(const struct history *h, struct window w)
+/* Returns whether a service normally works under all the faults that are active in @w. */
+static bool are_mild(const struct history *h, struct window w)
 {
 	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++)
-		if (f->severe && windows__overlap(&f->actual, w))
-			return true;
-	return false;
+		for (size_t i = 0; i < f->types.n && windows__overlap(&f->actual, w); i++)
+			if (f->severe ||
+			    !system__has("delay loss reorder duplicate clock", f->types.v[i]))
+				return false;
+	return true;
 }
 
 /*
@@ -1481,8 +1485,9 @@ static void check_outlasted_heal(const struct history *h, const struct timing *t
 	const size_t next = windows__after(&t->foreground, w.end_ns);
 	const int64_t next_ns =
 		next < t->foreground.n ? MAX(t->foreground.v[next].start_ns, w.end_ns) : t->end_ns;
+	const bool mild = are_mild(h, w);
 
-	if (window__length(w) < INTERVAL_MIN_NS)
+	if (window__length(w) < (mild ? HEALTHY_NS : INTERVAL_MIN_NS))
 		return;
 	for (size_t i = 0; i < b->n; i++) {
 		const struct window active = timing__active(h, t, i / 2);
@@ -1496,7 +1501,7 @@ static void check_outlasted_heal(const struct history *h, const struct timing *t
 			x = recovery_in(h, t, b, i,
 					(struct window){heal_ns, MIN(next_ns, t->end_ns)}, false);
 		if (is_recovered(x) && x.ns >= DOWN_MIN_NS &&
-		    (x.ns + b->v[i].usual_ns <= window__length(w) || !has_severe_fault(h, w)) &&
+		    (x.ns + b->v[i].usual_ns <= window__length(w) || mild) &&
 		    has_failures(b, i, (struct window){heal_ns, heal_ns + x.ns}))
 			record_recovery(r, i, upper_bound(x.ns), heal_ns, RECOVERY_OBSERVED);
 	}
