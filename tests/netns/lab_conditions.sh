@@ -31,7 +31,7 @@ spec:
           # Each line: the monotonic clock, the offset of the wall clock, and the duration of a 0.1 s wait, which
           # the C library implements with an absolute wall-clock deadline.
           clock.py: &clock |
-            import ctypes, multiprocessing, os, time
+            import ctypes, multiprocessing, os, socket, struct, time
             def offset():
                 while True:
                     m, wall = time.monotonic(), time.time()
@@ -42,10 +42,18 @@ spec:
             def futex():  # as std::future waits: FUTEX_WAIT_BITSET | FUTEX_CLOCK_REALTIME
                 deadline = (ctypes.c_long * 2)(*divmod(time.time_ns() + 10**8, 10**9))
                 ctypes.CDLL(None).syscall({'x86_64': 202, 'aarch64': 98}[os.uname().machine], ctypes.byref(ctypes.c_int()), 9 | 256, 0, deadline, None, -1)
+            def packet_age(option, unit):
+                with socket.socket(type=socket.SOCK_DGRAM) as s:
+                    s.setsockopt(socket.SOL_SOCKET, option, 1)
+                    s.bind(('127.0.0.1', 0))
+                    s.sendto(b'x', s.getsockname())
+                    seconds, fraction = struct.unpack('ll', s.recvmsg(1, 64)[1][0][2])
+                    return time.time() - seconds - fraction * unit
             for wait in [futex, lambda: never.acquire(timeout=0.1)] * 10000:
                 m, off = offset()
+                age = max(packet_age(29, 1e-6), packet_age(35, 1e-9))  # SO_TIMESTAMP, SO_TIMESTAMPNS
                 wait()
-                print(m, off - start, time.monotonic() - m, flush=True)
+                print(m, off - start, time.monotonic() - m, age, flush=True)
         run: python3 \${dir}/clock.py
         ready: &ready {command: 'test -s \${dir}/python3.log', within: 60s}
       apart: {files: {clock.py: *clock}, run: 'python3 \${dir}/clock.py', ready: *ready}
@@ -92,6 +100,8 @@ is "it is also slow" 0.5 "$(seen clock '$2 < -9.9 && !m { m = $1; off = $2 } $2 
 	END { printf "%.1f", took ? lost / took : 0 }')"
 # The clock is 11 s behind when it is restored, and that step ends the last wait.
 is "timed waits keep their duration" "" "$(seen clock '($3 < 0.05 && $2 > -10.9) || $3 > 30')"
+# A step may fall between a packet and the reading of the clock, so it takes two in a row.
+is "the timestamps of packets follow the clock" "" "$(seen clock '$4 > 1000 && before > 1000; { before = $4 }')"
 is "other nodes are unaffected" "" "$(seen apart '$2 > 0.5 || $2 < -0.5')"
 if [ "$static" ]; then
 	cat >"$tmp/unreached.yaml" <<-END

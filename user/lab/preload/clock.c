@@ -19,8 +19,10 @@
 #include <semaphore.h>
 #include <stdarg.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/mman.h>
 #include <sys/param.h>
+#include <sys/socket.h>
 #include <sys/syscall.h>
 #include <sys/time.h>
 #include <sys/timerfd.h>
@@ -229,6 +231,54 @@ int timer_settime(timer_t timer, int flags, const struct itimerspec *t, struct i
 	changed = *t;
 	changed.it_value = *unskew(&t->it_value, &buf);
 	return libc_function(timer, flags, &changed, old);
+}
+
+/* ---- timestamps of packets ---- */
+
+/* A server may compare the time at which a packet arrived with its clock, and drop it as too old. */
+static void skew_timestamps(struct msghdr *m)
+{
+	for (struct cmsghdr *c = CMSG_FIRSTHDR(m); c; c = CMSG_NXTHDR(m, c)) {
+		struct timespec ts;
+		struct timeval tv;
+
+		if (c->cmsg_level != SOL_SOCKET || c->cmsg_len < CMSG_LEN(sizeof(ts)))
+			continue;
+		if (c->cmsg_type == SCM_TIMESTAMP) {
+			memcpy(&tv, CMSG_DATA(c), sizeof(tv));
+			ts = timespec_of(tv.tv_sec * NS_PER_S + tv.tv_usec * 1000 + skew_ns());
+			tv = (struct timeval){ts.tv_sec, ts.tv_nsec / 1000};
+			memcpy(CMSG_DATA(c), &tv, sizeof(tv));
+		} else if (c->cmsg_type == SCM_TIMESTAMPNS || c->cmsg_type == SCM_TIMESTAMPING) {
+			/* Of the three of SCM_TIMESTAMPING, only the first is the kernel's. It may be unset. */
+			memcpy(&ts, CMSG_DATA(c), sizeof(ts));
+			if (ts.tv_sec)
+				ts = timespec_of(ts.tv_sec * NS_PER_S + ts.tv_nsec + skew_ns());
+			memcpy(CMSG_DATA(c), &ts, sizeof(ts));
+		}
+	}
+}
+
+ssize_t recvmsg(int fd, struct msghdr *m, int flags)
+{
+	ssize_t n;
+
+	NEXT(recvmsg);
+	n = libc_function(fd, m, flags);
+	if (n >= 0)
+		skew_timestamps(m);
+	return n;
+}
+
+int recvmmsg(int fd, struct mmsghdr *v, unsigned int max, int flags, struct timespec *timeout)
+{
+	int n;
+
+	NEXT(recvmmsg);
+	n = libc_function(fd, v, max, flags, timeout);
+	for (int i = 0; i < n; i++)
+		skew_timestamps(&v[i].msg_hdr);
+	return n;
 }
 
 #if defined(__x86_64__) || defined(__aarch64__)
