@@ -43,6 +43,7 @@ if [ "$static" ]; then
 	like "only the node's own processes are counted" "disk errors on idle: 1 process$" "$out"
 	is "other nodes are unaffected" 0 "$(grep -c '^no$' "$tmp/run/nodes/sound/busybox.log")"
 	like "the report says so" "Fault worn: worn had disk write errors at .[0-3]\.[0-9] s, until .[4-7]\.[0-9] s" "$(summary '.findings[]' run)"
+	like "and that a server exited" "; a server on worn exited at" "$(summary '.findings[]' run)"
 	like "a fault that reached no process is not a success" "fault .idle. reached no process" "$(summary '.verdict_reasons[]' run)"
 else
 	skip "fsync fails during the fault" "no static busybox"

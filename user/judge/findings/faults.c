@@ -13,6 +13,18 @@
 /* Up to this many occurrences are listed: "n1 was paused at +10.0 s, until +13.0 s". */
 #define OCCURRENCES_MAX 3
 
+/* Such an exit is no crash, since the fault explains it. But it may be the main result. */
+static void add_first_exit(struct finding *f, const struct history_fault *x)
+{
+	for (size_t i = 0; i < f->h->n_node_events && !x->kill; i++) {
+		const struct history_node_event *e = &f->h->node_events[i];
+
+		if (e->fault && !strcmp(e->fault, x->name))
+			return finding__add(f, "; a server on %s exited at %s",
+					    history__node(f->h, e->node), as_time(e->t_ns).v);
+	}
+}
+
 static void process_fault(struct finding *f)
 {
 	/* The fault type, and the phrases for one node and for several. */
@@ -49,6 +61,7 @@ static void process_fault(struct finding *f)
 	if (finding__has(f, ".syncs"))
 		finding__add(f, "; it affected %s",
 			     as_plural(finding__count(f, ".syncs"), "sync call", "sync calls").v);
+	add_first_exit(f, x);
 }
 
 static void describe_action(struct finding *f, const struct history_fault *x,
