@@ -61,7 +61,7 @@ spec:
                   minimum: 0
                   maximum: 0
                   x-kubernetes-int-or-string: true
-                  description: "How long the system may settle after the clients have stopped, before its state is final. If omitted, the run waits while replicas differ or missing writes still arrive, for at most 30s."
+                  description: "How long the system may settle after the clients have stopped, before its state is final. If omitted, the run waits while replicas differ or missing writes still arrive, for at most 30s, and as long again if invariants have taken longer to settle."
                 allowHost:
                   type: boolean
                   description: "Allow faults in the network namespace that chaos itself runs in. Not available in a cluster. Default: false."

@@ -98,7 +98,7 @@ static const struct option_def spec_options[] = {
 	       .help = "Duration of the run, or until-stopped."),
 	OPTION("settle", CUSTOM, .parse = read_settle, .value_type = OPTION_DURATION,
 	       .hi = DURATION_MAX_NS, .example = "10s",
-	       .help = "How long the system may settle after the clients have stopped, before its state is final. If omitted, the run waits while replicas differ or missing writes still arrive, for at most 30s."),
+	       .help = "How long the system may settle after the clients have stopped, before its state is final. If omitted, the run waits while replicas differ or missing writes still arrive, for at most 30s, and as long again if invariants have taken longer to settle."),
 	FIELD("allowHost", BOOL, experiment, allow_host, .def = "false",
 	      .help = "Allow faults in the network namespace that chaos itself runs in. Not available in a cluster."),
 	FIELD("maxEndpoints", UINT, experiment, max_endpoints, .lo = 1, .hi = 1000000,
