@@ -873,7 +873,17 @@ static void a_storm_may_be_spread_over_a_pool(void **state)
 		json_string_value(json_object_get(at(s, "unknown"), "herd.kind")) ?: "", "pool"));
 }
 
-/* The workload sends ten times as often when it fails fast. That explains nothing of n3's storm. */
+/* The workload sends ten times as often when it fails fast. */
+static void fail_fast(struct ev_record *e)
+{
+	for (int i = 0, ms = 0; ms < 30000; i++) {
+		const bool fails = ms >= 10000 && ms < 20000;
+
+		request(e, i, 0, ms, ms, ms + 1, fails ? "fail" : "ok", "");
+		ms += fails ? 200 : 2000;
+	}
+}
+
 static void a_closed_loop_does_not_speed_up_other_clients(void **state)
 {
 	struct ev_record e;
@@ -882,12 +892,7 @@ static void a_closed_loop_does_not_speed_up_other_clients(void **state)
 	(void)state;
 	start_with_partition(&e, NULL);
 	bins(&e, (struct herd_series){"n3", "n2", 80, 100, 300, more_in_the_fault});
-	for (int i = 0, ms = 0; ms < 30000; i++) {
-		const bool fails = ms >= 10000 && ms < 20000;
-
-		request(&e, i, 0, ms, ms, ms + 1, fails ? "fail" : "ok", "");
-		ms += fails ? 200 : 2000;
-	}
+	fail_fast(&e);
 	s = ev__until(&e, 30000, "end");
 	assert_string_at(s, "herd.kind", "retry storm");
 }
@@ -919,6 +924,22 @@ static void a_flood_may_follow_error_responses(void **state)
 	}
 }
 
+/* n3 takes its jobs from a queue on the server of the workload. */
+static void a_closed_loop_speeds_up_the_worker_of_its_queue(void **state)
+{
+	struct ev_record e;
+	_cleanup_json_ json_t *s = NULL;
+
+	(void)state;
+	start_with_partition(&e, NULL);
+	bins(&e, (struct herd_series){"n3", "n2", 80, 100, 300, more_in_the_fault});
+	bins(&e,
+	     (struct herd_series){"n3", "n2", 5672, 100, 300, .data = three, .responses = three});
+	fail_fast(&e);
+	s = ev__until(&e, 30000, "end");
+	assert_false(ev__has_finding(s, "Retry storm"));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -939,6 +960,7 @@ int main(void)
 		cmocka_unit_test(a_few_retries_are_not_a_storm),
 		cmocka_unit_test(an_intermediary_retries),
 		cmocka_unit_test(a_closed_loop_does_not_speed_up_other_clients),
+		cmocka_unit_test(a_closed_loop_speeds_up_the_worker_of_its_queue),
 		cmocka_unit_test(a_harmless_fault_changes_no_kind),
 		cmocka_unit_test(a_load_that_stays_is_no_flood),
 		cmocka_unit_test(a_flood_may_follow_error_responses),

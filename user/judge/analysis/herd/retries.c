@@ -190,7 +190,18 @@ static bool runs_on(const struct history *h, int workload, int node)
 	return !nodes->n;
 }
 
-/* Returns the requests per second in @w from the nodes that no workload runs on or sends to. */
+/* Returns whether @client uses a service other than @m that @workload reaches, as the worker of a queue does. */
+static bool may_get_work_from(const struct history *h, const struct herd_metric *workload,
+			      const struct herd_metric *m, int client)
+{
+	for (const struct history_bins *b = h->bins; b < h->bins + h->n_bins; b++)
+		if (b->client == client && workload->reach[b->server + 1] &&
+		    !bins__same_service(b, &h->bins[m->bins.first]))
+			return true;
+	return false;
+}
+
+/* Returns the requests per second in @w from the nodes whose load no workload can raise. */
 static double independent_requests(const struct history *h, const struct herd *x,
 				   const struct herd_metric *m, struct window w)
 {
@@ -198,13 +209,16 @@ static double independent_requests(const struct history *h, const struct herd *x
 
 	for (size_t i = m->bins.first; i < m->bins.last; i++) {
 		const int client = h->bins[i].client;
+		const double requests =
+			service__rates(h, (struct service_bins){i, i + 1}, w).requests;
 		bool driven = client == HISTORY_OTHER;
 
-		for (const struct herd_metric *k = x->v; k < x->v + x->n && !driven; k++)
+		for (const struct herd_metric *k = x->v; k < x->v + x->n && requests && !driven;
+		     k++)
 			driven = k->reach &&
-				 (k->reach[client + 1] || runs_on(h, k->workload, client));
-		if (!driven)
-			per_s += service__rates(h, (struct service_bins){i, i + 1}, w).requests;
+				 (k->reach[client + 1] || runs_on(h, k->workload, client) ||
+				  may_get_work_from(h, k, m, client));
+		per_s += driven ? 0 : requests;
 	}
 	return per_s;
 }

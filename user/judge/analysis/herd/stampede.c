@@ -189,12 +189,17 @@ static bool may_only_share_port(const struct history *h, const struct herd *x,
 				const struct history_bins *up, const struct history_bins *down,
 				struct forwarding usual)
 {
-	const struct forwarding later =
-		forwarding_in(h, up, down, (struct window){x->run.baseline.end_ns, HISTORY_T_MAX});
+	double received = 0, to_others = 0;
 
-	return 10 * usual.to_server < usual.sent &&
-	       4 * (later.sent - later.to_server) * usual.received >
-		       3 * (usual.sent - usual.to_server) * later.received;
+	if (10 * usual.to_server >= usual.sent)
+		return false;
+	for (size_t i = 0; i < x->run.active.n; i++) {
+		const struct forwarding f = forwarding_in(h, up, down, x->run.active.v[i]);
+
+		received += f.received;
+		to_others += f.sent - f.to_server;
+	}
+	return 4 * to_others * usual.received >= 3 * (usual.sent - usual.to_server) * received;
 }
 
 static double responses_in(const struct history *h, const struct herd_metric *m, int64_t from_ns,
