@@ -134,6 +134,16 @@ static int64_t duration_of(const char *testcase)
 	return result__ns(strtod(buf, NULL));
 }
 
+/* node:test reports the expected failure of such a test after its <skipped>. */
+static bool is_todo(const char *skipped)
+{
+	char buf[8];
+	struct text type = text__in(buf, sizeof(buf));
+
+	add_attribute(&type, skipped, "type");
+	return !strcmp(buf, "todo");
+}
+
 /* Returns false if the test was skipped, and had no error in its teardown either. */
 static bool parse_testcase(const char *testcase, struct result *x)
 {
@@ -150,8 +160,9 @@ static bool parse_testcase(const char *testcase, struct result *x)
 	     s && !is_tag(s, "/testcase") && !is_tag(s, "testcase") && !is_tag(s, "/testsuite");
 	     s = next_tag(s)) {
 		skipped |= is_tag(s, "skipped");
-		/* node:test reports the expected failure of a `todo` test after its <skipped>. */
-		if ((skipped || !is_tag(s, "failure")) && !is_tag(s, "error"))
+		if (is_tag(s, "skipped") && is_todo(s))
+			return false;
+		if (!is_tag(s, "failure") && !is_tag(s, "error"))
 			continue;
 		x->cause = CAUSE_OTHER;
 		add_attribute(&error, testcase, "name");

@@ -465,6 +465,20 @@ static void ok_may_be_0_or_1(void **state)
 	assert_int_equal(c.v[1].cause, CAUSE_ERROR_RESPONSE);
 }
 
+static void only_a_todo_test_may_fail(void **state)
+{
+	static const char xml[] =
+		"<testsuite><testcase name='a'><skipped type='todo'/><failure/></testcase>"
+		"<testcase name='b'><skipped type='pytest.skip'/><failure/></testcase></testsuite>";
+	struct collected c = {0};
+	struct result_parser p = {.sink = {collect, &c}};
+
+	(void)state;
+	junit__parse(&p.sink, xml, 0, NOW_NS);
+	assert_int_equal(c.n, 1);
+	assert_string_equal(c.v[0].error, "b: failed");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -486,6 +500,7 @@ int main(void)
 		cmocka_unit_test(junit),
 		cmocka_unit_test(junit_messages_outside_of_the_attribute),
 		cmocka_unit_test(an_error_of_a_suite_is_a_failure),
+		cmocka_unit_test(only_a_todo_test_may_fail),
 		cmocka_unit_test(truncated_junit),
 	};
 
