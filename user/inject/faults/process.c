@@ -567,7 +567,7 @@ static void report_unskewed(const struct process_faults *pf, const struct fault 
 	else if (!was_read)
 		journal__impair_now(
 			pf->ctx->journal, IMPAIRMENT_MEMBER_MISSED, f->name,
-			"%s: no process of %s used the changed clock; the fault cannot reach statically linked programs, or chaos's own clients",
+			"%s: no process of %s used the changed clock; leave out a node that is idle, or has only statically linked programs or chaos's own clients",
 			f->name, node);
 }
 
