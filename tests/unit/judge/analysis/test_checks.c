@@ -971,8 +971,8 @@ static void a_new_primary_may_only_report_conflicts(void **state)
 static void a_killed_server_refuses_nothing(void **state)
 {
 	(void)state;
-	for (int k = 0; k < 3; k++) {
-		const bool killed = k == 1, unresponsive = k == 2;
+	for (int k = 0; k < 4; k++) {
+		const bool killed = k == 1, down = k == 2;
 		_cleanup_json_ json_t *s = NULL;
 		struct ev_record e;
 
@@ -985,14 +985,21 @@ static void a_killed_server_refuses_nothing(void **state)
 					"{\"name\":\"w\",\"system\":\"mine\",\"check\":\"set\",\"nodes\":[\"n1\",\"n2\"]}"});
 		ev__armed(&e, "cut", 10000);
 		ev__cleared(&e, "cut", 20000, 5);
-		ev__roles(&e, "n1", 10000, 20100, unresponsive ? -1 : 0, 1);
+		/* A status endpoint that hangs says nothing about the writes. */
+		for (long long ns = 10 * NS_PER_S; k >= 2 && ns < 21 * NS_PER_S;
+		     ns += 20 * NS_PER_MS)
+			ev__line(
+				&e,
+				"{\"t_ns\":%lld,\"type\":\"role\",\"resource\":\"db\",\"node\":\"n1\",\"send_ns\":%lld,\"recv_ns\":%lld,"
+				"\"role\":\"error\",\"claim\":false,\"epoch\":null,\"leader\":null,\"cause\":\"%s\"}",
+				ns, ns, ns, down ? "connection" : "timeout");
 		for (int ms = 10100; ms < 20000; ms += 100) {
 			op(&e, 2, ms, ms + 1, "add", "1", "ok", "");
 			op(&e, 1, ms + 50, ms + 51, "add", "2", "unknown",
 			   ",\"cause\":\"error_response\"");
 		}
 		s = finish(&e);
-		assert_number(s, "requests.failed", killed || unresponsive ? 99 : 0);
+		assert_number(s, "requests.failed", killed || down ? 99 : 0);
 	}
 }
 

@@ -146,7 +146,7 @@ bool roles__claims_around(const struct history *h, size_t r, int node, const str
 	return false;
 }
 
-bool roles__fail_around(const struct history *h, size_t r, int node, const struct history_op *o)
+bool roles__is_down_around(const struct history *h, size_t r, int node, const struct history_op *o)
 {
 	const size_t next = LOWER_BOUND(h->n_roles, i,
 					is_sent_before(&h->roles[i], (int)r, node, o->return_ns));
@@ -154,7 +154,7 @@ bool roles__fail_around(const struct history *h, size_t r, int node, const struc
 	if (!next || next == h->n_roles)
 		return false;
 	for (const struct history_role *s = &h->roles[next - 1]; s <= &h->roles[next]; s++)
-		if (s->resource != (int)r || s->node != node || s->role != ROLE_ERROR)
+		if (s->resource != (int)r || s->node != node || s->cause != CAUSE_CONNECTION)
 			return false;
 	return true;
 }

@@ -203,7 +203,7 @@ static bool may_be_replica(const struct classifier *c, const struct history_op *
 		if (!has_role(c->h, o, r))
 			continue;
 		if (roles__claims_around(c->h, r, server, o) ||
-		    roles__fail_around(c->h, r, server, o))
+		    roles__is_down_around(c->h, r, server, o))
 			return false;
 		known_follower |= is_member(c->h, r, server);
 	}
