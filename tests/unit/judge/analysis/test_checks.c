@@ -1003,6 +1003,26 @@ static void a_killed_server_refuses_nothing(void **state)
 	}
 }
 
+/* All requests fail until 3.1 s after the heal, but the next read is only due 0.9 s later. */
+static void rare_reads_recover_with_the_writes(void **state)
+{
+	_cleanup_json_ json_t *s = NULL;
+	struct ev_record e;
+
+	(void)state;
+	start(&e, WORKLOAD("set"), NULL);
+	for (int ms = 0; ms < 30000; ms += 50) {
+		const bool down = ms >= 10000 && ms < 23100;
+
+		op(&e, 1, ms, ms + 1, ms % 1000 ? "add" : "read", "1", down ? "fail" : "ok",
+		   down	       ? ",\"cause\":\"connection\""
+		   : ms % 1000 ? ""
+			       : ",\"found\":true");
+	}
+	s = finish(&e);
+	assert_in_range(json_number_value(at(s, "recovery.time_s")) * 1000, 3050, 3200);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -1011,6 +1031,7 @@ int main(void)
 		cmocka_unit_test(operations_of_one_host_keep_their_order),
 		cmocka_unit_test(queue_on_two_hosts),
 		cmocka_unit_test(a_lock_that_nobody_gets),
+		cmocka_unit_test(rare_reads_recover_with_the_writes),
 		cmocka_unit_test(a_killed_server_refuses_nothing),
 		cmocka_unit_test(a_new_primary_may_only_report_conflicts),
 		cmocka_unit_test(a_read_of_an_invalid_value_is_wrong),

@@ -503,12 +503,40 @@ static bool has_recovered(const struct cusum *c, int64_t now)
 	       now - c->up_ns >= c->longest_up_ns;
 }
 
+/*
+ * No read of @s was due in @idle, which ends with its first success. If the writes of its workload
+ * were down with the reads and came back by then, returns their first success in it; else its end.
+ */
+static int64_t up_with_writes(const struct goodput_bins *b, const struct goodput_series *s,
+			      struct window idle)
+{
+	const struct goodput_bin *writes = s->reads ? s[-1].bins : NULL;
+	int64_t up_ns = idle.end_ns;
+	bool failed = false;
+
+	if (!writes || window__length(idle) > INTERVAL_MIN_NS)
+		return up_ns;
+	for (int64_t at = MAX(idle.start_ns - HEALTHY_NS, 0); at < idle.end_ns; at += b->width_ns) {
+		const struct goodput_bin *x = &writes[at / b->width_ns];
+
+		failed |= x->failed > 0;
+		if (x->failed)
+			up_ns = idle.end_ns;
+		else if (failed && x->served && at >= idle.start_ns)
+			up_ns = MIN(up_ns, at);
+	}
+	return up_ns;
+}
+
 /* The service may have been back at any time in which nothing was asked of it. */
-static struct recovery_time time_until_up(const struct goodput_series *s, const struct cusum *c,
+static struct recovery_time time_until_up(const struct goodput_bins *b,
+					  const struct goodput_series *s, const struct cusum *c,
 					  int64_t heal_ns)
 {
-	const int64_t ns = c->up_ns - heal_ns;
-	const int64_t idle_ns = demand__last_idle(s->demand, (struct window){heal_ns, c->up_ns});
+	const int64_t from_ns =
+		c->up_ns - demand__last_idle(s->demand, (struct window){heal_ns, c->up_ns});
+	const int64_t up_ns = up_with_writes(b, s, (struct window){from_ns, c->up_ns});
+	const int64_t ns = up_ns - heal_ns, idle_ns = up_ns - from_ns;
 
 	if (c->doubtful)
 		return (struct recovery_time){ns - idle_ns, .is_bound = true};
@@ -581,7 +609,7 @@ static struct recovery_time after_heal(const struct goodput_bins *b, const struc
 		if (c.up_ns != HISTORY_NONE &&
 		    (c.deficit ? c.outage_ns : at) - c.up_ns >= FINAL_NS && c.served &&
 		    has_recovered(&c, at))
-			return time_until_up(s, &c, w.start_ns);
+			return time_until_up(b, s, &c, w.start_ns);
 		/* After idle time, only a success shows a recovery. Reads may just be rare. */
 		if (!c.due && !c.served && !s->reads &&
 		    demand__last_idle(s->demand, (struct window){w.start_ns, at}))
@@ -599,16 +627,16 @@ static struct recovery_time after_heal(const struct goodput_bins *b, const struc
 	if (has_recovered(&c, end) &&
 	    !(c.down_served && c.up_ns - c.outage_ns >= RECOVERY_NEVER_NS &&
 	      end - c.up_ns < HEALTHY_NS))
-		return time_until_up(s, &c, w.start_ns);
+		return time_until_up(b, s, &c, w.start_ns);
 	/* A first success after idle time may well be the recovery, although it proves none. */
 	may_be_up = c.up_ns != HISTORY_NONE && !c.down_served &&
-		    time_until_up(s, &c, w.start_ns).idle_ns;
+		    time_until_up(b, s, &c, w.start_ns).idle_ns;
 	/* Rare successes may be too few to prove a recovery, but they rule out "never". */
 	may_be_up |= c.up_ns != HISTORY_NONE && w.end_ns - RECOVERY_NEVER_NS >= c.down_ns;
 	if (is_still_down(&c, demand__observed(s->demand, w)) && !may_be_up)
 		return (struct recovery_time){HISTORY_NEVER, false};
 	if (c.up_ns != HISTORY_NONE)
-		return (struct recovery_time){shortest(time_until_up(s, &c, w.start_ns)), true};
+		return (struct recovery_time){shortest(time_until_up(b, s, &c, w.start_ns)), true};
 	if (last && c.down_ns != HISTORY_NONE)
 		return (struct recovery_time){c.down_ns - w.start_ns, true};
 	return (struct recovery_time){demand__unserved_since(s->demand, w), true};
