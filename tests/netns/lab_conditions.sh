@@ -153,6 +153,15 @@ if command -v etcd >/dev/null; then
 else
 	skip "another process does not hide a Go program" "no etcd"
 fi
+cat >"$tmp/job.yaml" <<'END'
+apiVersion: netchaos.dev/v1alpha1
+kind: Experiment
+spec:
+  duration: 100ms
+  lab: {nodes: {job: {run: "sh -c 'sleep 0.3; touch done'", ready: {command: "sh -c 'test -e done && sleep 0.5'", within: 60s}}}}
+END
+aborted=$("$CHAOS" run -o "$tmp/job" "$tmp/job.yaml" 2>&1 | grep -c "before the node was ready")
+is "a job may exit before its ready command has seen the result" 0 "$aborted"
 is "a disk is filled while a server writes" "" "$(jq -r 'select(.type == "note" and .level == "error").text' "$tmp/run/events.jsonl")"
 like "a directory name that LD_PRELOAD would split is refused" "needs a path without spaces and colons" \
 	"$("$CHAOS" run -o "$tmp/a b" "$tmp/lab.yaml" 2>&1)"

@@ -662,6 +662,8 @@ struct node_readiness {
 	bool ready;
 	bool alive; /* according to the last scan of /proc */
 	int64_t deadline_ns, next_ns;
+	int failures_after_exit; /* of its check, since its last process was seen to be gone */
+	bool exited;
 };
 
 struct readiness_wait {
@@ -781,7 +783,10 @@ static int check_all_commands(struct readiness_wait *w, struct error *err)
 			scanned = !procs__each(&w->lab->pidns, mark_alive, w);
 			w->next_scan_ns = now + SCAN_INTERVAL_NS;
 		}
-		if (scanned && !w->v[i].alive)
+		w->v[i].exited = scanned && !w->v[i].alive;
+		/* A command may check what a finished job has left. One attempt may have begun too early. */
+		if (w->v[i].exited && (w->v[i].attempt.node->spec->ready.kind != READY_COMMAND ||
+				       w->v[i].failures_after_exit > 1))
 			return early_exit_error(w->v[i].attempt.node, last_exited, 0, err);
 	}
 	return 0;
@@ -833,8 +838,10 @@ static int step(struct node_readiness *w, struct error *err)
 
 		if (result == ATTEMPT_READY)
 			return 1;
-		if (result == ATTEMPT_FAILED)
+		if (result == ATTEMPT_FAILED) {
 			w->next_ns = clock__now() + ATTEMPT_INTERVAL_NS;
+			w->failures_after_exit += w->exited;
+		}
 	}
 	return now >= w->deadline_ns ? timeout_error(w, err) : 0;
 }
