@@ -751,7 +751,7 @@ static void find_served(struct split_builder *g, const struct clock_view *view,
 static bool has_sampling_gap(const struct claims *c, struct window w)
 {
 	for (size_t i = 0; i < c->n_gaps; i++)
-		if (window__exists(window__intersect(c->gaps[i].w, w)))
+		if (!c->gaps[i].unresponsive && window__exists(window__intersect(c->gaps[i].w, w)))
 			return true;
 	return false;
 }
