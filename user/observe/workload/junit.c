@@ -212,6 +212,27 @@ static void parse_suite_errors(struct result_sink *to, const char *xml, int64_t 
 	}
 }
 
+/* Some tools report an error outside of the tests only as a count in the tag of the suite. */
+static void parse_error_count(struct result_sink *to, const char *xml, int64_t end_ns)
+{
+	struct result x = {.end_ns = end_ns, .cause = CAUSE_OTHER};
+	struct text error = text__in(x.error, sizeof(x.error));
+
+	for (const char *s = next_tag(xml); s; s = next_tag(s)) {
+		char buf[16];
+		struct text count = text__in(buf, sizeof(buf));
+
+		if (is_tag(s, "failure") || is_tag(s, "error"))
+			return;
+		if (is_tag(s, "testsuite") || is_tag(s, "testsuites"))
+			add_attribute(&count, s, "errors");
+		if (!error.n && strtol(buf, NULL, 10) > 0)
+			text__add(&error, "a suite has errors=\"%s\"", buf);
+	}
+	if (error.n)
+		to->found(&x, to->arg);
+}
+
 void junit__parse(struct result_sink *to, const char *xml, int64_t from_ns, int64_t to_ns)
 {
 	double left = 0, scale;
@@ -234,4 +255,5 @@ void junit__parse(struct result_sink *to, const char *xml, int64_t from_ns, int6
 			to->found(&x, to->arg);
 	}
 	parse_suite_errors(to, xml, to_ns);
+	parse_error_count(to, xml, to_ns);
 }

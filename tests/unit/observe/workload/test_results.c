@@ -436,6 +436,9 @@ static void an_error_of_a_suite_is_a_failure(void **state)
 	assert_int_equal(c.v[0].cause, CAUSE_NONE);
 	assert_string_equal(c.v[1].error, "s: teardown");
 	assert_string_equal(c.v[2].error, "t: setup");
+	junit__parse(&p.sink, "<testsuite errors='1'><testcase name='a'/></testsuite>", 0, NOW_NS);
+	assert_int_equal(c.n, 5);
+	assert_string_equal(c.v[4].error, "a suite has errors=\"1\"");
 }
 
 static void truncated_junit(void **state)
