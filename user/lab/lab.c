@@ -712,8 +712,9 @@ static int early_exit_error(const struct running_node *n, const struct lab_comma
 
 	exit__describe(status, cause, sizeof(cause));
 	lab_log__tail(c->log, 5, "\n  ", tail, sizeof(tail));
-	return err__set(err, -ECHILD, "%s: `%.160s` %s%s before the node was ready; %s %s%s%s",
-			n->spec->name, c->text, WIFSIGNALED(status) ? "was " : "ended with ", cause,
+	return err__set(err, -ECHILD, "%s: `%.160s%s` %s%s before the node was ready; %s %s%s%s",
+			n->spec->name, c->text, strlen(c->text) > 160 ? "..." : "",
+			WIFSIGNALED(status) ? "was " : "ended with ", cause,
 			*tail ? "see" : "nothing in", c->log, *tail ? ":" : "", tail);
 }
 
