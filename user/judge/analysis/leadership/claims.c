@@ -146,19 +146,6 @@ bool roles__claims_around(const struct history *h, size_t r, int node, const str
 	return false;
 }
 
-bool roles__is_down_around(const struct history *h, size_t r, int node, const struct history_op *o)
-{
-	const size_t next = LOWER_BOUND(h->n_roles, i,
-					is_sent_before(&h->roles[i], (int)r, node, o->return_ns));
-
-	if (!next || next == h->n_roles)
-		return false;
-	for (const struct history_role *s = &h->roles[next - 1]; s <= &h->roles[next]; s++)
-		if (s->resource != (int)r || s->node != node || s->cause != CAUSE_CONNECTION)
-			return false;
-	return true;
-}
-
 /* ---- unresponsive nodes ---- */
 
 /*
@@ -185,6 +172,27 @@ static const struct history_fault *find_kill(const struct history *h, int node, 
 			found = f;
 	}
 	return found;
+}
+
+/* A command has no cause for a refused connection, but a recent kill explains its failure. */
+static bool found_it_down(const struct history *h, const struct history_role *s)
+{
+	return s->cause == CAUSE_CONNECTION ||
+	       (s->role == ROLE_ERROR &&
+		find_kill(h, s->node, (struct window){s->send_ns - START_NS, s->recv_ns + 1}));
+}
+
+bool roles__is_down_around(const struct history *h, size_t r, int node, const struct history_op *o)
+{
+	const size_t next = LOWER_BOUND(h->n_roles, i,
+					is_sent_before(&h->roles[i], (int)r, node, o->return_ns));
+
+	if (!next || next == h->n_roles)
+		return false;
+	for (const struct history_role *s = &h->roles[next - 1]; s <= &h->roles[next]; s++)
+		if (s->resource != (int)r || s->node != node || !found_it_down(h, s))
+			return false;
+	return true;
 }
 
 /*

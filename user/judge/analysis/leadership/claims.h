@@ -86,7 +86,7 @@ bool roles__during(const struct history *h, size_t r, int node, const struct his
 		   struct history_role *ret);
 /* Returns whether @node claimed @r before and after @o, and reported no other role in between. */
 bool roles__claims_around(const struct history *h, size_t r, int node, const struct history_op *o);
-/* Returns whether the probes of @node could not connect just before and after the end of @o. */
+/* Returns whether the probes of @node found it down just before and after the end of @o. */
 bool roles__is_down_around(const struct history *h, size_t r, int node, const struct history_op *o);
 
 /* Returns whether workload @w uses the servers of resource @r, as far as is known. */

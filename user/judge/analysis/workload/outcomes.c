@@ -79,6 +79,7 @@ struct site {
 	int64_t refused_reads;
 	bool is_read_replica;	 /* finals__is_read_replica(), if it has refused a read */
 	int64_t last_failure_ns; /* when a request that was sent last failed */
+	size_t lookahead;	 /* the operation at which accepts_next() has stopped */
 };
 
 struct writer {
@@ -344,21 +345,41 @@ static void find_failing_primaries(struct classifier *c)
 	}
 }
 
+/* Returns whether the server of @s accepts a write after operation @i, before it refuses another. */
+static bool accepts_next(const struct classifier *c, struct site *s, size_t i)
+{
+	for (s->lookahead = MAX(s->lookahead, i); s->lookahead < c->h->n_ops; s->lookahead++) {
+		const struct history_op o = history__op(c->h, s->lookahead);
+
+		if (site_of(c, &o) == s && o.kind == OP_ADD &&
+		    (o.outcome == OP_OK || is_refused(c, &o, OP_ADD)))
+			return o.outcome == OP_OK;
+	}
+	return false;
+}
+
 /*
  * A new primary may only report conflicts until the lease of a lock has expired. A replica may
- * report them too, so only the role tells whether @o is one of a server that has been promoted.
+ * report them too. So the role tells whether @o, which is operation @i, is one of a server that has
+ * been promoted. Without a role, the way in which its conflicts end does.
  */
-static bool is_promoted(const struct classifier *c, const struct history_op *o)
+static bool is_promoted(const struct classifier *c, const struct history_op *o, size_t i)
 {
 	const int server = workload__server(c->h, (size_t)o->workload, o->node);
+	struct history_role role;
+	bool follows = false;
 
 	if (o->cause != CAUSE_CONFLICT || o->verb != VERB_ACQUIRE || server < 0 ||
 	    site_of(c, o)->refusing_ns == HISTORY_NONE)
 		return false;
-	for (size_t r = 0; r < c->h->n_resources; r++)
-		if (has_role(c->h, o, r) && roles__claims_around(c->h, r, server, o))
+	for (size_t r = 0; r < c->h->n_resources; r++) {
+		if (!has_role(c->h, o, r))
+			continue;
+		if (roles__claims_around(c->h, r, server, o))
 			return true;
-	return false;
+		follows |= roles__during(c->h, r, server, o, &role);
+	}
+	return !follows && accepts_next(c, site_of(c, o), i);
 }
 
 static void find_replicas(struct classifier *c)
@@ -389,7 +410,7 @@ static void find_replicas(struct classifier *c)
 			s->refusing_ns =
 				s->refusing_ns == HISTORY_NONE ? o.return_ns : s->refusing_ns;
 		}
-		if (is_promoted(c, &o)) {
+		if (is_promoted(c, &o, i)) {
 			end_refusals(c, s, o.return_ns);
 			s->acked = true;
 		}
