@@ -714,6 +714,22 @@ def one_server(t, duration, **workload):
 
 
 @prop
+def a_limit_between_two_requests_is_undecided(t, run):
+    """The server comes back between two rare requests. A limit just above that time must not fail, nor one below it pass."""
+    if t.s['family'] != 'comeback' or t.s['seed'] % 4:
+        return
+    rng = random.Random(t.s['seed'])
+    s, late = one_server(t, 30, rate=rng.choice([1, 2]), timeout=0.2), uniform(rng, 5, 8)
+    add_episode(s, 'errors', ['n1'], 4, 6 + late)
+    limits = {f'{path} <= {late + margin:.3f}s': wrong for margin, wrong in ((0.03, 'fail'), (-0.03, 'pass'))
+              for path in ('recovery.time', 'availability.heal_tail', 'availability.first_ack_everywhere')}
+    s['expect'] = list(limits)
+    for e in chaos.run_virtual(s)[1].summary['expectations']:
+        if e['verdict'] == limits[e['expr']]:
+            yield f"back {late} s after the heal: {e['expr']}: {e['verdict']}, found {e['found']}"
+
+
+@prop
 def fewer_errors_are_not_judged_worse(t, run):
     """All requests fail until 8 s after the heal, or only some."""
     if t.s['family'] != 'comeback' or t.s['seed'] % 8 != 3:

@@ -181,6 +181,13 @@ def expectations_follow_the_rules(t, run):
         if missed := re.match('no request was sent during fault `(.*?)`', result['reason'] or ''):
             if not any(start + t.slack < o[0].due < end - t.slack for o in operations(t) for start, end in t.faults[missed[1]].windows):
                 continue
+        # A limit within the resolution of a time decides nothing. Other properties compare that range with the truth.
+        low, high = s['ranges'].get(e.path, (0, 0))
+        undecided = low < high and len({OPERATORS[e.op](y, e.limit) for y in (low, high, e.limit) if low <= y <= high}) > 1
+        if ' to ' in (result['found'] or '') if e.window else undecided:
+            if result['verdict'] != 'unknown' or ' to ' not in result['found']:
+                yield f"`{e.text}` is {result['verdict']} for {low} to {high}: found {result['found']}"
+            continue
         if result['verdict'] not in e.verdicts(result, weak, uncertain, any(i['kind'] in STRONGER for i in t.s['impairments'])):
             yield f"`{e.text}` is {result['verdict']}: found {result['found']}, reason {result['reason']}"
         if result['verdict'] == 'unknown' and not result['reason']:

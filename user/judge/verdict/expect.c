@@ -979,8 +979,8 @@ static bool holds(enum expect_op op, int side)
 int expect__test(const struct expect *e, struct metric_value v)
 {
 	const struct metric *m = e->metric;
-	double low = v.kind != VALUE_AT_MOST ? v.number : m->negative ? -INFINITY : 0;
-	double high = v.kind != VALUE_AT_LEAST ? v.number : m->max ?: INFINITY;
+	double low = v.kind != VALUE_AT_MOST ? v.number - v.under : m->negative ? -INFINITY : 0;
+	double high = v.kind != VALUE_AT_LEAST ? v.number + v.over : m->max ?: INFINITY;
 	int met = 0, missed = 0;
 
 	if (v.kind == VALUE_UNKNOWN)
@@ -1047,6 +1047,12 @@ char *expect__format(const struct expect *e, struct metric_value v)
 	} else if (unit == UNIT_LEVEL) {
 		text__add(&t, "L%d", (int)v.number);
 	} else {
+		/* The resolution matters only if the limit is within it. */
+		if (v.kind == VALUE_EXACT && expect__test(e, v) < 0) {
+			add_number(&t, (v.number - v.under) / e->scale, e->number / e->scale);
+			text__add(&t, " to ");
+			v.number += v.over;
+		}
 		add_number(&t, v.number / e->scale, e->number / e->scale);
 		text__add(&t, "%s%s", *e->unit && *e->unit != '/' ? " " : "", e->unit);
 	}

@@ -165,18 +165,28 @@ static struct metric_value bounded_seconds(int64_t ns, bool at_least, bool at_mo
 	return v;
 }
 
+/* The true value of the time @v may be @under_ns lower, or @over_ns higher. */
+static struct metric_value within(struct metric_value v, int64_t under_ns, int64_t over_ns)
+{
+	v.under = seconds(under_ns).number;
+	v.over = seconds(over_ns).number;
+	return v;
+}
+
 static struct metric_value resource_stepdown(const struct metric_at *at)
 {
 	const struct failovers *f = &at->a->failovers[at->i];
 
-	return bounded_seconds(f->stepdown_ns, f->stepdown_at_least, f->stepdown_at_most);
+	return within(bounded_seconds(f->stepdown_ns, f->stepdown_at_least, f->stepdown_at_most),
+		      f->stepdown_blind_ns, 0);
 }
 
 static struct metric_value resource_elect(const struct metric_at *at)
 {
 	const struct failovers *f = &at->a->failovers[at->i];
 
-	return bounded_seconds(f->elect_ns, f->elect_at_least, f->elect_at_most);
+	return within(bounded_seconds(f->elect_ns, f->elect_at_least, f->elect_at_most),
+		      f->elect_blind_ns, 0);
 }
 
 static struct metric_value resource_leaderless(const struct metric_at *at)
@@ -300,7 +310,9 @@ static struct metric_value gap_of_clients(const struct analysis *a, struct gap x
 
 	if (x.open && !a->clients.stalled)
 		return seconds_at_least(x.min_ns, true);
-	return bounded_seconds(x.ns, x.ns != HISTORY_NONE && unreported && !at_most, at_most);
+	if (x.ns == HISTORY_NONE)
+		return seconds(x.ns);
+	return within(bounded_seconds(x.ns, unreported && !at_most, at_most), x.ns - x.min_ns, 0);
 }
 
 static struct metric_value side_gap(const struct metric_at *at)
@@ -332,7 +344,8 @@ static struct metric_value longest_outage(const struct metric_at *at)
 
 	if (c->max_outage_ns && demand__is_coarse(c->outage_ns, c->max_outage_ns))
 		return bounded_seconds(c->max_outage_ns, false, true);
-	return bounded_seconds(c->outage_ns, c->outage_cut_ns && !c->stalled, c->stalled);
+	return within(bounded_seconds(c->outage_ns, c->outage_cut_ns && !c->stalled, c->stalled), 0,
+		      c->max_outage_ns ? c->max_outage_ns - c->outage_ns : 0);
 }
 
 /*
@@ -1155,9 +1168,11 @@ const struct metric metric_table[] = {
 	 .needs = {&need_roles},
 	 .worse = WORSE_HIGHER},
 	{FAILOVER("at_s", at_ns), .help = "Start of a fault after which a claim began or ended."},
-	{FAILOVER("t_stepdown_s", stepdown_ns), .at_most = MEMBER(struct failover, stepdown_at_most), .so_far = since_fault_start, .if_absent = NO_STEPDOWN,
+	{FAILOVER("t_stepdown_s", stepdown_ns), .at_most = MEMBER(struct failover, stepdown_at_most),
+	 .under = MEMBER(struct failover, stepdown_blind_ns), .so_far = since_fault_start, .if_absent = NO_STEPDOWN,
 	 .help = "Time from the start of this fault until the old leader stepped down, or stopped responding to anything."},
-	{FAILOVER("t_elect_s", elect_ns), .at_most = MEMBER(struct failover, elect_at_most), .so_far = since_fault_start, .if_absent = NO_ELECTION,
+	{FAILOVER("t_elect_s", elect_ns), .at_most = MEMBER(struct failover, elect_at_most),
+	 .under = MEMBER(struct failover, elect_blind_ns), .so_far = since_fault_start, .if_absent = NO_ELECTION,
 	 .help = "Time from the start of this fault until a new leader was elected."},
 	{FAILOVER("old_claim_end_after_heal_s", old_end_ns), .at_most = MEMBER(struct failover, old_end_at_most), .negative = true,
 	 .if_absent = NO_STEPDOWN,
@@ -1371,6 +1386,7 @@ const struct metric metric_table[] = {
 	 .field = OF(availability.stepdown_ns), .so_far = since_fault_start,
 	 .at_least = OF(availability.stepdown_at_least),
 	 .at_most = OF(availability.stepdown_at_most),
+	 .under = OF(availability.stepdown_blind_ns),
 	 .if_at_least = "a fault hit a leader, its quorum or a server that it uses, and ended before that happened",
 	 .help = "Longest time from the start of a fault until the old leader stepped down, or stopped responding to anything and did not come back as the leader.",
 	 .needs = {&need_roles},
@@ -1383,6 +1399,7 @@ const struct metric metric_table[] = {
 	 .field = OF(availability.elect_ns), .so_far = since_fault_start,
 	 .at_least = OF(availability.elect_at_least),
 	 .at_most = OF(availability.elect_at_most),
+	 .under = OF(availability.elect_blind_ns),
 	 .if_at_least = "a fault hit a leader, its quorum or a server that it uses, and ended before that happened",
 	 .help = "Longest time from the start of a fault until a new leader was elected. With a probe whose `every` is long, it is an upper bound.",
 	 .needs = {&need_roles},
@@ -1396,6 +1413,7 @@ const struct metric metric_table[] = {
 	 .field = OF(availability.heal_tail_ns),
 	 .at_least = OF(availability.still_failing),
 	 .at_most = OF(availability.heal_tail_at_most),
+	 .under = OF(availability.heal_tail_idle_ns),
 	 .help = "Longest time from the end of a partition, or without one of any fault, until the operations of each workload succeeded on every side and the old leader had stepped down. Reads count only if the workload has no writes; recovery.time covers both.",
 	 .if_absent = "no fault ended, or nothing succeeded after it",
 	 .worse = WORSE_HIGHER,
@@ -1417,6 +1435,7 @@ const struct metric metric_table[] = {
 	 .field = OF(availability.first_ack_all_ns),
 	 .at_least = OF(availability.still_failing),
 	 .at_most = OF(availability.first_ack_at_most),
+	 .under = OF(availability.first_ack_idle_ns),
 	 .help = "Longest time from the end of a partition, or without one of any fault, until an operation of each workload had succeeded on every side, or a side with only replicas refused writes as they do. Reads count only if the workload has no writes.",
 	 .needs = {&need_workloads},
 	 .if_absent = "no write or request followed a heal",
@@ -1694,10 +1713,13 @@ const struct metric metric_table[] = {
 	 .field = OF(recovery.time.ns),
 	 .at_least = OF(recovery.time.is_bound),
 	 .at_most = OF(recovery.time.at_most),
+	 .under = OF(recovery.time.idle_ns),
+	 .over = OF(recovery.time.unseen_ns),
 	 .is_finite = has_recovered,
 	 .so_far = unrecovered_for,
 	 .help = "Longest time from a heal until a workload's goodput was back at 90 % of its baseline, or 80 % in a closed loop, and stayed there for 10 s. With a rate, that is the share of the requests that succeed and are not lost, not counting those that replicas declined; a late response counts when it arrives, so a stall of over 1 s is a relapse. For a command, it also lasts while late responses clearly lower its rate. Significantly more shed requests than usual count too, and so do conflicts that cost a quarter of the transfers or half of other writes; if they last, or a closed loop has slowed down again at the end, it is a lower bound. "
 		 "Faults that overlap are healed together, unless one lies within another; a recovery of 1 s or more under a fault on packets that outlasts an outage by 2 s, or a mild delay or loss that does by 0.5 s, is an upper bound. So is one in which all clients may only have waited for TCP to retransmit. "
+		 "Rare reads that failed along with the writes are taken to be back with them, if the next read succeeds within 2 s. After one or two failures, 10 successes in a row over 5 s prove a recovery. "
 		 "It is a lower bound if the next fault began first, at least 1 s after the heal, and an upper bound if requests are too rare or the clients could not run. "
 		 "It is `never` if goodput was still lower at the end of the run, after at least 5 s without a fault; intervals of 2 s or more between faults add up.",
 	 .needs = {&need_faults, &need_workloads},
@@ -1809,6 +1831,7 @@ const struct metric metric_table[] = {
 	 .worse = WORSE_HIGHER},
 	{LOAD("recovery_s"), .unit = UNIT_SECONDS, OF_WORKLOAD(recovery_time.ns),
 	 .at_least = OF_LOAD(recovery_time.is_bound), .at_most = OF_LOAD(recovery_time.at_most),
+	 .under = OF_LOAD(recovery_time.idle_ns), .over = OF_LOAD(recovery_time.unseen_ns),
 	 .help = "The same as recovery.time, for one workload.",
 	 .if_absent = "no workload sent requests both before and after a heal",
 	 .worse = WORSE_HIGHER},

@@ -61,6 +61,8 @@ struct metric_value {
 	enum value_kind kind;
 	double number;	    /* in the unit of the metric; a level; 0 or 1; infinite for "never" */
 	const char *string; /* for UNIT_STRING; borrowed */
+	/* The resolution of a VALUE_EXACT: the true value may be this much lower, or higher. */
+	double under, over;
 };
 
 /* The context in which a metric is evaluated. */
@@ -174,6 +176,7 @@ struct metric {
 	struct metric_field field;
 	struct metric_value (*get)(const struct metric_at *at);
 	struct metric_field at_least, at_most; /* a bool: if it is set, @field is such a bound */
+	struct metric_field under, over;       /* like @field, for those members of metric_value */
 	/* Returns whether a lower bound is known not to be `never`. NULL: it may be. */
 	bool (*is_finite)(const struct analysis *a);
 	/* For metric__time_so_far(). NULL: the time counts from a heal. */

@@ -145,12 +145,17 @@ static struct metric_value value_at(const struct metric *m, const json_t *summar
 				    const json_t *x)
 {
 	const char *bound = json__text(json_object_get(summary, "bounds"), path, NULL);
+	const json_t *range = json_object_get(json_object_get(summary, "ranges"), path);
 	struct metric_value v = metric_value__from_json(x, m->unit);
 
 	if (json_object_get(json_object_get(summary, "unknown"), path))
 		return (struct metric_value){VALUE_UNKNOWN};
 	if (bound && v.kind == VALUE_EXACT)
 		v.kind = !strcmp(bound, "at least") ? VALUE_AT_LEAST : VALUE_AT_MOST;
+	if (json_array_size(range) == 2 && v.kind == VALUE_EXACT) {
+		v.under = v.number - json_number_value(json_array_get(range, 0));
+		v.over = json_number_value(json_array_get(range, 1)) - v.number;
+	}
 	return v;
 }
 

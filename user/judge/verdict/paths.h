@@ -3,8 +3,9 @@
  * paths.h: finds the values of a metric in a summary, and formats them.
  *
  * In summary.json a bound is its number, never is the string "never", and an unknown value is null.
- * The members "bounds" and "unknown" say which bound it is, and why a value is unknown. Their keys
- * are full paths, which have the unit suffix and every index: `faults[cut].hits.dropped`.
+ * The members "bounds" and "unknown" say which bound it is, and why a value is unknown. "ranges" has
+ * the resolution of a time. Their keys are full paths, which have the unit suffix and every index:
+ * `faults[cut].hits.dropped`.
  */
 #ifndef CHAOS_VERDICT_PATHS_H
 #define CHAOS_VERDICT_PATHS_H

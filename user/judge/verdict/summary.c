@@ -31,11 +31,12 @@ static struct metric_value unless_negative(double x)
 	return (struct metric_value){isfinite(x) && x >= 0 ? VALUE_EXACT : VALUE_UNKNOWN, x};
 }
 
-static struct metric_value read_field(const struct metric *m, const struct metric_at *at)
+static struct metric_value read_field(const struct metric *m, const struct metric_at *at,
+				      struct metric_field field)
 {
-	const void *p = field_at(at, m->field);
+	const void *p = field_at(at, field);
 
-	switch (m->field.type) {
+	switch (field.type) {
 	case MEMBER_INT64:
 		return metric_value__of(*(const int64_t *)p, m->unit);
 	case MEMBER_SIZE:
@@ -70,13 +71,17 @@ static struct metric_value measure(const struct metric *m, const struct metric_a
 				   const json_t *listed)
 {
 	struct metric_value v = m->get		? m->get(at)
-				: m->field.type ? read_field(m, at)
+				: m->field.type ? read_field(m, at, m->field)
 						: metric_value__from_json(listed, m->unit);
 
 	if (v.kind == VALUE_EXACT && is_set(at, m->at_least))
 		v.kind = VALUE_AT_LEAST;
 	else if (v.kind == VALUE_EXACT && is_set(at, m->at_most))
 		v.kind = VALUE_AT_MOST;
+	if (m->under.type)
+		v.under = read_field(m, at, m->under).number;
+	if (m->over.type)
+		v.over = read_field(m, at, m->over).number;
 	return v;
 }
 
@@ -100,8 +105,8 @@ struct summary_row {
 struct summary_builder {
 	struct summary_row *rows;
 	size_t n_rows;
-	json_t *bounds, *unknown, *defaults; /* members of the summary, or NULL */
-	struct text path;		     /* the full path of the current value */
+	json_t *bounds, *ranges, *unknown, *defaults; /* members of the summary, or NULL */
+	struct text path;			      /* the full path of the current value */
 };
 
 static void cleanup_builder(struct summary_builder *b)
@@ -163,6 +168,14 @@ static const struct evidence *bound_by_evidence(const struct metric *m, const st
 	return NULL;
 }
 
+static json_t *range_json(struct metric_value v, enum metric_unit unit)
+{
+	const struct metric_value low = {VALUE_EXACT, v.number - v.under};
+	const struct metric_value high = {VALUE_EXACT, v.number + v.over};
+
+	return json_pack("[o,o]", metric_value__json(low, unit), metric_value__json(high, unit));
+}
+
 /* Returns the JSON for the current path, in place of @listed (new reference). */
 static json_t *value_json(struct summary_builder *b, const struct metric *m,
 			  const struct metric_at *at, json_t *listed)
@@ -177,6 +190,8 @@ static json_t *value_json(struct summary_builder *b, const struct metric *m,
 		set_unknown(b, m, lacks, at);
 	if (metric_value__bound(v))
 		json_object_set_new(b->bounds, b->path.v, json_string(metric_value__bound(v)));
+	if (v.kind == VALUE_EXACT && (v.under || v.over))
+		json_object_set_new(b->ranges, b->path.v, range_json(v, m->unit));
 	if (m->by_default && applies && b->defaults)
 		add_default(b, m, at);
 	/* A listed string stays even without its evidence: a check has the verdict "unknown". */
@@ -345,6 +360,7 @@ static void add_metrics(const struct analysis *a, bool only_sampled, json_t *sum
 	_cleanup_(cleanup_builder) struct summary_builder b = {
 		.rows = xcalloc(metric_table_size, sizeof(*b.rows)),
 		.bounds = json_object(),
+		.ranges = json_object(),
 		.unknown = json_object(),
 		.defaults = json_object_get(summary, "defaults"),
 	};
@@ -360,6 +376,7 @@ static void add_metrics(const struct analysis *a, bool only_sampled, json_t *sum
 	}
 	add_rows(&b, NULL, 0, &(struct metric_at){.a = a, .element = a, .json = summary});
 	json_object_set_new(summary, "bounds", b.bounds);
+	json_object_set_new(summary, "ranges", b.ranges);
 	json_object_set_new(summary, "unknown", b.unknown);
 }
 
@@ -378,6 +395,7 @@ void summary__add_percentile(const struct analysis *a, const struct metric *m, c
 {
 	_cleanup_(cleanup_builder) struct summary_builder b = {
 		.bounds = json_object_get(summary, "bounds"),
+		.ranges = json_object_get(summary, "ranges"),
 		.unknown = json_object_get(summary, "unknown"),
 	};
 	struct summary_row row = {.m = m};

@@ -726,6 +726,22 @@ static struct metric_value value_to_test(const struct judgement *x, const struct
 	return v;
 }
 
+/* Says why the value may be on either side of the limit. */
+static void explain_undecided(struct evaluation *j)
+{
+	_cleanup_free_ char *found = expect__format(j->e, j->value);
+	const char *why = j->value.kind == VALUE_AT_LEAST ? j->e->metric->if_at_least
+							  : j->e->metric->if_at_most;
+
+	if (j->value.kind == VALUE_EXACT)
+		add_reason(j->own, "",
+			   "`%s` is %s: the requests or role samples were too rare to tell more",
+			   j->path.v, found);
+	else
+		add_reason(j->own, "", "only a bound is known for `%s`: %s%s%s", j->path.v, found,
+			   why ? ": " : "", why ?: "");
+}
+
 /* For a default, @pending says which further evidence is missing. It is NULL otherwise. */
 static void evaluate(const struct judgement *x, const char *text, const json_t *pending,
 		     struct evaluation *j)
@@ -758,12 +774,7 @@ static void evaluate(const struct judgement *x, const char *text, const json_t *
 	} else if (missing && (met || !can_fail)) {
 		add_once(j->own, missing);
 	} else if (met < 0) {
-		_cleanup_free_ char *found = expect__format(j->e, j->value);
-		const char *why = j->value.kind == VALUE_AT_LEAST ? j->e->metric->if_at_least
-								  : j->e->metric->if_at_most;
-
-		add_reason(j->own, "", "only a bound is known for `%s`: %s%s%s", j->path.v, found,
-			   why ? ": " : "", why ?: "");
+		explain_undecided(j);
 		check_limit(x, j);
 	} else if (met) {
 		check_vacuous(x, j);

@@ -117,6 +117,7 @@ struct history_fault {
 	bool slow_disk, pause, clock;
 	bool kill;		/* or a restart */
 	bool severe;		/* a delay or a loss that may look like a partition */
+	bool mild;		/* a service normally works under it, as under a short delay */
 	bool filtered;		/* it affects only the packets that its `match` selects */
 	struct windows windows; /* as planned */
 	struct history_edge *edges;

@@ -267,6 +267,16 @@ static void parse_sides(struct event_parser *ep, const json_t *o, struct history
 		parse_node_list(ep, s, ARRAY_ADD(f->sides, f->n_sides));
 }
 
+static bool is_mild_type(const char *type)
+{
+	static const char *const mild[] = {"delay", "loss", "reorder", "duplicate", "clock"};
+
+	for (size_t i = 0; i < ARRAY_SIZE(mild); i++)
+		if (!strcmp(type, mild[i]))
+			return true;
+	return false;
+}
+
 static void parse_fault_plan(struct event_parser *ep, struct history *h, const json_t *o)
 {
 	struct history_fault *f = ARRAY_ADD(h->faults, h->n_faults);
@@ -286,7 +296,9 @@ static void parse_fault_plan(struct event_parser *ep, struct history *h, const j
 	f->process = event__string(ep, o, "process");
 	f->written_as = event__string(ep, o, "written_as");
 	parse_node_list(ep, event__json(ep, o, "processes_of"), &f->processes_of);
+	f->mild = !f->severe;
 	for (size_t p = 0; p < f->types.n && !ep->err->code; p++) {
+		f->mild &= is_mild_type(f->types.v[p]);
 		f->partition |= !strcmp(f->types.v[p], "partition");
 		f->command |= !strcmp(f->types.v[p], "command");
 		f->slow_disk |= !strcmp(f->types.v[p], "disk latency");

@@ -938,41 +938,52 @@ static void a_diverged_read_replica_fails_by_default(void **state)
 	assert_string_at(s, "defaults.0.verdict", "fail");
 }
 
-/* The primary moves from n1 to n2 at 12 s, where the lock is held until 25 s. */
+/*
+ * The primary moves from n1 to n2 at 12 s, where the lock is held until 25 s. Without roles, only
+ * the write that n2 accepts then shows that it was the primary.
+ */
 static void a_new_primary_may_only_report_conflicts(void **state)
 {
 #define LEASE ",\"lease_ns\":25000000000"
-	_cleanup_json_ json_t *s = NULL;
-	struct ev_record e;
-
+#define REFUSAL ",\"cause\":\"error_response\"" LEASE
 	(void)state;
-	start(&e,
-	      "{\"name\":\"w\",\"system\":\"mine\",\"check\":\"lock\",\"nodes\":[\"n1\",\"n2\"]}",
-	      NULL);
-	ev__roles(&e, "n1", 0, 12000, 1, 1);
-	ev__roles(&e, "n1", 12000, 30000, 0, 2);
-	ev__roles(&e, "n2", 0, 11960, 0, 1);
-	ev__roles(&e, "n2", 11960, 30000, 1, 2);
-	op(&e, 1, 0, 1, "acquire", "1", "ok", LEASE);
-	for (int ms = 100; ms < 25000; ms += 100) {
-		const int primary = ms < 12000 ? 1 : 2;
+	for (int k = 0; k < 3; k++) {
+		const bool has_roles = k == 0, accepts = k < 2;
+		_cleanup_json_ json_t *s = NULL;
+		struct ev_record e;
 
-		op(&e, primary, ms, ms + 1, "acquire", "2", "fail",
-		   ",\"cause\":\"conflict\"" LEASE);
-		op(&e, 3 - primary, ms + 50, ms + 51, "acquire", "3", "fail",
-		   ",\"cause\":\"error_response\"" LEASE);
+		start(&e,
+		      "{\"name\":\"w\",\"system\":\"mine\",\"check\":\"lock\",\"nodes\":[\"n1\",\"n2\"]}",
+		      NULL);
+		if (has_roles) {
+			ev__roles(&e, "n1", 0, 12000, 1, 1);
+			ev__roles(&e, "n1", 12000, 30000, 0, 2);
+			ev__roles(&e, "n2", 0, 11960, 0, 1);
+			ev__roles(&e, "n2", 11960, 30000, 1, 2);
+		}
+		op(&e, 1, 0, 1, "acquire", "1", "ok", LEASE);
+		for (int ms = 100; ms < 25000; ms += 100) {
+			const int primary = ms < 12000 ? 1 : 2;
+
+			op(&e, primary, ms, ms + 1, "acquire", "2", "fail",
+			   ",\"cause\":\"conflict\"" LEASE);
+			op(&e, 3 - primary, ms + 50, ms + 51, "acquire", "3", "fail", REFUSAL);
+		}
+		op(&e, 2, 25100, 25101, "acquire", "4", accepts ? "ok" : "fail",
+		   accepts ? LEASE : REFUSAL);
+		s = finish(&e);
+		assert_int_equal(json_integer_value(at(s, "requests.failed")) > 100, !accepts);
+		if (accepts)
+			assert_number(s, "requests.failed", 0);
 	}
-	op(&e, 2, 25100, 25101, "acquire", "4", "ok", LEASE);
-	s = finish(&e);
-	assert_number(s, "requests.failed", 0);
 }
 
 /* The client program of a custom system reports an error for n1, which is a follower or dead. */
 static void a_killed_server_refuses_nothing(void **state)
 {
 	(void)state;
-	for (int k = 0; k < 4; k++) {
-		const bool killed = k == 1, down = k == 2;
+	for (int k = 0; k < 5; k++) {
+		const bool killed = k == 1, down = k == 2, by_name = k == 4;
 		_cleanup_json_ json_t *s = NULL;
 		struct ev_record e;
 
@@ -980,7 +991,9 @@ static void a_killed_server_refuses_nothing(void **state)
 			(struct ev_run){
 				.faults =
 					killed ? "{\"name\":\"cut\",\"parts\":[\"kill\"],\"processes_of\":[\"n1\"]}"
-					       : NULL,
+					: by_name
+						? "{\"name\":\"cut\",\"parts\":[\"kill\"],\"processes_of\":[\"n1\"],\"process\":\"db\"}"
+						: NULL,
 				.workloads =
 					"{\"name\":\"w\",\"system\":\"mine\",\"check\":\"set\",\"nodes\":[\"n1\",\"n2\"]}"});
 		ev__armed(&e, "cut", 10000);
@@ -992,14 +1005,17 @@ static void a_killed_server_refuses_nothing(void **state)
 				&e,
 				"{\"t_ns\":%lld,\"type\":\"role\",\"resource\":\"db\",\"node\":\"n1\",\"send_ns\":%lld,\"recv_ns\":%lld,"
 				"\"role\":\"error\",\"claim\":false,\"epoch\":null,\"leader\":null,\"cause\":\"%s\"}",
-				ns, ns, ns, down ? "connection" : "timeout");
+				ns, ns, ns,
+				down	  ? "connection"
+				: by_name ? "error_response"
+					  : "timeout");
 		for (int ms = 10100; ms < 20000; ms += 100) {
 			op(&e, 2, ms, ms + 1, "add", "1", "ok", "");
 			op(&e, 1, ms + 50, ms + 51, "add", "2", "unknown",
 			   ",\"cause\":\"error_response\"");
 		}
 		s = finish(&e);
-		assert_number(s, "requests.failed", killed || down ? 99 : 0);
+		assert_number(s, "requests.failed", killed || down || by_name ? 99 : 0);
 	}
 }
 
@@ -1010,7 +1026,7 @@ static void rare_reads_recover_with_the_writes(void **state)
 	struct ev_record e;
 
 	(void)state;
-	start(&e, WORKLOAD("set"), NULL);
+	start(&e, WORKLOAD("set"), "\"recovery.time <= 3.5s\",\"recovery.time <= 4.1s\"");
 	for (int ms = 0; ms < 30000; ms += 50) {
 		const bool down = ms >= 10000 && ms < 23100;
 
@@ -1021,6 +1037,9 @@ static void rare_reads_recover_with_the_writes(void **state)
 	}
 	s = finish(&e);
 	assert_in_range(json_number_value(at(s, "recovery.time_s")) * 1000, 3050, 3200);
+	assert_string_at(s, "expectations.0.verdict", "unknown");
+	assert_string_at(s, "expectations.0.found", "3.1 to 4 s");
+	assert_string_at(s, "expectations.1.verdict", "pass");
 }
 
 int main(void)

@@ -326,21 +326,13 @@ static void walk(const char *path, const json_t *v)
 {
 	/* strings, names, and lists of them */
 	static const char *const no_number[] = {
-		"verdict",	"name",
-		"run_id",	"kernel",
-		"findings",	"finding_details",
-		"bounds",	"witness",
-		"expectations", "verdict_reasons",
-		"defaults",	"exits",
-		"words",	"parts",
-		"resource",	"metric",
-		"side",		"from",
-		"to",		"overlaps_s", /* in sum: must_overlap_s */
-		"router",	"address",
-		"senders",	"proto",
-		"node",		"reason",
-		"evidence",	"service",
-		"endpoint",
+		"verdict",	   "name",     "run_id",  "kernel",   "findings",
+		"finding_details", "bounds",   "ranges",  "witness",  "expectations",
+		"verdict_reasons", "defaults", "exits",	  "words",    "parts",
+		"resource",	   "metric",   "side",	  "from",     "to",
+		"overlaps_s", /* in sum: must_overlap_s */
+		"router",	   "address",  "senders", "proto",    "node",
+		"reason",	   "evidence", "service", "endpoint",
 	};
 	const char *key;
 	json_t *x;

@@ -553,6 +553,7 @@ static void measure_failover(const struct claims *c, const struct timing *t,
 		v->stepdown_ns = end - v->at_ns;
 		v->old_end_ns = after_heal(v, end);
 		v->stepdown_at_most = is_coarse(c, v->stepdown_ns, blind_at_end(last_part(c, old)));
+		v->stepdown_blind_ns = CLAMP(blind_at_end(last_part(c, old)), 0, v->stepdown_ns);
 		v->old_end_at_most = is_coarse(c, v->old_end_ns, blind_at_end(last_part(c, old)));
 	} else if (old && next && last_part(c, old)->end == CLAIM_RECORD_ENDED &&
 		   last_part(c, next)->end == CLAIM_RECORD_ENDED && !ends_unseen(c, old)) {
@@ -563,6 +564,7 @@ static void measure_failover(const struct claims *c, const struct timing *t,
 		end = end_of(c, next);
 		v->elect_ns = next->inner.start_ns - v->at_ns;
 		v->elect_at_most = is_coarse(c, v->elect_ns, blind_at_start(next));
+		v->elect_blind_ns = CLAMP(blind_at_start(next), 0, max_ns(v->elect_ns, 0));
 		if (end >= v->heal_ns && end <= until_ns)
 			v->elected_end_ns = after_heal(v, end);
 		v->elected_end_at_most =
@@ -575,6 +577,7 @@ static void measure_failover(const struct claims *c, const struct timing *t,
 /* The longest of the times that have ended, and of those whose start is certain. */
 struct longest_time {
 	int64_t ns, certain_ns;
+	int64_t min_ns; /* @ns, if each change was as early as the samples allow */
 	/* The longest fault on the leader in which the time did not end; the same without a `match`. */
 	int64_t pending_ns, certainly_pending_ns;
 };
@@ -594,9 +597,10 @@ static int64_t longest_time__get(const struct longest_time *x, bool *ret_at_leas
 	return *ret_at_least ? max_ns(x->certain_ns, x->certainly_pending_ns) : x->ns;
 }
 
-static void longest_time__add(struct longest_time *x, int64_t ns, bool at_most)
+static void longest_time__add(struct longest_time *x, int64_t ns, int64_t blind_ns, bool at_most)
 {
 	x->ns = max_ns(x->ns, ns);
+	x->min_ns = max_ns(x->min_ns, ns - blind_ns);
 	if (!at_most)
 		x->certain_ns = max_ns(x->certain_ns, ns);
 }
@@ -618,7 +622,7 @@ static bool may_be_unrelated(const struct disruption *d, const struct failover *
 static void find_failovers(const struct history *h, const struct timing *t, const struct claims *c,
 			   size_t r, struct failovers *ret)
 {
-	struct longest_time stepdown = {HISTORY_NONE, HISTORY_NONE}, elect = stepdown,
+	struct longest_time stepdown = {HISTORY_NONE, HISTORY_NONE, HISTORY_NONE}, elect = stepdown,
 			    old_end = stepdown;
 	size_t n;
 	_cleanup_free_ struct disruption *d = find_disruptions(h, c, r, &n);
@@ -655,13 +659,13 @@ static void find_failovers(const struct history *h, const struct timing *t, cons
 		/* The partition may be a fault that began later. */
 		v.partition &= !d[i].joined_ns;
 		*ARRAY_ADD(ret->v, ret->n) = v;
-		longest_time__add(&stepdown, v.stepdown_ns,
+		longest_time__add(&stepdown, v.stepdown_ns, v.stepdown_blind_ns,
 				  v.stepdown_at_most || may_be_unrelated(&d[i], &v) ||
 					  may_have_later_cause(&d[i], v.stepdown_ns));
-		longest_time__add(&elect, v.elect_ns,
+		longest_time__add(&elect, v.elect_ns, v.elect_blind_ns,
 				  v.elect_at_most || may_be_unrelated(&d[i], &v) ||
 					  may_have_later_cause(&d[i], v.elect_ns));
-		longest_time__add(&old_end, v.old_end_ns, v.old_end_at_most);
+		longest_time__add(&old_end, v.old_end_ns, 0, v.old_end_at_most);
 	}
 	ret->stepdown_ns = longest_time__get(&stepdown, &ret->stepdown_at_least);
 	ret->elect_ns = longest_time__get(&elect, &ret->elect_at_least);
@@ -669,6 +673,8 @@ static void find_failovers(const struct history *h, const struct timing *t, cons
 	ret->elect_pending_ns = elect.pending_ns;
 	ret->stepdown_at_most = !ret->stepdown_at_least && stepdown.certain_ns < stepdown.ns;
 	ret->elect_at_most = !ret->elect_at_least && elect.certain_ns < elect.ns;
+	ret->stepdown_blind_ns = ret->stepdown_at_least ? 0 : stepdown.ns - stepdown.min_ns;
+	ret->elect_blind_ns = ret->elect_at_least ? 0 : elect.ns - elect.min_ns;
 	ret->old_end_ns = old_end.ns;
 	ret->old_end_at_most = old_end.certain_ns < old_end.ns;
 }

@@ -22,6 +22,7 @@ struct failover {
 	int64_t old_end_ns, elected_end_ns; /* from the heal until their claims ended */
 	/* The change was at some earlier time in a sampling gap, or between two distant samples. */
 	bool stepdown_at_most, elect_at_most, old_end_at_most, elected_end_at_most;
+	int64_t stepdown_blind_ns, elect_blind_ns; /* the change may have been this much earlier */
 };
 
 struct unresponsive_node {
@@ -39,6 +40,7 @@ struct failovers {
 	bool stepdown_at_least, elect_at_least;
 	/* The samples are too far apart for more than that. */
 	bool stepdown_at_most, elect_at_most, old_end_at_most;
+	int64_t stepdown_blind_ns, elect_blind_ns; /* as in struct failover */
 	/* The longest time without a leader during a fault, and at other times; and their starts. */
 	int64_t leaderless_in_fault_ns, leaderless_ns;
 	/* They are lower bounds: a long sampling gap or the end of the record cuts them short. */

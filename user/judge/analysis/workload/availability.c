@@ -336,14 +336,17 @@ static void after_heal(const struct history *h, const struct timing *t, const st
 	if (tails.unfinished || tails.ns == HISTORY_NONE)
 		return;
 	a->first_ack_at_most = demand__is_coarse(tails.min_ns, tails.ns);
-	a->heal_tail_at_most |=
-		demand__is_coarse(max_ns(tails.min_ns, a->old_end_after_heal_ns), a->heal_tail_ns);
+	a->first_ack_idle_ns = tails.ns - tails.min_ns;
+	tails.min_ns = max_ns(tails.min_ns, a->old_end_after_heal_ns);
+	a->heal_tail_at_most |= demand__is_coarse(tails.min_ns, a->heal_tail_ns);
+	a->heal_tail_idle_ns = a->heal_tail_ns - tails.min_ns;
 }
 
 void availability__compute(const struct history *h, const struct timing *t,
 			   const struct failovers *failovers, const struct outcomes *x,
 			   const struct demands *d, struct availability *ret)
 {
+	int64_t stepdown_min_ns = HISTORY_NONE, elect_min_ns = HISTORY_NONE;
 	size_t n = h->n_resources;
 
 	ret->stepdown_ns = ret->elect_ns = ret->old_end_after_heal_ns = ret->heal_tail_ns =
@@ -360,7 +363,11 @@ void availability__compute(const struct history *h, const struct timing *t,
 		ret->stepdown_at_most |= s->stepdown_at_most;
 		ret->elect_at_most |= s->elect_at_most;
 		ret->old_end_at_most |= s->old_end_at_most;
+		stepdown_min_ns = max_ns(stepdown_min_ns, s->stepdown_ns - s->stepdown_blind_ns);
+		elect_min_ns = max_ns(elect_min_ns, s->elect_ns - s->elect_blind_ns);
 	}
+	ret->stepdown_blind_ns = ret->stepdown_ns - stepdown_min_ns;
+	ret->elect_blind_ns = ret->elect_ns - elect_min_ns;
 	/* A resource without any failover has no time, but has taken longer than the others. */
 	for (const struct failovers *s = failovers; s < failovers + n; s++) {
 		ret->stepdown_at_least |=

@@ -28,7 +28,9 @@ struct availability {
 	bool stepdown_at_least, elect_at_least, stepdown_at_most, elect_at_most, old_end_at_most;
 	bool first_ack_at_most,
 		heal_tail_at_most; /* they are upper bounds: no request was due for a while */
-	bool still_failing;	   /* first_ack_all_ns and heal_tail_ns are lower bounds */
+	/* The times may have been this much shorter. */
+	int64_t stepdown_blind_ns, elect_blind_ns, first_ack_idle_ns, heal_tail_idle_ns;
+	bool still_failing; /* first_ack_all_ns and heal_tail_ns are lower bounds */
 };
 
 void availability__compute(const struct history *h, const struct timing *t,

@@ -40,7 +40,6 @@
 #include "lib/compare.h"
 #include "lib/memory.h"
 #include "judge/analysis/intervals.h"
-#include "systems/system.h"
 
 #include <math.h>
 #include <stdlib.h>
@@ -541,7 +540,7 @@ static struct recovery_time time_until_up(const struct goodput_bins *b,
 	if (c->doubtful)
 		return (struct recovery_time){ns - idle_ns, .is_bound = true};
 	return (struct recovery_time){ns, .at_most = demand__is_coarse(ns - idle_ns, ns),
-				      .idle_ns = idle_ns};
+				      .idle_ns = idle_ns, .unseen_ns = c->up_ns - up_ns};
 }
 
 static struct recovery_time upper_bound(int64_t ns)
@@ -559,6 +558,7 @@ static bool keep_longest(struct recovery_time *longest, struct recovery_time x)
 {
 	const bool longer = x.ns > longest->ns;
 	const int64_t min_ns = shortest(x) > shortest(*longest) ? shortest(x) : shortest(*longest);
+	const int64_t max_ns = MAX(x.ns + x.unseen_ns, longest->ns + longest->unseen_ns);
 
 	longest->ns = longer ? x.ns : longest->ns;
 	longest->at_least = (longest->at_least || x.at_least) && longest->ns != HISTORY_NEVER;
@@ -567,6 +567,7 @@ static bool keep_longest(struct recovery_time *longest, struct recovery_time x)
 	if (longest->is_bound)
 		longest->ns = min_ns;
 	longest->idle_ns = longest->ns - min_ns;
+	longest->unseen_ns = longest->is_bound ? 0 : max_ns - longest->ns;
 	longest->at_most = demand__is_coarse(min_ns, longest->ns);
 	return longer;
 }
@@ -1492,10 +1493,8 @@ static void analyze_inner_heal(const struct history *h, const struct timing *t,
 static bool are_mild(const struct history *h, struct window w)
 {
 	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++)
-		for (size_t i = 0; i < f->types.n && windows__overlap(&f->actual, w); i++)
-			if (f->severe ||
-			    !system__has("delay loss reorder duplicate clock", f->types.v[i]))
-				return false;
+		if (!f->mild && windows__overlap(&f->actual, w))
+			return false;
 	return true;
 }
 

@@ -27,11 +27,12 @@
 #define EFFECT_MAX_NS (10 * NS_PER_S)
 
 struct recovery_time {
-	int64_t ns;	 /* HISTORY_NEVER; HISTORY_NONE if no request followed a heal */
-	bool at_least;	 /* the run or the workload ended too soon to tell more */
-	bool is_bound;	 /* @at_least, or the next fault began first and a recovery came later */
-	bool at_most;	 /* @idle_ns is too much of it (demand__is_coarse()) */
-	int64_t idle_ns; /* the service may have been back this much earlier */
+	int64_t ns;	   /* HISTORY_NEVER; HISTORY_NONE if no request followed a heal */
+	bool at_least;	   /* the run or the workload ended too soon to tell more */
+	bool is_bound;	   /* @at_least, or the next fault began first and a recovery came later */
+	bool at_most;	   /* @idle_ns is too much of it (demand__is_coarse()) */
+	int64_t idle_ns;   /* the service may have been back this much earlier */
+	int64_t unseen_ns; /* or this much later, at its first read after the writes were back */
 };
 
 /* What ended the measurement of a recovery time. */
