@@ -775,11 +775,10 @@ static void an_old_leader_may_forward_before_it_steps_down(void **state)
 		bool followers_forward, lost;
 		int64_t until_ms;
 		int level;
-		bool at_least;
-	} cases[] = {{true, false, 20500, 1, true},
-		     {false, false, 20500, 3, false},
-		     {true, true, 20500, 4, false},
-		     {true, false, 22000, 3, false}};
+		bool at_least, diverged;
+	} cases[] = {{true, false, 20500, 1, true},   {true, false, 22000, 4, false, true},
+		     {false, false, 20500, 3, false}, {true, true, 20500, 4, false},
+		     {true, false, 22000, 1, true},   {false, false, 22000, 3, false}};
 
 	(void)state;
 	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
@@ -791,7 +790,8 @@ static void an_old_leader_may_forward_before_it_steps_down(void **state)
 		ev__add(&e, "n2", 2, 14000, 14010, "ok");
 		ev__add(&e, "n1", 3, 20200, 20210, "ok");
 		ev__final(&e, "n1", 1, 30100, true, cases[i].lost ? "[1,2]" : "[1,3]");
-		ev__final(&e, "n2", 1, 30100, true, cases[i].lost ? "[1,2]" : "[1,3]");
+		ev__final(&e, "n2", 1, 30100, true,
+			  cases[i].lost || cases[i].diverged ? "[1,2]" : "[1,3]");
 		ev__phase(&e, 30000, "final");
 		ev__end(&e, 31000, "complete", 0);
 		ev__analyze(&e, &m);

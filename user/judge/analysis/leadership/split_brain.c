@@ -17,7 +17,7 @@
  * later. If it was lost, it may also begin earlier, and complete a second or more into the overlap.
  * A claimant served it if the client sent it to that node or to a follower
  * in its epoch, or if partitions left it no other claimant to reach (connectivity.h). If followers
- * forward writes, an old leader may do so too in the last second of its claim. Such a write neither
+ * forward writes, an old leader may do so too while it can reach its successor. Such a write neither
  * proves L3 nor rules it out. The same holds for a write that an old leader accepts after its
  * successor has, unless it may have forwarded it, whether or not the samples show an overlap.
  * L5 allows one second because the old leader needs a heartbeat interval to learn of the new one. An
@@ -498,15 +498,12 @@ static bool follows_latest(const struct history *h, const struct claimants *p,
 	return true;
 }
 
-/* Returns whether @c may have learned of its successor before @o, although it claimed until the end of @overlap. */
+/* Returns whether @c has a successor, to which it may have forwarded @o although it still claimed. */
 static bool may_know_successor(const struct claimants *p, const struct claimant *c,
-			       struct window overlap, const struct history_op *o,
-			       const struct connectivity *parts)
+			       const struct history_op *o, const struct connectivity *parts)
 {
 	bool is_older = false;
 
-	if (o->return_ns < overlap.end_ns - HEAL_GRACE_NS)
-		return false;
 	for (const struct claimant *x = p->v; x < p->v + p->n; x++)
 		is_older |= x->overlap == c->overlap && x->since_ns > c->since_ns;
 	return is_older && !reaches_one_claimant(p, c->overlap, o, parts);
@@ -662,6 +659,7 @@ static void find_served(struct split_builder *g, const struct clock_view *view,
 	const struct history *h = g->h;
 	_cleanup_free_ const char **names = NULL;
 	_cleanup_free_ bool *any_role = NULL;
+	_cleanup_free_ bool *forwards = NULL;
 	int64_t unattributed = 0, conflicting;
 	bool comparable;
 
@@ -669,12 +667,17 @@ static void find_served(struct split_builder *g, const struct clock_view *view,
 		return;
 	names = leader_names(h, g->resource);
 	any_role = accepted_by_followers(g, 0);
+	forwards = accepted_by_followers(g, HEAL_GRACE_NS);
+	/* Replicas that end up with different data have executed writes themselves. */
+	for (size_t w = 0; w < h->n_workloads; w++)
+		forwards[w] &= g->w->all.diverged <= 0;
 	comparable = all_have_names(p, names) && clients_use_names(h, names);
 	connectivity__compute(h, &h->resources[g->resource].nodes, &c);
 	for (size_t i = 0; i < h->n_ops; i++) {
 		const struct history_op op = history__op(h, i), *o = &op;
 		int64_t error = error_in(h, view, o->host);
 		struct claimant *claimant, *named;
+		bool may_forward;
 		size_t k;
 
 		if (o->outcome != OP_OK || !(may_change_data(h, o) || g->w->op_stale[i]))
@@ -706,8 +709,12 @@ static void find_served(struct split_builder *g, const struct clock_view *view,
 				   : NULL;
 		if (!claimant)
 			claimant = served_by(p, k, o, &c) ?: forwarded_to(g, p, k, o);
-		if (claimant && o->kind == OP_ADD && any_role[o->workload] && !o->server &&
-		    !g->w->op_lost[i] && may_know_successor(p, claimant, must->v[k], o, &c)) {
+		/* Without proof that writes are forwarded, only those around the step-down are in doubt. */
+		may_forward = forwards[o->workload] ||
+			      (any_role[o->workload] &&
+			       o->return_ns >= must->v[k].end_ns - HEAL_GRACE_NS);
+		if (claimant && o->kind == OP_ADD && may_forward && !o->server &&
+		    !g->w->op_lost[i] && may_know_successor(p, claimant, o, &c)) {
 			claimant->maybe_acked = g->served.maybe_forwarded = true;
 			g->served.maybe_after_heal |= is_after_heal(healed, o, error);
 			unattributed++;
