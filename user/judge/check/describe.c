@@ -288,7 +288,9 @@ static bool decreased(const struct description *t)
 	if (!op__before(a, b) || a->value == CHECK_NIL || b->value == CHECK_NIL)
 		return false;
 	*t->anomaly = "too low";
-	put(t, "%k decreased: %o, then %o", a, a, b);
+	put(t,
+	    a->value == b->value ? "%k did not increase: %o, then %o" : "%k decreased: %o, then %o",
+	    a, a, b);
 	return true;
 }
 
