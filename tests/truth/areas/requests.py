@@ -656,7 +656,7 @@ def a_heal_that_no_request_follows_is_not_measured(t, run):
 def _(t):
     for w in t.workloads():
         sent = [a for a in t.attempts if a.workload == w['name'] and a.sent is not None]
-        if sent and not any(a.outcome == 'ok' for a in sent):
+        if sent and not any(a.outcome == 'ok' and a.status not in (429, 503) for a in sent):
             status, n = Counter(a.status for a in sent).most_common(1)[0]
             if not failures_are_unambiguous(t):
                 return ANY

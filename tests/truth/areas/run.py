@@ -204,6 +204,8 @@ def _(t):
 def _(t):
     if any(f.hit is False and f.windows for f in t.faults.values()) or t.s['impairments'] and not t.real:
         return True
+    if t.attempts and all(a.status in (429, 503) for a in t.attempts):
+        return True
     is_simple = (not t.real and t.attempts and all(a.op == 'request' and a.outcome == 'ok' for a in t.attempts) and
                  not any(t.s[key] for key in ('faults', 'roles', 'probes', 'expect', 'traffic')))
     # A slowdown that lasts until the end has no known length.

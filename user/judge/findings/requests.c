@@ -343,6 +343,10 @@ static void recovery_unfinished(struct finding *f)
 			r->unhealed->name);
 	else if (r->degraded)
 		finding__add(f, "After the last heal, %s, unlike before the faults", r->degraded);
+	else if (r->time.at_least && r->trend)
+		finding__add(
+			f,
+			"Goodput stayed below its baseline, but had been falling before the first fault, so the recovery was not measured");
 	else if (r->before_heal)
 		finding__add(f, "Workload %s ended at %s, before the last heal",
 			     f->h->workloads[r->unfinished].name,

@@ -216,8 +216,8 @@ static bool expects_failures(const struct history *h)
 
 /* The operations of one kind of one workload. */
 struct op_tally {
-	int64_t n, ok;
-	const char *error; /* the first */
+	int64_t n, ok, shed; /* @shed is part of @ok */
+	const char *error;   /* the first */
 };
 
 /* Each workload needs successes of its own: those of another say nothing about its service. */
@@ -234,7 +234,10 @@ static void check_workloads(const struct history *h, struct evidence_gaps *d)
 
 		t->n++;
 		t->ok += o.outcome == OP_OK;
-		t->error = t->error ?: o.error;
+		t->shed += request__is_shed(&o);
+		t->error = t->error
+				   ?: request__is_shed(&o) ? "shed with the status 429 or 5xx"
+							   : o.error;
 	}
 	for (size_t w = 0; w < h->n_workloads; w++) {
 		_cleanup_free_ char *of =
@@ -296,7 +299,7 @@ static void check_workloads(const struct history *h, struct evidence_gaps *d)
 		else if (!c->exists && !t[OP_ADD].n && !t[OP_READ].n && !t[OP_REQUEST].n)
 			add_reason(d->workloads, "", "no operation%s was attempted", of);
 		for (size_t k = 0; k < ARRAY_SIZE(kinds); k++)
-			if (t[k].n && !t[k].ok)
+			if (t[k].n && t[k].ok == t[k].shed)
 				add_reason(d->workloads, t[k].error ?: "",
 					   "no %s%s succeeded (of %lld)", kinds[k], of,
 					   (long long)t[k].n);

@@ -1042,6 +1042,25 @@ static void rare_reads_recover_with_the_writes(void **state)
 	assert_string_at(s, "expectations.1.verdict", "pass");
 }
 
+/* Nobody gets the lock from the fault on. Its lease may not have expired when the run ends. */
+static void a_lease_that_may_still_run_proves_no_recovery(void **state)
+{
+	_cleanup_json_ json_t *s = NULL;
+	struct ev_record e;
+
+	(void)state;
+	start(&e, WORKLOAD("lock"), NULL);
+	for (int ms = 0; ms < 30000; ms += 100) {
+		op(&e, 1, ms, ms + 1, "acquire", "1", ms < 10000 ? "ok" : "fail",
+		   ms < 10000 ? LEASE : ",\"cause\":\"conflict\"" LEASE);
+		if (ms < 9900)
+			op(&e, 1, ms + 10, ms + 11, "release", "1", "ok", "");
+	}
+	s = finish(&e);
+	assert_string_at(s, "verdict", "unknown");
+	assert_non_null(strstr(json_string_value(at(s, "verdict_reasons.3")), "was still refused"));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -1082,6 +1101,7 @@ int main(void)
 		cmocka_unit_test(a_lagging_replica_loses_no_message),
 		cmocka_unit_test(diverged_counters_fail_by_default),
 		cmocka_unit_test(a_diverged_read_replica_fails_by_default),
+		cmocka_unit_test(a_lease_that_may_still_run_proves_no_recovery),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

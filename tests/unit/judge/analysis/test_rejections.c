@@ -74,6 +74,8 @@ static void recovery_follows_the_goodput(void **state)
 		{"a fixed window", "00xx000xx000xx000xx000xx000xx0", "pass", 0, "", 50},
 		{"a window at the end", "000xx000xx000xx000xx000xx000xx", "pass", 0, "", 50},
 		{"the last window", "000000xxxxxxxxxxxxxxxxxxxxxxxx", "unknown", 0, "at least", 50},
+		{"dead before the fault", "0xxxxxxxxxxxxxxxxxxxxxxxxxxxxx", "unknown", 0, NULL, 50},
+		{"never any goodput", "xxxxxxxxxxxxxxxxxxxxxxxxxxxxxx", "unknown", 0, NULL, 50},
 		{"a token bucket", "000007777777777777777777777777", "pass", 0, "", 50},
 		{"a scale-up", "888888888888000000000000000000", "pass", -1, NULL, 50},
 		{"a closed loop asks again", "000000000055555555555555555555", "pass", 0, ""},
@@ -181,6 +183,24 @@ static void only_much_shedding_explains_a_lower_latency(void **state)
 	assert_regressions(15, 5, 1);
 }
 
+/* A closed loop slows down from the start. It goes on like that, or the fault makes it far slower. */
+static void a_trend_of_the_baseline_is_no_effect(void **state)
+{
+	(void)state;
+	for (int factor = 1; factor <= 4; factor += 3) {
+		_cleanup_json_ json_t *s = NULL;
+		struct ev_record e;
+
+		start(&e, HTTP("web", ",\"mode\":\"closed\""));
+		for (int ms = 1, took; ms < 30000; ms += took) {
+			took = (10 + ms / 600) * (ms > 10000 ? factor : 1);
+			respond(&e, "web", ms, took, false);
+		}
+		s = ev__complete(&e, 30300);
+		assert_string_at(s, "verdict", factor == 1 ? "unknown" : "fail");
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -189,6 +209,7 @@ int main(void)
 		cmocka_unit_test(the_queue_of_a_limiter_is_no_slowdown),
 		cmocka_unit_test(workloads_may_swap_their_shares_of_a_limit),
 		cmocka_unit_test(only_much_shedding_explains_a_lower_latency),
+		cmocka_unit_test(a_trend_of_the_baseline_is_no_effect),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -946,13 +946,13 @@ static void an_abort_makes_no_evaluation_final(void **state)
 	assert_verdict(ev__summary(&e), "unknown", "after the system had settled");
 }
 
-/* Of five clients with five requests a second each, @hung wait from the fault until 4 s after its heal. */
-static json_t *closed_loop(int hung)
+/* Of @clients with five requests a second each, @hung wait from the fault until 4 s after its heal. */
+static json_t *closed_loop(int hung, int clients)
 {
 	struct ev_record e;
 
 	start_expecting(&e, COMMAND(""), "\"recovery.time <= 1s\"", "", 20000);
-	for (int client = 0; client < 5; client++) {
+	for (int client = 0; client < clients; client++) {
 		if (client < hung) {
 			operations(&e, 40 * client, 10000, 200, NULL);
 			operation(&e, 10000, 14000, NULL);
@@ -1035,11 +1035,12 @@ static void a_last_timeout_holds_nothing_back(void **state)
 static void late_responses_delay_the_recovery(void **state)
 {
 	(void)state;
-	assert_verdict(closed_loop(5), "fail", "below its baseline until 4.0 s after the heal");
-	assert_verdict(closed_loop(4), "fail", "below its baseline until 4.0 s after the heal");
+	assert_verdict(closed_loop(5, 5), "fail", "below its baseline until 4.0 s after the heal");
+	assert_verdict(closed_loop(4, 5), "fail", "below its baseline until 4.0 s after the heal");
 	assert_verdict(slow_closed_loop(), "fail", "below its baseline until 6.");
-	assert_verdict(closed_loop(2), "unknown", "below its baseline until at most 3.9 s");
-	assert_verdict(closed_loop(1), "pass", "immediately after the heal");
+	assert_verdict(closed_loop(2, 5), "unknown", "below its baseline until at most 4.0 s");
+	assert_verdict(closed_loop(1, 4), "unknown", "below its baseline until at most 4.0 s");
+	assert_verdict(closed_loop(1, 6), "pass", "immediately after the heal");
 }
 
 int main(void)

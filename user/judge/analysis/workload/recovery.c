@@ -1138,6 +1138,35 @@ static bool explains_shortfall(const struct goodput_series *s, const struct resp
 }
 
 /*
+ * One client of a few that hangs through the heal costs less goodput than random arrivals explain.
+ * Returns the last time in @w at which such a request ended while the successes since the heal were
+ * too few for a closed loop, or the start of @w. @per_ns is the usual rate.
+ */
+static int64_t held_back_until(const struct history *h, const struct goodput_bins *b, size_t series,
+			       struct window w, double per_ns)
+{
+	int64_t until_ns = w.start_ns;
+	double served = 0;
+
+	for (size_t i = LOWER_BOUND(h->n_ops, k, history__op(h, k).return_ns < w.start_ns);
+	     i < h->n_ops; i++) {
+		const struct history_op o = history__op(h, i);
+		const int64_t ns = o.return_ns - w.start_ns;
+
+		if (o.return_ns > w.end_ns)
+			break;
+		if (request__series(&o) != series)
+			continue;
+		if (!is_outlier(&b->v[series], &o))
+			served += b->outcomes->result[i] == REQUEST_SUCCEEDED;
+		else if (o.scheduled_ns < w.start_ns && ns > IN_FLIGHT_MARGIN_NS &&
+			 served < RECOVERED_CLOSED * per_ns * (double)ns)
+			until_ns = o.return_ns;
+	}
+	return until_ns;
+}
+
+/*
  * A command may be a closed loop, whose clients send nothing while they wait. So while late responses
  * are outstanding, its successes are compared with its usual rate, in a cumulative sum of their own.
  * Returns when, from the heal at the start of @w, that last rose for longer than a pause.
@@ -1178,6 +1207,9 @@ static struct recovery_time command_stall(const struct history *h, const struct 
 				certain_ns = MAX(certain_ns, x.certain_ns);
 		}
 	}
+	if (per_bin)
+		low_ns = MAX(low_ns,
+			     held_back_until(h, b, series, w, per_bin / (double)b->width_ns));
 	/* Only one bound can be reported, and the lower one says more if most of the time is certain. */
 	return (struct recovery_time){
 		low_ns - w.start_ns, .idle_ns = low_ns - certain_ns,
@@ -1354,6 +1386,26 @@ static struct recovery_time review_backoff(const struct history *h, const struct
 	return x;
 }
 
+/*
+ * A service may slow down as its data grow. Returns whether series @i did so throughout its baseline,
+ * and whether that trend explains its response times in the second half of @seen, within a half.
+ */
+static bool follows_trend(const struct history *h, const struct goodput_bins *b, size_t i,
+			  struct window seen)
+{
+	const struct request_series *s = &b->outcomes->series[i];
+	const int64_t since_ns = seen.end_ns - (s->baseline_start_ns + s->baseline_end_ns) / 2;
+	struct sparse_series x;
+
+	if (!s->slowdown_per_ns ||
+	    has_failures(b, i,
+			 (struct window){seen.end_ns - window__length(seen) / 2, seen.end_ns}))
+		return false;
+	x = sum_up(h, b, i, seen, true);
+	return !x.stuck && x.late.n &&
+	       x.late.sum / x.late.n < 1.5 * (1 + s->slowdown_per_ns * (double)since_ns);
+}
+
 static void analyze_heal(const struct history *h, const struct timing *t,
 			 const struct goodput_bins *b, size_t k, struct recovery *r)
 {
@@ -1391,6 +1443,10 @@ static void analyze_heal(const struct history *h, const struct timing *t,
 			r->censored |= !is_recovered(x);
 			x.idle_ns = x.ns;
 			x = is_recovered(x) ? x : (struct recovery_time){0, true};
+		}
+		if (x.ns == HISTORY_NEVER && follows_trend(h, b, i, seen)) {
+			r->trend = true;
+			x = (struct recovery_time){0, true};
 		}
 		failing_ns = MAX(failing_ns, transient_failures(b, s, seen));
 		if (!ends && !is_recovered(x))
@@ -1987,6 +2043,8 @@ static void record_rejecting(struct recovery *r, const struct rejections *x, siz
 			     int64_t heal_ns, int64_t ns)
 {
 	r->degraded = x->shed ? "the service still shed many requests of a workload"
+		      : x->lease_ns
+			      ? "a lock, whose lease may not have expired yet, was still refused"
 			      : "many writes of a workload still got a conflict";
 	record_recovery(r, series, (struct recovery_time){ns, true}, heal_ns, RECOVERY_OBSERVED);
 }
@@ -2023,10 +2081,9 @@ static void check_rejections_after(const struct timing *t, const struct goodput_
 				x->rough ? upper_bound(ns)
 					 : until_next_demand(s->demand, w.start_ns, low.end_ns),
 				w.start_ns, RECOVERY_OBSERVED);
-	else if (k + 1 < t->faults.n || may_await_lease(x, low))
+	else if (k + 1 < t->faults.n)
 		record_recovery(r, i, (struct recovery_time){certain_ns, .is_bound = true},
-				w.start_ns,
-				k + 1 < t->faults.n ? RECOVERY_NEXT_FAULT : RECOVERY_OBSERVED);
+				w.start_ns, RECOVERY_NEXT_FAULT);
 	else
 		record_rejecting(r, x, i, w.start_ns, certain_ns);
 }
@@ -2039,14 +2096,22 @@ static void check_rejections(const struct timing *t, const struct goodput_bins *
 	const int64_t end_ns = MIN(b->v[i].load_end_ns, t->end_ns);
 	const struct window last = timing__last_healed(t, end_ns);
 	const size_t n_healed = windows__after(&t->foreground, last.start_ns);
+	int64_t heal_ns;
 
 	if (r->time.ns == HISTORY_NEVER)
 		return;
 	for (size_t k = 0; k < t->faults.n; k++)
 		check_rejections_after(t, b, i, k, r);
+	if (!n_healed)
+		return;
+	heal_ns = t->foreground.v[n_healed - 1].end_ns;
+	/* A baseline may be little better, but without any goodput nothing shows a recovery. */
+	if (!r->degraded && rejections__are_all_shed(x, (struct window){heal_ns, end_ns})) {
+		record_rejecting(r, x, i, heal_ns, 0);
+		r->degraded = "the service shed all requests of a workload";
+	}
 	/* This finds a late relapse, and what lasts under a background fault. */
-	if (!n_healed ||
-	    may_await_lease(x, (struct window){t->foreground.v[n_healed - 1].end_ns, last.end_ns}))
+	if (may_await_lease(x, (struct window){heal_ns, last.end_ns}))
 		return;
 	if (rejections__are_unusual(x, last) &&
 	    !rejections__have_ceased(

@@ -61,6 +61,7 @@ struct recovery {
 	bool may_reject; /* more were rejected after a heal, but that may be normal */
 	/* A series is censored (struct request_series); that has left its recovery undecided. */
 	bool censored_baseline, censored;
+	bool trend; /* a closed loop stayed slow, but had been slowing down before the faults */
 	/* A fault that lasted until the end of the run, with requests still failing, or NULL. */
 	const struct history_fault *unhealed;
 	struct recovery_time *by_workload;

@@ -184,6 +184,13 @@ bool rejections__may_be_unusual(const struct rejections *r, struct window w)
 	return falls_short(r, count(r, w), SHORTFALL_MIN + r->burst, STANDARD_ERRORS_DOUBT);
 }
 
+bool rejections__are_all_shed(const struct rejections *r, struct window w)
+{
+	const struct response_counts c = count(r, w);
+
+	return r->shed && r->usual.accepted && c.n > SHORTFALL_MIN && !c.accepted;
+}
+
 bool rejections__are_unusual(const struct rejections *r, struct window w)
 {
 	return is_unusual(r, count(r, w));

@@ -36,6 +36,8 @@ static inline bool request__is_rejected(const struct history_op *o)
 void rejections__compute(const struct history *h, const struct timing *t, const struct outcomes *x,
 			 const struct history_op *first, int64_t width_ns, struct rejections *ret);
 void rejections__free(struct rejections *r);
+/* Returns whether all requests in @w were shed, although some in the baseline were not. */
+bool rejections__are_all_shed(const struct rejections *r, struct window w);
 /* Returns whether rejections have cost more of the goodput in @w than the baseline explains. */
 bool rejections__are_unusual(const struct rejections *r, struct window w);
 /* The same at only two standard errors, which chance may reach. */
