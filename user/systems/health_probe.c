@@ -14,6 +14,7 @@
 #include "systems/transport/http.h"
 #include "lib/memory.h"
 
+#include <ctype.h>
 #include <math.h>
 #include <string.h>
 
@@ -188,6 +189,22 @@ static bool is_count(const struct custom_exchange *x, const struct match_result 
 	       comparison__number(match->line, &number);
 }
 
+/* Returns whether `ok` is a number or a boolean, and @response has none, as after `curl -s | jq` without a server. */
+static bool lacks_value(const struct custom_exchange *x, const struct text *response)
+{
+	const char *text = response->n ? response->v : "";
+
+	if (x->via == VIA_SQL)
+		return false;
+	if (x->ok_is_boolean)
+		return !strcasestr(text, "true") && !strcasestr(text, "false");
+	/* The digit in <h1> is no number. */
+	for (const char *s = text; (s = strpbrk(s, "0123456789")); s += strspn(s, "0123456789"))
+		if (s == text || !isalpha((unsigned char)s[-1]))
+			return false;
+	return x->ok_is_number;
+}
+
 /*
  * Returns whether an exchange that failed has shown an invariant to be false, as opposed to giving
  * no result. Without a pattern or a comparison, the status is the result. Then 1 means false, as in
@@ -199,7 +216,7 @@ static bool is_violation(const struct custom_exchange *x, const struct match_res
 	if (!match->complete)
 		return false;
 	if (x->patterns[CUSTOM_OK] || x->comparison)
-		return resp->cause == CAUSE_WRONG_RESPONSE;
+		return resp->cause == CAUSE_WRONG_RESPONSE && !lacks_value(x, match->response);
 	return x->via == VIA_HTTP ? !http_status__is_rejection(match->status) : match->status == 1;
 }
 
