@@ -82,6 +82,9 @@ invariant zero-cents "$(sql 'select 0.00'), ok: 0"
 invariant negative "$(sql 'select -1.50'), ok: -1.5"
 invariant footer "command: 'echo 2; echo 1 row', sh: true, ok: 1"
 invariant both "command: echo consistent=false up=true, ok: true"
+invariant empty-number "command: 'true', ok: 0"
+invariant html-number "command: 'echo \"<h1>Back soon</h1>\"', ok: 0"
+invariant empty-boolean "command: echo null, ok: true"
 invariant mantissa "command: echo 1e-05, ok: 1"
 invariant exponent "command: echo 5e+1, ok: 1"
 invariant exponent-0 "command: echo size1.0e+00, ok: 1"
@@ -172,6 +175,9 @@ quoted-negative fail
 whole-lines fail
 footer unknown
 both unknown
+empty-number unknown
+html-number unknown
+empty-boolean unknown
 copy unknown
 each-row fail
 all-rows pass
@@ -234,6 +240,10 @@ spec:
   observe: {workloads: [{name: w, system: shop, check: none, rate: 5/s}]}
   invariants: [{name: empty, sh: true, command: 'test -z "\$(find $tmp/start -mmin +0.15 -mmin -0.267)"', within: 10s}]
 END
+sed '/faults:/d; s/duration: 11s/duration: 1s/; s/-mmin +0.15 -mmin -0.267/-mmin -0.12/' relay.yaml >control.yaml
+touch "$tmp/start"
+"$CHAOS" run control.yaml --out control >out 2>&1
+is "without a fault, \`within\` counts from the end of the load" pass "$(jq -r '.invariants[0].verdict' control/summary.json)" || diag "$(cat out)"
 "$CHAOS" run relay.yaml --out relay >out 2>&1
 is "a relapse at the end of the load has all of \`within\`" "pass true" \
 	"$(jq -r '.invariants[0] | "\(.verdict) \(.time_s > 6)"' relay/summary.json)" || diag "$(cat out)"

@@ -158,15 +158,8 @@ static void filter_list(struct yaml_node *spec, const char *key,
 
 void variant__filter_conditions(struct yaml_node *spec, bool has_faults)
 {
-	size_t n;
-	struct yaml_node **invariants;
-
 	filter_list(spec, "expect", variant__can_expect, has_faults);
 	filter_list(spec, "guard", variant__can_evaluate, has_faults);
-	/* Without a heal, an invariant must be true at the end. */
-	invariants = elements_of(spec, "invariants", &n);
-	for (size_t i = 0; !has_faults && invariants && i < n; i++)
-		yaml__remove(invariants[i], "within");
 }
 
 static void set_duration(struct yaml *y, struct yaml_node *spec, int64_t ns)

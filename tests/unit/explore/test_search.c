@@ -236,7 +236,7 @@ static void test_lists_without_brackets(void **state)
 	assert_int_equal(variant__generate(text, &(struct variant){.duration_ns = S}, &yaml, NULL),
 			 0);
 	assert_non_null(strstr(yaml, "latency.intended.p50 <= 50ms"));
-	assert_null(strstr(yaml, "within"));
+	assert_non_null(strstr(yaml, "within"));
 }
 
 static void test_counts_in_phases(void **state)

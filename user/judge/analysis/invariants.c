@@ -8,6 +8,8 @@
  *   always  of any evaluation
  *   within  of one that began later than `within` after a heal, and ended before the next fault
  *
+ * Without faults, `within` is like `end`, except that the final evaluation has waited for that long.
+ *
  * An invariant fails if it has a violation at any node. It passes if the final evaluation at each
  * node found it true, and in addition
  *
@@ -261,10 +263,10 @@ static void judge_heal(const struct history *h, const struct timing *t, struct i
 			true_ns = HISTORY_NONE;
 		held = NULL;
 		false_ns = x->send_ns - since_ns;
+		inv->false_ns = MAX(inv->false_ns, false_ns);
 	}
 	check_relapses(h, t, inv, (struct evaluations){e.v + first, *at - first}, w.start_ns);
 	if (true_ns == HISTORY_NONE && false_ns != HISTORY_NONE) {
-		inv->false_ns = MAX(inv->false_ns, false_ns);
 		inv->time_at_least |= !last;
 		inv->time_ns = last			 ? HISTORY_NEVER
 			       : false_ns > inv->time_ns ? false_ns
@@ -294,6 +296,7 @@ static void judge_inner_heal(const struct history *h, const struct timing *t, st
 
 	judge_heal(h, t, &own, e, &at, w);
 	inv->time_ns = own.time_ns;
+	inv->false_ns = MAX(inv->false_ns, own.false_ns);
 	inv->time_at_least |= own.time_at_least;
 	if (own.violations || own.why)
 		set_unknown(
@@ -441,7 +444,7 @@ static void judge_node(const struct history *h, const struct timing *t, struct i
 				      probes__location(h, inv->probe, last->node).v, last->error));
 	if (inv->probe->purpose == PURPOSE_ALWAYS)
 		judge_always(h, &t->faults, inv, e);
-	else if (inv->probe->purpose == PURPOSE_WITHIN)
+	else if (inv->probe->purpose == PURPOSE_WITHIN && h->n_faults)
 		judge_within(h, t, inv, e);
 	else if (final && is_wrong(last))
 		add_violation(inv, last);
@@ -477,6 +480,7 @@ static void judge_invariant(const struct history *h, const struct timing *t, str
 		inv->time_at_least = true;
 	}
 	inv->time_at_least &= inv->time_ns != HISTORY_NEVER;
+	inv->blind_ns = inv->time_ns > inv->false_ns ? inv->time_ns - inv->false_ns : 0;
 }
 
 void invariants__compute(const struct history *h, const struct timing *t, struct invariants *ret)

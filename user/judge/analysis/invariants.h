@@ -13,6 +13,7 @@ struct invariant {
 	int64_t violations; /* HISTORY_NONE without a verdict */
 	int64_t time_ns;  /* from a heal until it was true; may be HISTORY_NONE or HISTORY_NEVER */
 	int64_t false_ns; /* the longest time from a heal for which it was seen to be false */
+	int64_t blind_ns; /* it may have been true this much earlier than @time_ns says */
 	bool time_at_least; /* it was false when the next fault began, or perhaps on some servers */
 	bool relapsed;	    /* after a heal it turned false under load, and then true again */
 	const struct history_probe_result *first_violation; /* or NULL */

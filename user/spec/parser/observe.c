@@ -751,7 +751,7 @@ static const struct option_def invariant_options[] = {
 	      .help = "It must be true when the clients have stopped and the system has settled (end), or all the time (always)."),
 	FIELD("within", DURATION, probe_spec, health.within_ns, .lo = NS_PER_MS,
 	      .hi = 3600 * NS_PER_S,
-	      .help = "Instead of `when`: it must be true from at most this long after each heal on."),
+	      .help = "Instead of `when`: it must be true from at most this long after each heal on. Without faults, that counts from when the clients stop."),
 	FIELD("every", DURATION, probe_spec, config.every_ns, .lo = 10 * NS_PER_MS,
 	      .hi = 3600 * NS_PER_S, .def = "500ms", .help = "Interval between evaluations."),
 	FIELD("timeout", DURATION, probe_spec, config.timeout_ns, .lo = NS_PER_MS,
@@ -761,7 +761,7 @@ static const struct option_def invariant_options[] = {
 /* clang-format off */
 static const struct cel_rule invariant_policy[] = {
 	REQUEST_RULES,
-	{CEL_IF("'within'", "!has(self.when) && has(variables.spec.faults)"), "`within` needs a fault, and cannot be combined with `when`"},
+	{CEL_IF("'within'", "!has(self.when)"), "`within` cannot be combined with `when`"},
 	{CEL_IF("'sql', 'promql'", CEL_HAS("'ok', 'expect'")), "`sql` needs `expect` or `ok`, and `promql` needs `expect`"},
 	{0},
 };
@@ -787,10 +787,6 @@ void parse_invariant(struct reader *r, const struct yaml_node *n, void *probe)
 	if (yaml__get(n, "within")) {
 		w->config.purpose = PURPOSE_WITHIN;
 		reader__reject_key(r, n, "when", "cannot be combined with `within`");
-		if (!r->e->n_faults && !r->e->gets_faults)
-			reader__reject_key(
-				r, n, "within",
-				"counts from a heal, but there is no fault; expected `when: end` or `when: always`");
 	}
 	if (x->via == VIA_SQL && !yaml__get(n, "ok") && !x->comparison)
 		reader__error(
