@@ -131,6 +131,7 @@ static const struct field_spec workload_plan[] = {
 	{"writes", BOOL, SINCE(2), .help = "Its HTTP requests may change the state of the server, as their method says."},
 	{"opaque", BOOL, SINCE(2), .help = "Nothing shows whether its requests change the state, as with gRPC or a program."},
 	{"method", STRING, SINCE(2), .help = "That method."},
+	{"wants_rejections", BOOL, SINCE(2), .help = "It expects no status below 400, as a client that must stay banned."},
 	{"total", COUNT, SINCE(2), .help = "The sum of the balances of a bank."},
 	{"ordered", BOOL, .help = "The queue must be FIFO."},
 	{"at_ns", DURATION, SINCE(2), .help = "When it starts, if not with the run."},

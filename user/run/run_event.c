@@ -354,6 +354,16 @@ static const char *write_method(const char *method, const char *body)
 	return NULL;
 }
 
+static bool wants_rejections(const struct statuses *expected)
+{
+	enum { FIRST_ERROR = 400 };
+	int first = 0;
+
+	while (first <= STATUS_MAX && !expected->has[first])
+		first++;
+	return first >= FIRST_ERROR && first <= STATUS_MAX;
+}
+
 /* Says in @o what is known about the effect of the requests of @w, if no check defines that. */
 static void add_effect(const struct experiment *e, const struct workload *w, json_t *o)
 {
@@ -361,6 +371,8 @@ static void add_effect(const struct experiment *e, const struct workload *w, jso
 	const struct custom_exchange *x = c ? custom__request(c) : NULL;
 	const char *method = NULL;
 
+	if (w->http.url && !w->http.grpc && wants_rejections(&w->http.expected))
+		json_object_set_new(o, "wants_rejections", json_true());
 	if (w->http.url && !w->http.grpc)
 		method = write_method(w->http.method, w->http.body);
 	else if (x && x->via == VIA_HTTP)

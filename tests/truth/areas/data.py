@@ -446,6 +446,18 @@ def time_until_equal(t):
 
 
 @prop
+def the_range_of_convergence_contains_the_truth(t, run):
+    """A limit between the samples of a replica must not be decided against the time at which it really converged."""
+    path = 'availability.replicas_equal_s'
+    if t.real or t.s['family'] != 'replication' or not is_number(found := run.summary['availability']['replicas_equal_s']) or \
+            path in run.summary['bounds'] or replicas_equal(t) is ANY:
+        return
+    low, high = run.summary['ranges'].get(path, (found, found))
+    if not low - 0.02 <= convergence(t, 0.02) or not convergence(t, -0.02) <= high + 0.02:
+        yield f'the replicas converged after {convergence(t, 0):.3f} s, not {low:.3f} to {high:.3f} s'
+
+
+@prop
 def a_silent_replica_has_not_converged(t, _):
     """A replica is cut off, and both reject reads from then until 0.7 s after the heal."""
     if t.real or t.s['family'] != 'replication' or t.s['seed'] % 8:

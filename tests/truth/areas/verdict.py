@@ -184,7 +184,9 @@ def expectations_follow_the_rules(t, run):
         # A limit within the resolution of a time decides nothing. Other properties compare that range with the truth.
         low, high = s['ranges'].get(e.path, (0, 0))
         undecided = low < high and len({OPERATORS[e.op](y, e.limit) for y in (low, high, e.limit) if low <= y <= high}) > 1
-        if ' to ' in (result['found'] or '') if e.window else undecided:
+        if e.window and ' to ' in (result['found'] or ''):
+            continue
+        if undecided and not e.window:
             if result['verdict'] != 'unknown' or ' to ' not in result['found']:
                 yield f"`{e.text}` is {result['verdict']} for {low} to {high}: found {result['found']}"
             continue
@@ -192,7 +194,8 @@ def expectations_follow_the_rules(t, run):
             yield f"`{e.text}` is {result['verdict']}: found {result['found']}, reason {result['reason']}"
         if result['verdict'] == 'unknown' and not result['reason']:
             yield f'`{e.text}` is unknown without a reason'
-        yield from check_printed(e, result)
+        if ' to ' not in (result['found'] or '') or high - low <= 0.25:
+            yield from check_printed(e, result)
     named = {re.sub(r'_(s|ms|per_s)$', '', e.path) for e, _ in drawn if not e.window}
     kept = [d for d in plain['defaults'] if metric_of(d) not in named]
     if s['defaults'] != kept:

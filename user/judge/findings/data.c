@@ -249,14 +249,14 @@ static void stale_reads(struct finding *f)
 
 static void stale_replica(struct finding *f)
 {
+	const struct bounded_time *t = &f->a->replication.staleness;
 	const int node = f->a->replication.stalest;
 
-	if (node >= 0 && !f->a->replication.staleness.at_most &&
-	    finding__ns(f, "reads.max_staleness_s") >= NOTABLE_LAG_NS)
-		finding__add(f, "The data read through %s was stale by %s%s",
-			     history__node(f->h, node),
-			     f->a->replication.staleness.at_least ? "" : "up to ",
-			     finding__seconds(f, "reads.max_staleness_s").v);
+	if (node >= 0 && !t->at_most && finding__ns(f, "reads.max_staleness_s") >= NOTABLE_LAG_NS)
+		finding__add(
+			f, "The data read through %s was stale by %s%s", history__node(f->h, node),
+			t->at_least || demand__is_coarse(t->ns, t->ns + t->over_ns) ? "" : "up to ",
+			finding__seconds(f, "reads.max_staleness_s").v);
 }
 
 static void converged(struct finding *f)

@@ -122,15 +122,24 @@ struct formatted finding__seconds(struct finding *f, const char *path)
 {
 	_cleanup_free_ char *name = absolute(f, path);
 	const char *bound = json__text(json_object_get(f->summary, "bounds"), name, NULL);
+	const json_t *range = json_object_get(json_object_get(f->summary, "ranges"), name);
+	const int64_t low_ns = llround(json_number_value(json_array_get(range, 0)) * NS_PER_S);
+	const int64_t high_ns = llround(json_number_value(json_array_get(range, 1)) * NS_PER_S);
+	const int64_t ns = finding__ns(f, path);
 	struct formatted w;
 	struct text t = text__in(w.v, sizeof(w.v));
 
 	if (bound)
 		text__add(&t, "%s ", bound);
-	if (finding__is_never(f, path))
+	if (finding__is_never(f, path)) {
 		text__add(&t, "never");
-	else
-		text__seconds(&t, finding__ns(f, path));
+	} else if (demand__is_coarse(low_ns, high_ns)) {
+		text__seconds(&t, low_ns);
+		text__add(&t, " to ");
+		text__seconds(&t, high_ns);
+	} else {
+		text__seconds(&t, ns);
+	}
 	return w;
 }
 

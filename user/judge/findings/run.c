@@ -48,7 +48,8 @@ static json_t *count_failures(const struct history *h, size_t workload)
 
 		if ((size_t)o.workload != workload || o.invoke_ns == HISTORY_NONE)
 			continue;
-		if (request__is_served(&o) && !request__is_shed(&o))
+		if (request__is_served(&o) &&
+		    (!request__is_shed(&o) || h->workloads[workload].wants_rejections))
 			return NULL;
 		if (finding__grpc_status(&o))
 			snprintf(what, sizeof(what), "%.*s", finding__grpc_status(&o), o.error);

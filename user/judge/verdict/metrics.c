@@ -193,15 +193,18 @@ static struct metric_value resource_leaderless(const struct metric_at *at)
 {
 	const struct failovers *f = &at->a->failovers[at->i];
 
-	return bounded_seconds(f->leaderless_ns, f->leaderless_at_least, f->leaderless_at_most);
+	return within(
+		bounded_seconds(f->leaderless_ns, f->leaderless_at_least, f->leaderless_at_most), 0,
+		f->leaderless_blind_ns);
 }
 
 static struct metric_value resource_leaderless_in_fault(const struct metric_at *at)
 {
 	const struct failovers *f = &at->a->failovers[at->i];
 
-	return bounded_seconds(f->leaderless_in_fault_ns, f->leaderless_in_fault_at_least,
-			       f->leaderless_in_fault_at_most);
+	return within(bounded_seconds(f->leaderless_in_fault_ns, f->leaderless_in_fault_at_least,
+				      f->leaderless_in_fault_at_most),
+		      0, f->leaderless_in_fault_blind_ns);
 }
 
 static struct metric_value resource_sampling_gap(const struct metric_at *at)
@@ -425,7 +428,7 @@ static struct metric_value lateness(const struct metric_at *at)
 
 static struct metric_value longest_leaderless(const struct metric_at *at)
 {
-	int64_t ns = HISTORY_NONE;
+	int64_t ns = HISTORY_NONE, most_ns = HISTORY_NONE;
 	bool at_least = false, at_most = false;
 
 	for (size_t r = 0; r < at->a->h->n_resources; r++) {
@@ -435,9 +438,11 @@ static struct metric_value longest_leaderless(const struct metric_at *at)
 			ns = f->leaderless_ns;
 			at_most = f->leaderless_at_most;
 		}
+		if (f->leaderless_ns + f->leaderless_blind_ns > most_ns)
+			most_ns = f->leaderless_ns + f->leaderless_blind_ns;
 		at_least |= f->leaderless_at_least;
 	}
-	return bounded_seconds(ns, at_least, at_most);
+	return within(bounded_seconds(ns, at_least, at_most), 0, most_ns - ns);
 }
 
 static struct metric_value servers_crashed(const struct metric_at *at)
@@ -1090,6 +1095,7 @@ const struct metric metric_table[] = {
 	 .field = OF(replication.staleness.ns),
 	 .at_least = OF(replication.staleness.at_least),
 	 .at_most = OF(replication.staleness.at_most),
+	 .over = OF(replication.staleness.over_ns),
 	 .help = "Highest age of the oldest acknowledged write to a set that a replica still lacked, sampled every 100 ms until the clients stop; lost writes do not count. The replicas are the servers that the clients use, so with a `target` there is one. Behind a load balancer, it is the one that the connection of the samples has reached. " SAMPLED_WRITES,
 	 .if_at_least = "a replica did not respond or catch up, lacked a lost write, was not sampled or only for some writes, or the `target` is several servers, which `endpoints` can list instead; for a replica that refuses reads while it lags, expect `reads.stale == 0`",
 	 .finite = true,
@@ -1424,6 +1430,7 @@ const struct metric metric_table[] = {
 	 .negative = true,
 	 .field = OF(availability.old_end_after_heal_ns),
 	 .at_most = OF(availability.old_end_at_most),
+	 .under = OF(availability.old_end_blind_ns),
 	 .help = "Longest time from the end of a fault until the old leader stepped down, or stopped responding to anything.",
 	 .needs = {&need_roles},
 	 .if_absent = "no old leader stepped down after a fault ended",
@@ -1448,6 +1455,8 @@ const struct metric metric_table[] = {
 	 .field = OF(replication.convergence.ns),
 	 .at_least = OF(replication.convergence.at_least),
 	 .at_most = OF(replication.convergence.at_most),
+	 .under = OF(replication.convergence.under_ns),
+	 .over = OF(replication.convergence.over_ns),
 	 .help = "Longest time from a heal until every replica had all writes that were acknowledged before it; `never` if one still lacks such a write after settling, or if they differ then. The replicas are the servers that the clients use. With a check other than `set`, only the final reads show it, which gives an upper bound. " SAMPLED_WRITES,
 	 .needs = {&need_workloads, &need_checked_workloads, &need_faults},
 	 .if_absent = "no fault has ended, no write was acknowledged, or no replica was read; clients with a `target` read only that server, and those of a bank only its total",
@@ -1690,6 +1699,7 @@ const struct metric metric_table[] = {
 	 .unit = UNIT_SECONDS,
 	 .field = MEMBER(struct invariant, time_ns),
 	 .at_least = MEMBER(struct invariant, time_at_least),
+	 .under = MEMBER(struct invariant, blind_ns),
 	 .help = "With `within`: longest time until the invariant was seen to be true, from a heal or from when it turned false again under load. "
 		 "It is `never` if the invariant was still false at the end, and a lower bound if the next fault came first, or `within` had not passed by the end.",
 	 .needs = {&need_invariants},
@@ -1717,7 +1727,7 @@ const struct metric metric_table[] = {
 	 .over = OF(recovery.time.unseen_ns),
 	 .is_finite = has_recovered,
 	 .so_far = unrecovered_for,
-	 .help = "Longest time from a heal until a workload's goodput was back at 90 % of its baseline, or 80 % in a closed loop, and stayed there for 10 s. With a rate, that is the share of the requests that succeed and are not lost, not counting those that replicas declined; a late response counts when it arrives, so a stall of over 1 s is a relapse. For a command, it also lasts while late responses clearly lower its rate. Significantly more shed requests than usual count too, and so do conflicts that cost a quarter of the transfers or half of other writes; if they last, or a closed loop has slowed down again at the end or throughout its baseline, it is a lower bound. "
+	 .help = "Longest time from a heal until a workload's goodput was back at 90 % of its baseline, or 80 % in a closed loop, and stayed there for 10 s. With a rate, that is the share of the requests that succeed and are not lost, not counting those that replicas declined; a late response counts when it arrives, so a stall of over 1 s is a relapse. For a command, it also lasts while late responses clearly lower its rate. Significantly more shed requests than usual count too, and so do conflicts that cost a quarter of the transfers or half of other writes; if they last, or a closed loop has slowed down again at the end or in its baseline, it is a lower bound. "
 		 "Faults that overlap are healed together, unless one lies within another; a recovery of 1 s or more under a fault on packets that outlasts an outage by 2 s, or a mild delay or loss that does by 0.5 s, is an upper bound. So is one in which all clients may only have waited for TCP to retransmit. "
 		 "Rare reads that failed along with the writes are taken to be back with them, if the next read succeeds within 2 s. After one or two failures, 10 successes in a row over 5 s prove a recovery. "
 		 "It is a lower bound if the next fault began first, at least 1 s after the heal, and an upper bound if requests are too rare or the clients could not run. "

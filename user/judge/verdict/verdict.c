@@ -234,7 +234,7 @@ static void check_workloads(const struct history *h, struct evidence_gaps *d)
 
 		t->n++;
 		t->ok += o.outcome == OP_OK;
-		t->shed += request__is_shed(&o);
+		t->shed += request__is_shed(&o) && !h->workloads[o.workload].wants_rejections;
 		t->error = t->error
 				   ?: request__is_shed(&o) ? "shed with the status 429 or 5xx"
 							   : o.error;
@@ -738,7 +738,7 @@ static void explain_undecided(struct evaluation *j)
 
 	if (j->value.kind == VALUE_EXACT)
 		add_reason(j->own, "",
-			   "`%s` is %s: the requests or role samples were too rare to tell more",
+			   "`%s` is %s: the requests or probes were too rare to tell more",
 			   j->path.v, found);
 	else
 		add_reason(j->own, "", "only a bound is known for `%s`: %s%s%s", j->path.v, found,

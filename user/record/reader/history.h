@@ -158,14 +158,15 @@ struct history_workload {
 	const char *name, *system, *check;
 	struct history_nodes nodes;
 	struct history_names unrelated; /* the resources of its system that it does not use */
-	bool is_set;	    /* the check is `set`, or `log`, whose producers add to a set */
-	bool routes;	    /* a client may send to another server than its own or its target */
-	bool names_servers; /* an operation has a `server` */
-	int via;	    /* with @routes: the node that all requests name, or -1 */
-	bool writes;	    /* its HTTP requests have a method that may change the state */
-	bool opaque;	    /* nothing shows whether its requests change the state */
-	const char *method; /* of those requests, or NULL */
-	bool ordered;	    /* a queue that must be FIFO */
+	bool is_set;	       /* the check is `set`, or `log`, whose producers add to a set */
+	bool routes;	       /* a client may send to another server than its own or its target */
+	bool names_servers;    /* an operation has a `server` */
+	int via;	       /* with @routes: the node that all requests name, or -1 */
+	bool writes;	       /* its HTTP requests have a method that may change the state */
+	bool opaque;	       /* nothing shows whether its requests change the state */
+	const char *method;    /* of those requests, or NULL */
+	bool wants_rejections; /* it expects no status below 400 */
+	bool ordered;	       /* a queue that must be FIFO */
 	bool closed;  /* closed loop: a client waits for the response, then for its think time */
 	bool poisson; /* open loop with random arrivals */
 	int64_t clients, timeout_ns; /* HISTORY_NONE if not recorded */

@@ -336,6 +336,7 @@ static void parse_workload(struct event_parser *ep, struct history *h, const jso
 	x->opaque = event__bool(ep, o, "opaque");
 	x->routes = event__bool(ep, o, "routes") || (x->system && system__routes(x->system));
 	x->writes = event__bool(ep, o, "writes");
+	x->wants_rejections = event__bool(ep, o, "wants_rejections");
 	x->method = event__string(ep, o, "method");
 	x->ordered = event__bool(ep, o, "ordered");
 	parse_node_list(ep, event__json(ep, o, "nodes"), &x->nodes);

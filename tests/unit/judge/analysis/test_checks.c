@@ -1058,7 +1058,8 @@ static void a_lease_that_may_still_run_proves_no_recovery(void **state)
 	}
 	s = finish(&e);
 	assert_string_at(s, "verdict", "unknown");
-	assert_non_null(strstr(json_string_value(at(s, "verdict_reasons.3")), "was still refused"));
+	assert_non_null(
+		strstr(json_string_value(at(s, "verdict_reasons.3")), "a lock was still refused"));
 }
 
 int main(void)

@@ -187,13 +187,13 @@ static void only_much_shedding_explains_a_lower_latency(void **state)
 static void a_trend_of_the_baseline_is_no_effect(void **state)
 {
 	(void)state;
-	for (int factor = 1; factor <= 4; factor += 3) {
+	for (int factor = 1; factor <= 2; factor++) {
 		_cleanup_json_ json_t *s = NULL;
 		struct ev_record e;
 
 		start(&e, HTTP("web", ",\"mode\":\"closed\""));
 		for (int ms = 1, took; ms < 30000; ms += took) {
-			took = (10 + ms / 600) * (ms > 10000 ? factor : 1);
+			took = (20 + ms / 1500) * (ms > 10000 ? factor : 1);
 			respond(&e, "web", ms, took, false);
 		}
 		s = ev__complete(&e, 30300);

@@ -1043,6 +1043,78 @@ static void late_responses_delay_the_recovery(void **state)
 	assert_verdict(closed_loop(1, 6), "pass", "immediately after the heal");
 }
 
+/* The invariant is false 0.1 s after the heal, and true when it is next evaluated, 1 s later. */
+static void a_rare_evaluation_gives_a_range(void **state)
+{
+	struct ev_record e;
+
+	(void)state;
+	start_expecting(
+		&e, WEB, "\"invariants[p].time <= 500ms\"",
+		",\"probes\":[{\"name\":\"p\",\"nodes\":[\"n1\"],\"failures\":3,\"successes\":0,"
+		"\"purpose\":\"within\",\"within_ns\":2000000000,\"until_ns\":30000000000}]",
+		20000);
+	for (int ms = 0; ms < 30000; ms += 100)
+		request(&e, "n1", ms, 200);
+	for (long long ms = 20100; ms <= 30100; ms += 1000)
+		ev__line(&e,
+			 "{\"t_ns\":%1$lld" MS_JSON
+			 ",\"type\":\"probe\",\"probe\":\"p\",\"node\":\"n1\","
+			 "\"send_ns\":%1$lld" MS_JSON ",\"good\":%2$s}",
+			 ms,
+			 ms > 20100 ? "true"
+				    : "false,\"cause\":\"wrong_response\",\"error\":\"found 1\"");
+	ev__phase(&e, 30000, "final");
+	assert_verdict(ev__complete(&e, 31000), "unknown", "is 100 to 1,100 ms");
+}
+
+/* n1 is last seen as the leader at 21 s, and n2 first at 23 s. Both are followers at 22 s. */
+static void rare_role_samples_give_a_range(void **state)
+{
+	struct ev_record e;
+
+	(void)state;
+	ev__run(&e,
+		(struct ev_run){
+			.workloads = "",
+			.expect = "\"availability.leaderless <= 1s\"",
+			.resources =
+				"{\"resource\":\"db\",\"system\":\"etcd\",\"nodes\":[\"n1\",\"n2\"],\"every_ns\":1000" MS_JSON
+				"}"});
+	ev__armed(&e, "cut", 10000);
+	ev__cleared(&e, "cut", 20000, 5);
+	for (int ms = 0; ms <= 30000; ms += 1000) {
+		ev__role(&e, "n1", ms, ms <= 21000, -1);
+		ev__role(&e, "n2", ms + 10, ms >= 23000, -1);
+	}
+	ev__phase(&e, 30000, "final");
+	assert_verdict(ev__complete(&e, 31000), "unknown", "to 2.01 s");
+}
+
+static void a_client_that_must_stay_banned(void **state)
+{
+	(void)state;
+	for (int wanted = 0; wanted < 2; wanted++) {
+		_cleanup_free_ char *workload = xasprintf(
+			"{\"name\":\"web\",\"system\":\"http\",\"check\":\"none\",\"nodes\":[\"n1\"],\"wants_rejections\":%s}",
+			wanted ? "true" : "false");
+		struct ev_record e;
+
+		start(&e, workload, "", 20000);
+		for (int ms = 1; ms < 30000; ms += 100)
+			ev__line(
+				&e,
+				"{\"t_ns\":%1$d" MS_JSON
+				",\"type\":\"op\",\"workload\":\"web\",\"client\":0,\"node\":\"n1\",\"op\":\"request\","
+				"\"intended_ns\":%2$d" MS_JSON ",\"invoke_ns\":%2$d" MS_JSON
+				",\"return_ns\":%1$d" MS_JSON ",\"outcome\":\"ok\",\"status\":429}",
+				ms + 5, ms);
+		ev__phase(&e, 30000, "final");
+		assert_verdict(ev__complete(&e, 31000), wanted ? "pass" : "unknown",
+			       wanted ? "" : "no request succeeded");
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -1089,6 +1161,9 @@ int main(void)
 		cmocka_unit_test(the_recovery_of_a_command_outlasts_the_run),
 		cmocka_unit_test(a_probe_is_in_the_phase_in_which_it_was_sent),
 		cmocka_unit_test(an_abort_makes_no_evaluation_final),
+		cmocka_unit_test(a_rare_evaluation_gives_a_range),
+		cmocka_unit_test(rare_role_samples_give_a_range),
+		cmocka_unit_test(a_client_that_must_stay_banned),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

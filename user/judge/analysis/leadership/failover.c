@@ -665,7 +665,9 @@ static void find_failovers(const struct history *h, const struct timing *t, cons
 		longest_time__add(&elect, v.elect_ns, v.elect_blind_ns,
 				  v.elect_at_most || may_be_unrelated(&d[i], &v) ||
 					  may_have_later_cause(&d[i], v.elect_ns));
-		longest_time__add(&old_end, v.old_end_ns, 0, v.old_end_at_most);
+		longest_time__add(&old_end, v.old_end_ns,
+				  v.old_end_ns == HISTORY_NONE ? 0 : v.stepdown_blind_ns,
+				  v.old_end_at_most);
 	}
 	ret->stepdown_ns = longest_time__get(&stepdown, &ret->stepdown_at_least);
 	ret->elect_ns = longest_time__get(&elect, &ret->elect_at_least);
@@ -676,6 +678,7 @@ static void find_failovers(const struct history *h, const struct timing *t, cons
 	ret->stepdown_blind_ns = ret->stepdown_at_least ? 0 : stepdown.ns - stepdown.min_ns;
 	ret->elect_blind_ns = ret->elect_at_least ? 0 : elect.ns - elect.min_ns;
 	ret->old_end_ns = old_end.ns;
+	ret->old_end_blind_ns = old_end.ns - old_end.min_ns;
 	ret->old_end_at_most = old_end.certain_ns < old_end.ns;
 }
 
@@ -804,6 +807,29 @@ static void allow_for_skews(const struct timing *t, const struct claims *c, stru
 		ret->leaderless_in_fault_from_ns = most.leaderless_in_fault_from_ns;
 }
 
+/* A leader may have stepped down right after a sample, and the next have begun just before one. */
+static void allow_for_sampling(const struct timing *t, const struct claims *c,
+			       struct failovers *ret)
+{
+	_cleanup_free_ struct claim *v = xcalloc(c->n + 1, sizeof(*v));
+	struct failovers most = {0};
+	struct claims certain = *c;
+
+	for (size_t i = 0; i < c->n; i++) {
+		v[i] = c->v[i];
+		v[i].outer.start_ns = MIN(v[i].inner.start_ns, v[i].inner.end_ns);
+		v[i].outer.end_ns =
+			v[i].end == CLAIM_RECORD_ENDED ? v[i].outer.end_ns : v[i].inner.end_ns;
+	}
+	certain.v = v;
+	find_leaderless(t, &certain, &most);
+	if (ret->leaderless_ns != HISTORY_NONE)
+		ret->leaderless_blind_ns = max_ns(most.leaderless_ns - ret->leaderless_ns, 0);
+	if (ret->leaderless_in_fault_ns != HISTORY_NONE)
+		ret->leaderless_in_fault_blind_ns =
+			max_ns(most.leaderless_in_fault_ns - ret->leaderless_in_fault_ns, 0);
+}
+
 static void find_gaps(const struct claims *c, struct failovers *ret)
 {
 	const struct sampling_gap *longest = claims__longest_gap(c);
@@ -838,6 +864,7 @@ void failovers__compute(const struct history *h, const struct timing *t,
 		find_leaderless(t, &claims[r], f);
 		bound_leaderless(t, &claims[r], f);
 		allow_for_skews(t, &claims[r], f);
+		allow_for_sampling(t, &claims[r], f);
 		find_gaps(&claims[r], f);
 	}
 }

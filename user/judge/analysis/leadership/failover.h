@@ -40,12 +40,14 @@ struct failovers {
 	bool stepdown_at_least, elect_at_least;
 	/* The samples are too far apart for more than that. */
 	bool stepdown_at_most, elect_at_most, old_end_at_most;
-	int64_t stepdown_blind_ns, elect_blind_ns; /* as in struct failover */
+	int64_t stepdown_blind_ns, elect_blind_ns, old_end_blind_ns; /* as in struct failover */
 	/* The longest time without a leader during a fault, and at other times; and their starts. */
 	int64_t leaderless_in_fault_ns, leaderless_ns;
 	/* They are lower bounds: a long sampling gap or the end of the record cuts them short. */
 	bool leaderless_in_fault_at_least, leaderless_at_least;
 	bool leaderless_in_fault_at_most, leaderless_at_most;
+	int64_t leaderless_in_fault_blind_ns,
+		leaderless_blind_ns; /* they may be this much longer */
 	int64_t leaderless_in_fault_from_ns, leaderless_from_ns;
 	int64_t sampling_gap_ns; /* the longest in which a node may have been the leader */
 	struct unresponsive_node *unresponsive; /* for longer than a tolerated sampling gap */

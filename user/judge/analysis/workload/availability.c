@@ -337,16 +337,18 @@ static void after_heal(const struct history *h, const struct timing *t, const st
 		return;
 	a->first_ack_at_most = demand__is_coarse(tails.min_ns, tails.ns);
 	a->first_ack_idle_ns = tails.ns - tails.min_ns;
-	tails.min_ns = max_ns(tails.min_ns, a->old_end_after_heal_ns);
-	a->heal_tail_at_most |= demand__is_coarse(tails.min_ns, a->heal_tail_ns);
-	a->heal_tail_idle_ns = a->heal_tail_ns - tails.min_ns;
+	a->heal_tail_at_most |=
+		demand__is_coarse(max_ns(tails.min_ns, a->old_end_after_heal_ns), a->heal_tail_ns);
+	a->heal_tail_idle_ns = a->heal_tail_ns -
+			       max_ns(tails.min_ns, a->old_end_after_heal_ns - a->old_end_blind_ns);
 }
 
 void availability__compute(const struct history *h, const struct timing *t,
 			   const struct failovers *failovers, const struct outcomes *x,
 			   const struct demands *d, struct availability *ret)
 {
-	int64_t stepdown_min_ns = HISTORY_NONE, elect_min_ns = HISTORY_NONE;
+	int64_t stepdown_min_ns = HISTORY_NONE, elect_min_ns = HISTORY_NONE,
+		old_end_min_ns = HISTORY_NONE;
 	size_t n = h->n_resources;
 
 	ret->stepdown_ns = ret->elect_ns = ret->old_end_after_heal_ns = ret->heal_tail_ns =
@@ -365,7 +367,9 @@ void availability__compute(const struct history *h, const struct timing *t,
 		ret->old_end_at_most |= s->old_end_at_most;
 		stepdown_min_ns = max_ns(stepdown_min_ns, s->stepdown_ns - s->stepdown_blind_ns);
 		elect_min_ns = max_ns(elect_min_ns, s->elect_ns - s->elect_blind_ns);
+		old_end_min_ns = max_ns(old_end_min_ns, s->old_end_ns - s->old_end_blind_ns);
 	}
+	ret->old_end_blind_ns = ret->old_end_after_heal_ns - old_end_min_ns;
 	ret->stepdown_blind_ns = ret->stepdown_ns - stepdown_min_ns;
 	ret->elect_blind_ns = ret->elect_ns - elect_min_ns;
 	/* A resource without any failover has no time, but has taken longer than the others. */

@@ -29,7 +29,8 @@ struct availability {
 	bool first_ack_at_most,
 		heal_tail_at_most; /* they are upper bounds: no request was due for a while */
 	/* The times may have been this much shorter. */
-	int64_t stepdown_blind_ns, elect_blind_ns, first_ack_idle_ns, heal_tail_idle_ns;
+	int64_t stepdown_blind_ns, elect_blind_ns, old_end_blind_ns, first_ack_idle_ns,
+		heal_tail_idle_ns;
 	bool still_failing; /* first_ack_all_ns and heal_tail_ns are lower bounds */
 };
 

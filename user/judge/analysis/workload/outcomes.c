@@ -746,10 +746,10 @@ static int64_t cold_start_end(const struct history *h, const struct outcomes *x,
 /*
  * Returns when the baseline of a closed loop begins. A cold cache or a full token bucket can give
  * it another rate at first. Its second half is the baseline if it is clearly different, and steady
- * or still rising. If it keeps falling, this sets @ret_slowdown_per_ns (struct request_series).
+ * or still rising.
  */
 static int64_t baseline_start(const struct history *h, size_t workload, int64_t warm_ns,
-			      int64_t end_ns, double *ret_slowdown_per_ns)
+			      int64_t end_ns)
 {
 	const struct history_workload *w = &h->workloads[workload];
 	const struct window all = window__intersect(
@@ -775,10 +775,6 @@ static int64_t baseline_start(const struct history *h, size_t workload, int64_t 
 		return all.start_ns;
 	if (fabs(n[2] - n[3]) <= STEADY * second / 2 || (first < second && n[2] < n[3]))
 		return all.start_ns + 2 * quarter_ns;
-	/* A cold start may distort the first quarter, so the slope is that of the others. */
-	if (n[0] > n[1] && n[1] > n[2] && n[2] > n[3] && n[3])
-		*ret_slowdown_per_ns =
-			(first + second) / 4 * (1 / n[3] - 1 / n[1]) / (double)(2 * quarter_ns);
 	return all.start_ns;
 }
 
@@ -915,8 +911,7 @@ static void measure_series(const struct history *h, const struct timing *t, stru
 		s[0].baseline_end_ns = s[1].baseline_end_ns = baseline_end(h, t, &h->workloads[w]);
 		s[0].warm_ns = s[1].warm_ns = cold_start_end(h, x, w, s->baseline_end_ns);
 		s[0].baseline_start_ns = s[1].baseline_start_ns =
-			baseline_start(h, w, s->warm_ns, s->baseline_end_ns, &s->slowdown_per_ns);
-		s[1].slowdown_per_ns = s->slowdown_per_ns;
+			baseline_start(h, w, s->warm_ns, s->baseline_end_ns);
 	}
 	for (size_t i = 0; i < h->n_ops; i++) {
 		const struct history_op o = history__op(h, i);

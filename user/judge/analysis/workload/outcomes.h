@@ -95,8 +95,6 @@ struct request_series {
 	bool censored;
 	/* closed loop: the mean think time and response time before the first fault; else 0 */
 	double think_ns, response_ns;
-	/* closed loop: by what part its time per request rose in each ns, if throughout the baseline */
-	double slowdown_per_ns;
 	/* command: its failures in order, and its successes per second at all other times */
 	struct failure_run *failures;
 	size_t n_failures;

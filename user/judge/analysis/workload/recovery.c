@@ -1138,29 +1138,27 @@ static bool explains_shortfall(const struct goodput_series *s, const struct resp
 }
 
 /*
- * One client of a few that hangs through the heal costs less goodput than random arrivals explain.
- * Returns the last time in @w at which such a request ended while the successes since the heal were
- * too few for a closed loop, or the start of @w. @per_ns is the usual rate.
+ * One client of a few that hangs costs less goodput than random arrivals explain. Returns the last
+ * time in @w at which such a request ended, if the successes meanwhile were too few for a closed
+ * loop; or the start of @w, which is a heal. @per_s is the usual rate.
  */
 static int64_t held_back_until(const struct history *h, const struct goodput_bins *b, size_t series,
-			       struct window w, double per_ns)
+			       struct window w, double per_s)
 {
+	const struct goodput_series *s = &b->v[series];
 	int64_t until_ns = w.start_ns;
-	double served = 0;
 
 	for (size_t i = LOWER_BOUND(h->n_ops, k, history__op(h, k).return_ns < w.start_ns);
 	     i < h->n_ops; i++) {
 		const struct history_op o = history__op(h, i);
-		const int64_t ns = o.return_ns - w.start_ns;
+		const struct window hung = {MAX(o.scheduled_ns, w.start_ns), o.return_ns};
 
 		if (o.return_ns > w.end_ns)
 			break;
-		if (request__series(&o) != series)
-			continue;
-		if (!is_outlier(&b->v[series], &o))
-			served += b->outcomes->result[i] == REQUEST_SUCCEEDED;
-		else if (o.scheduled_ns < w.start_ns && ns > IN_FLIGHT_MARGIN_NS &&
-			 served < RECOVERED_CLOSED * per_ns * (double)ns)
+		if (request__series(&o) == series && is_outlier(s, &o) &&
+		    hung.start_ns < until_ns + FINAL_NS &&
+		    window__length(hung) > IN_FLIGHT_MARGIN_NS &&
+		    rate_in(b, s, hung) < RECOVERED_CLOSED * per_s)
 			until_ns = o.return_ns;
 	}
 	return until_ns;
@@ -1209,7 +1207,7 @@ static struct recovery_time command_stall(const struct history *h, const struct 
 	}
 	if (per_bin)
 		low_ns = MAX(low_ns,
-			     held_back_until(h, b, series, w, per_bin / (double)b->width_ns));
+			     held_back_until(h, b, series, w, command_rate(h, t, b, series)));
 	/* Only one bound can be reported, and the lower one says more if most of the time is certain. */
 	return (struct recovery_time){
 		low_ns - w.start_ns, .idle_ns = low_ns - certain_ns,
@@ -1387,23 +1385,57 @@ static struct recovery_time review_backoff(const struct history *h, const struct
 }
 
 /*
- * A service may slow down as its data grow. Returns whether series @i did so throughout its baseline,
- * and whether that trend explains its response times in the second half of @seen, within a half.
+ * Returns the weight of a request of the closed loop @series at @t_ns, by the least-squares line through
+ * those of its baseline; or 0 unless they rose significantly.
+ */
+static double extrapolate_weight(const struct history *h, const struct goodput_bins *b,
+				 size_t series, int64_t t_ns)
+{
+	const int64_t start_ns = b->outcomes->series[series].baseline_start_ns;
+	double n = 0, x = 0, y = 0, xx = 0, xy = 0, yy = 0;
+	struct history_op o;
+
+	for (size_t at = 0; next_in_baseline(h, b->outcomes, series, &at, &o);) {
+		const double ns = (double)(o.return_ns - start_ns),
+			     weight = outcomes__weight(b->outcomes, &o);
+
+		if (ns < 0)
+			continue;
+		n++;
+		x += ns;
+		y += weight;
+		xx += ns * ns;
+		xy += ns * weight;
+		yy += weight * weight;
+	}
+	if (n < RATE_REQUESTS)
+		return 0;
+	xx -= x * x / n;
+	xy -= x * y / n;
+	yy -= y * y / n;
+	/* This is the t-test of the slope. */
+	if (xy <= 0 || xy * xy * (n - 2) < SIGNIFICANT * SIGNIFICANT * (xx * yy - xy * xy))
+		return 0;
+	return y / n + xy / xx * ((double)(t_ns - start_ns) - x / n);
+}
+
+/*
+ * A service may slow down as its data grow. Returns whether series @i did so in its baseline, and
+ * would have recovered in the second half of @seen if it were compared with that trend.
  */
 static bool follows_trend(const struct history *h, const struct goodput_bins *b, size_t i,
 			  struct window seen)
 {
-	const struct request_series *s = &b->outcomes->series[i];
-	const int64_t since_ns = seen.end_ns - (s->baseline_start_ns + s->baseline_end_ns) / 2;
+	const int64_t quarter_ns = window__length(seen) / 4;
 	struct sparse_series x;
 
-	if (!s->slowdown_per_ns ||
-	    has_failures(b, i,
-			 (struct window){seen.end_ns - window__length(seen) / 2, seen.end_ns}))
+	if (!h->workloads[i / 2].closed ||
+	    has_failures(b, i, (struct window){seen.end_ns - 2 * quarter_ns, seen.end_ns}))
 		return false;
 	x = sum_up(h, b, i, seen, true);
 	return !x.stuck && x.late.n &&
-	       x.late.sum / x.late.n < 1.5 * (1 + s->slowdown_per_ns * (double)since_ns);
+	       RECOVERED_CLOSED * x.late.sum <
+		       x.late.n * extrapolate_weight(h, b, i, seen.end_ns - quarter_ns);
 }
 
 static void analyze_heal(const struct history *h, const struct timing *t,
@@ -2042,10 +2074,9 @@ static void check_after_end(const struct history *h, const struct timing *t,
 static void record_rejecting(struct recovery *r, const struct rejections *x, size_t series,
 			     int64_t heal_ns, int64_t ns)
 {
-	r->degraded = x->shed ? "the service still shed many requests of a workload"
-		      : x->lease_ns
-			      ? "a lock, whose lease may not have expired yet, was still refused"
-			      : "many writes of a workload still got a conflict";
+	r->degraded = x->shed	    ? "the service still shed many requests of a workload"
+		      : x->lease_ns ? "a lock was still refused"
+				    : "many writes of a workload still got a conflict";
 	record_recovery(r, series, (struct recovery_time){ns, true}, heal_ns, RECOVERY_OBSERVED);
 }
 

@@ -581,7 +581,8 @@ static struct bounded_time staleness_of(const struct estimate *e)
 	}
 	/* A lower bound above the upper one shows that the writes did not arrive in order. */
 	return (struct bounded_time){
-		e->lower, .at_least = e->growing || llabs(e->upper - e->lower) > RESOLUTION_NS};
+		e->lower, .at_least = e->growing || llabs(e->upper - e->lower) > RESOLUTION_NS,
+		.over_ns = e->lower ? MAX(e->upper - e->lower, 0) : 0};
 }
 
 static struct bounded_time convergence_of(const struct estimate *e)
@@ -598,7 +599,8 @@ static struct bounded_time convergence_of(const struct estimate *e)
 	/* A replica that was not seen to lag may have been silent after the heal, or lagged unseen. */
 	if (e->upper - e->best > SILENCE_NS || is_relay_too_slow(e))
 		return (struct bounded_time){e->upper, .at_most = true};
-	return (struct bounded_time){.ns = e->best};
+	return (struct bounded_time){e->best, .under_ns = MAX(e->best - e->lower, 0),
+				     .over_ns = MAX(e->upper - e->best, 0)};
 }
 
 void replication__compute(const struct history *h, const struct timing *t, const struct writes *w,

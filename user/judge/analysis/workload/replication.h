@@ -10,6 +10,7 @@
 struct bounded_time {
 	int64_t ns; /* may be HISTORY_NONE or HISTORY_NEVER */
 	bool at_least, at_most;
+	int64_t under_ns, over_ns; /* otherwise, it may be this much shorter or longer */
 };
 
 struct replication {
