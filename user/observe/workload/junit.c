@@ -222,7 +222,9 @@ static void parse_error_count(struct result_sink *to, const char *xml, int64_t e
 		char buf[16];
 		struct text count = text__in(buf, sizeof(buf));
 
-		if (is_tag(s, "failure") || is_tag(s, "error"))
+		/* Surefire counts an error that a rerun has made good. */
+		if (is_tag(s, "failure") || is_tag(s, "error") || is_tag(s, "flakyError") ||
+		    is_tag(s, "flakyFailure"))
 			return;
 		if (is_tag(s, "testsuite") || is_tag(s, "testsuites"))
 			add_attribute(&count, s, "errors");

@@ -439,6 +439,11 @@ static void an_error_of_a_suite_is_a_failure(void **state)
 	junit__parse(&p.sink, "<testsuite errors='1'><testcase name='a'/></testsuite>", 0, NOW_NS);
 	assert_int_equal(c.n, 5);
 	assert_string_equal(c.v[4].error, "a suite has errors=\"1\"");
+	junit__parse(
+		&p.sink,
+		"<testsuite errors='1'><testcase name='a'><flakyError/></testcase></testsuite>", 0,
+		NOW_NS);
+	assert_int_equal(c.n, 6);
 }
 
 static void truncated_junit(void **state)
