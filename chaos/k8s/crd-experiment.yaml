@@ -4554,7 +4554,7 @@ spec:
                         minimum: 0
                         maximum: 0
                         x-kubernetes-int-or-string: true
-                        description: "Instead of `when`: it must be true from at most this long after each heal on. Without faults, that counts from when the clients stop."
+                        description: "Instead of `when`: it must be true from at most this long after each heal on. Without faults, that counts from the start."
                       every:
                         pattern: "^ *(0|[0-9]+(\\.[0-9]+)?(ns|us|ms|s|m|h)) *$"
                         minimum: 0

@@ -125,6 +125,9 @@ invariant by-name "command: $bin/pg_isready -t 50 -h db"
 # These count their own evaluations, so that they do not depend on time.
 count="sh: true, command: 'echo >>$tmp/\${workload}.n; wc -l <$tmp/\${workload}.n'"
 invariant once-wrong "$count, expect: '!= 1', when: always"
+invariant once-text "${count%\'} | sed -e s/^1\$/MISMATCH/ -e s/^[0-9][0-9]*/0/', ok: 0, when: always"
+invariant once-empty "${count%\'} | sed -e /^1\$/d -e s/^[0-9][0-9]*/0/', ok: 0, when: always"
+invariant curl-error "command: 'echo \"curl: (52) Empty reply from server\"', ok: 0"
 invariant always "$count, expect: '> 0', when: always"
 invariant settles "${count%\'} | sed s/^[0-9][0-9].*/9/', expect: '> 2'"
 invariant still-rising "${count%\'} | sed s/^[0-9][0-9].*/10/', expect: '< 10'"
@@ -175,6 +178,9 @@ quoted-negative fail
 whole-lines fail
 footer unknown
 both unknown
+once-text unknown
+once-empty pass
+curl-error unknown
 empty-number unknown
 html-number unknown
 empty-boolean unknown
@@ -243,7 +249,11 @@ END
 sed '/faults:/d; s/duration: 11s/duration: 1s/; s/-mmin +0.15 -mmin -0.267/-mmin -0.12/' relay.yaml >control.yaml
 touch "$tmp/start"
 "$CHAOS" run control.yaml --out control >out 2>&1
-is "without a fault, \`within\` counts from the end of the load" pass "$(jq -r '.invariants[0].verdict' control/summary.json)" || diag "$(cat out)"
+is "without a fault, \`within\` counts from the start" pass "$(jq -r '.invariants[0].verdict' control/summary.json)" || diag "$(cat out)"
+sed -i 's/within: 10s/within: 500ms/; s/-mmin -0.12/-mmin -0.05/' control.yaml
+touch "$tmp/start"
+"$CHAOS" run control.yaml --out too-slow >out 2>&1
+is "and is a limit" fail "$(jq -r '.invariants[0].verdict' too-slow/summary.json)" || diag "$(cat out)"
 "$CHAOS" run relay.yaml --out relay >out 2>&1
 is "a relapse at the end of the load has all of \`within\`" "pass true" \
 	"$(jq -r '.invariants[0] | "\(.verdict) \(.time_s > 6)"' relay/summary.json)" || diag "$(cat out)"

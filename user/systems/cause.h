@@ -26,9 +26,9 @@ enum cause {
 	 * server.
 	 */
 	CAUSE_STALLED,
-	CAUSE_READ_ONLY,     /* the server refused a write because it is a read-only replica */
-	CAUSE_OTHER,	     /* an error in the client, or one that cannot be attributed */
-	CAUSE_INVALID_VALUE, /* a read succeeded with a value that no client can have written */
+	CAUSE_READ_ONLY, /* the server refused a write because it is a read-only replica */
+	CAUSE_OTHER,	 /* an error in the client, or one that cannot be attributed */
+	CAUSE_INVALID_VALUE, /* a read returned a value that no client can have written, or an invariant none */
 	CAUSE_COUNT
 };
 extern const char *const cause_names[CAUSE_COUNT + 1]; /* as recorded; ends with NULL */

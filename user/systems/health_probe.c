@@ -97,6 +97,22 @@ static char *row_without_value(const struct pattern *value, const struct text *r
 	return NULL;
 }
 
+/* Returns whether @response is what `curl | jq` prints without a server. The pipe hides the exit status. */
+static bool is_no_response(const struct text *response)
+{
+	return !response->n || !response->v[strspn(response->v, " \t\r\n")] ||
+	       !strncmp(response->v, "curl: (", strlen("curl: ("));
+}
+
+/* Returns why an invariant has no value in @response. A query may well return no row or series. */
+static enum cause cause_without_value(const struct probe_config *c, const struct text *response)
+{
+	return c->purpose == PURPOSE_HEALTH || c->exchange->via == VIA_SQL ||
+			       c->exchange->missing_targets || is_no_response(response)
+		       ? CAUSE_OTHER
+		       : CAUSE_INVALID_VALUE;
+}
+
 /*
  * Each number of the response must satisfy the comparison, and there must be one. A line, a row or
  * a captured value that is no number may hide a violation, as "-1,200" does, so the result is
@@ -143,12 +159,14 @@ static void compare(const struct health_probe *probe, const struct match_result 
 	if (violated)
 		return;
 	if (non_number)
-		sample__fail(s, CAUSE_OTHER, "a %s of the response is not a number%s: %.70s",
+		sample__fail(s, cause_without_value(probe->role.config, match->response),
+			     "a %s of the response is not a number%s: %.70s",
 			     is_text ? "line" : "value",
 			     is_text ? " (capture the numbers with `value:`)" : "",
 			     *non_number ? non_number : "NULL or empty");
 	else if (!found)
-		sample__fail(s, CAUSE_OTHER, "the response has no number to compare%s%.90s",
+		sample__fail(s, cause_without_value(probe->role.config, match->response),
+			     "the response has no number to compare%s%.90s",
 			     *match->line ? ": " : "", match->line);
 }
 
@@ -189,20 +207,24 @@ static bool is_count(const struct custom_exchange *x, const struct match_result 
 	       comparison__number(match->line, &number);
 }
 
-/* Returns whether `ok` is a number or a boolean, and @response has none, as after `curl -s | jq` without a server. */
+/*
+ * Returns whether `ok` is a number or a boolean, and @response has none, or several numbers. The
+ * digit in <h1> is no number.
+ */
 static bool lacks_value(const struct custom_exchange *x, const struct text *response)
 {
 	const char *text = response->n ? response->v : "";
 
-	if (x->via == VIA_SQL)
+	if (x->via == VIA_SQL || (!x->ok_is_boolean && !x->ok_is_number))
 		return false;
 	if (x->ok_is_boolean)
 		return !strcasestr(text, "true") && !strcasestr(text, "false");
-	/* The digit in <h1> is no number. */
+	if (is_no_response(response) || has_different_numbers(response))
+		return true;
 	for (const char *s = text; (s = strpbrk(s, "0123456789")); s += strspn(s, "0123456789"))
 		if (s == text || !isalpha((unsigned char)s[-1]))
 			return false;
-	return x->ok_is_number;
+	return true;
 }
 
 /*
@@ -261,6 +283,9 @@ static void evaluate_exchange(struct health_probe *probe, struct sample *s)
 	}
 	if (c->purpose != PURPOSE_HEALTH && is_violation(c->exchange, &match, &resp))
 		resp.cause = CAUSE_WRONG_RESPONSE;
+	else if (c->purpose != PURPOSE_HEALTH && resp.cause == CAUSE_WRONG_RESPONSE &&
+		 match.complete && lacks_value(c->exchange, &response))
+		resp.cause = cause_without_value(c, &response);
 	else if ((c->purpose != PURPOSE_HEALTH && resp.cause == CAUSE_WRONG_RESPONSE) ||
 		 has_no_result(c->exchange, &match, &resp))
 		resp.cause = CAUSE_OTHER;

@@ -8,7 +8,7 @@
  *   always  of any evaluation
  *   within  of one that began later than `within` after a heal, and ended before the next fault
  *
- * Without faults, `within` is like `end`, except that the final evaluation has waited for that long.
+ * In an experiment without faults, the start of the run takes the place of a heal.
  *
  * An invariant fails if it has a violation at any node. It passes if the final evaluation at each
  * node found it true, and in addition
@@ -120,6 +120,11 @@ static void check_faults_observed(const struct windows *faults, struct invariant
 static void check_result(struct invariant *inv, const struct history_probe_result *x,
 			 int64_t *missing)
 {
+	/* Unlike a lost response, this one may say that the invariant is false. */
+	if (x->cause == CAUSE_INVALID_VALUE)
+		set_unknown(inv,
+			    xasprintf("invariant `%s` got an unexpected response at %s: %.200s",
+				      inv->probe->name, as_time(x->send_ns).v, x->error));
 	*missing = x->error && !is_wrong(x) ? *missing + 1 : 0;
 	if (*missing == inv->probe->failures)
 		set_unknown(inv, xasprintf("invariant `%s` had no result from %s on: %.200s",
@@ -211,14 +216,15 @@ static void check_relapses(const struct history *h, const struct timing *t, stru
 		last_ns = x->send_ns;
 	}
 	if (last_ns - heal_ns <= inv->probe->within_ns || relapses < 3 ||
-	    fisher__test(until, after) >= 0.01 / (double)t->faults.n)
+	    fisher__test(until, after) >= 0.01 / (double)MAX(t->faults.n, 1))
 		return;
 	inv->time_at_least = true;
 	set_unknown(
 		inv,
 		xasprintf(
-			"invariant `%s` alternated between true and false for %s after the heal at %s, but not later, although clients still ran; if a load balancer chooses the server, query each one",
-			inv->probe->name, as_seconds(last_ns - heal_ns).v, as_time(heal_ns).v));
+			"invariant `%s` alternated between true and false for %s after the %s at %s, but not later, although clients still ran; if a load balancer chooses the server, query each one",
+			inv->probe->name, as_seconds(last_ns - heal_ns).v,
+			h->n_faults ? "heal" : "start", as_time(heal_ns).v));
 }
 
 /* Judges the evaluations from index *@at on that fall into @w, which starts with a heal. */
@@ -283,8 +289,9 @@ static void judge_heal(const struct history *h, const struct timing *t, struct i
 		set_unknown(
 			inv,
 			xasprintf(
-				"invariant `%s` was not seen to be true within %s of the heal at %s, nor to be false after that",
-				inv->probe->name, as_seconds(within_ns).v, as_time(w.start_ns).v));
+				"invariant `%s` was not seen to be true within %s of the %s at %s, nor to be false after that",
+				inv->probe->name, as_seconds(within_ns).v,
+				h->n_faults ? "heal" : "start", as_time(w.start_ns).v));
 }
 
 /* Another fault is still active and may make the invariant false, so the result is unknown. */
@@ -378,6 +385,11 @@ static void judge_within(const struct history *h, const struct timing *t, struct
 	const struct windows *faults = &t->faults;
 	size_t at = 0;
 
+	if (!h->n_faults) {
+		judge_heal(h, t, inv, e, &at, (struct window){0, INT64_MAX});
+		inv->time_ns = HISTORY_NONE;
+		return;
+	}
 	if (!faults->n)
 		set_unknown(inv,
 			    xasprintf("invariant `%s` counts from a heal, but no fault was active",
@@ -444,14 +456,14 @@ static void judge_node(const struct history *h, const struct timing *t, struct i
 				      probes__location(h, inv->probe, last->node).v, last->error));
 	if (inv->probe->purpose == PURPOSE_ALWAYS)
 		judge_always(h, &t->faults, inv, e);
-	else if (inv->probe->purpose == PURPOSE_WITHIN && h->n_faults)
+	else if (inv->probe->purpose == PURPOSE_WITHIN)
 		judge_within(h, t, inv, e);
 	else if (final && is_wrong(last))
 		add_violation(inv, last);
 	else
 		check_settled(inv, e, INT64_MIN);
 	if (inv->relapsed)
-		check_settled(inv, e, t->faults.v[t->faults.n - 1].end_ns);
+		check_settled(inv, e, t->faults.n ? t->faults.v[t->faults.n - 1].end_ns : 0);
 }
 
 static void judge_invariant(const struct history *h, const struct timing *t, struct invariant *inv)

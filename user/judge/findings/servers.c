@@ -130,8 +130,10 @@ static void invariant_violated(struct finding *f)
 		finding__add(f, "first at %s, in %s of its evaluations", as_time(first->send_ns).v,
 			     as_count(finding__count(f, ".violations")).v);
 	else
-		finding__add(f, "at %s, more than %s after a heal", as_time(first->send_ns).v,
-			     as_seconds(x->probe->within_ns).v);
+		finding__add(f,
+			     f->h->n_faults ? "at %s, more than %s after a heal"
+					    : "at %s, after more than %s",
+			     as_time(first->send_ns).v, as_seconds(x->probe->within_ns).v);
 	finding__add(f, ": %.200s", first->error);
 	if (x->probe->purpose == PURPOSE_END)
 		finding__add(
@@ -153,7 +155,7 @@ static void invariant_restored(struct finding *f)
 			f,
 			f->a->invariants.v[f->index].time_at_least
 				? "Invariant %s needed %s after a heal; after one, it was still false when the next fault began or the run ended"
-				: "Invariant %s was true %s after the heal",
+				: "Invariant %s became true %s after the heal",
 			json__text(f->element, "name", ""), finding__seconds(f, ".time_s").v);
 }
 

@@ -751,7 +751,7 @@ static const struct option_def invariant_options[] = {
 	      .help = "It must be true when the clients have stopped and the system has settled (end), or all the time (always)."),
 	FIELD("within", DURATION, probe_spec, health.within_ns, .lo = NS_PER_MS,
 	      .hi = 3600 * NS_PER_S,
-	      .help = "Instead of `when`: it must be true from at most this long after each heal on. Without faults, that counts from when the clients stop."),
+	      .help = "Instead of `when`: it must be true from at most this long after each heal on. Without faults, that counts from the start."),
 	FIELD("every", DURATION, probe_spec, config.every_ns, .lo = 10 * NS_PER_MS,
 	      .hi = 3600 * NS_PER_S, .def = "500ms", .help = "Interval between evaluations."),
 	FIELD("timeout", DURATION, probe_spec, config.timeout_ns, .lo = NS_PER_MS,
