@@ -354,14 +354,15 @@ static const char *write_method(const char *method, const char *body)
 	return NULL;
 }
 
-static bool wants_rejections(const struct statuses *expected)
+/* The gRPC status OK is 0. */
+static bool wants_rejections(const struct http_workload *w)
 {
-	enum { FIRST_ERROR = 400 };
+	const int first_error = w->grpc ? 1 : 400;
 	int first = 0;
 
-	while (first <= STATUS_MAX && !expected->has[first])
+	while (first <= STATUS_MAX && !w->expected.has[first])
 		first++;
-	return first >= FIRST_ERROR && first <= STATUS_MAX;
+	return first >= first_error && first <= STATUS_MAX;
 }
 
 /* Says in @o what is known about the effect of the requests of @w, if no check defines that. */
@@ -371,7 +372,7 @@ static void add_effect(const struct experiment *e, const struct workload *w, jso
 	const struct custom_exchange *x = c ? custom__request(c) : NULL;
 	const char *method = NULL;
 
-	if (w->http.url && !w->http.grpc && wants_rejections(&w->http.expected))
+	if (w->http.url && wants_rejections(&w->http))
 		json_object_set_new(o, "wants_rejections", json_true());
 	if (w->http.url && !w->http.grpc)
 		method = write_method(w->http.method, w->http.body);

@@ -40,6 +40,7 @@ static void incomplete(struct finding *f)
 /* Counts the failures of @workload by their description. Returns NULL at its first success. */
 static json_t *count_failures(const struct history *h, size_t workload)
 {
+	const bool shed = workload__was_always_shed(h, workload);
 	json_auto_t *counts = json_object();
 
 	for (size_t i = 0; i < h->n_ops; i++) {
@@ -48,8 +49,7 @@ static json_t *count_failures(const struct history *h, size_t workload)
 
 		if ((size_t)o.workload != workload || o.invoke_ns == HISTORY_NONE)
 			continue;
-		if (request__is_served(&o) &&
-		    (!request__is_shed(&o) || h->workloads[workload].wants_rejections))
+		if (request__is_served(&o) && !shed)
 			return NULL;
 		if (finding__grpc_status(&o))
 			snprintf(what, sizeof(what), "%.*s", finding__grpc_status(&o), o.error);

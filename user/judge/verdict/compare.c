@@ -472,8 +472,10 @@ static void read_value(void *arg, const struct metric *m, const char *path, stru
 	struct compare_row *row = row_of(r, path, m);
 
 	row->v[r->run] = v.kind == VALUE_UNKNOWN ? NAN : v.number;
-	row->at_least[r->run >= r->n_before] |= v.kind == VALUE_AT_LEAST;
-	row->at_most[r->run >= r->n_before] |= v.kind == VALUE_AT_MOST;
+	row->at_least[r->run >= r->n_before] |=
+		v.kind == VALUE_AT_LEAST || (metric_value__is_coarse(v) && v.over > v.under);
+	row->at_most[r->run >= r->n_before] |=
+		v.kind == VALUE_AT_MOST || (metric_value__is_coarse(v) && v.over <= v.under);
 }
 
 /* Reads the member @key of @values, which is the metric with the path @whole in @phase. */

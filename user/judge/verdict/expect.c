@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /* expect.c: parses, validates and evaluates an expectation. */
 #include "judge/verdict/expect.h"
-#include "judge/analysis/workload/demand.h"
 #include "judge/verdict/evidence.h"
 #include "judge/verdict/metrics.h"
 #include "judge/verdict/paths.h"
@@ -1032,15 +1031,6 @@ static void add_number(struct text *t, double x, double limit)
 	text__add(t, "%s", digits + strcspn(digits, "."));
 }
 
-/* The resolution of a time matters if the limit is within it, or if it is a large part of that time. */
-static bool shows_range(const struct expect *e, struct metric_value v)
-{
-	return v.kind == VALUE_EXACT && (v.under || v.over) &&
-	       (expect__test(e, v) < 0 ||
-		demand__is_coarse(llround((v.number - v.under) * NS_PER_S),
-				  llround((v.number + v.over) * NS_PER_S)));
-}
-
 char *expect__format(const struct expect *e, struct metric_value v)
 {
 	enum metric_unit unit = e->metric->unit;
@@ -1057,7 +1047,8 @@ char *expect__format(const struct expect *e, struct metric_value v)
 	} else if (unit == UNIT_LEVEL) {
 		text__add(&t, "L%d", (int)v.number);
 	} else {
-		if (shows_range(e, v)) {
+		if (metric_value__is_coarse(v) ||
+		    (v.kind == VALUE_EXACT && expect__test(e, v) < 0)) {
 			add_number(&t, (v.number - v.under) / e->scale, e->number / e->scale);
 			text__add(&t, " to ");
 			v.number += v.over;

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "judge/verdict/paths.h"
+#include "judge/analysis/workload/demand.h"
+#include "lib/clock.h"
 #include "judge/analysis/format.h"
 #include "lib/cleanup.h"
 #include "lib/json.h"
@@ -138,6 +140,13 @@ json_t *metric_value__json(struct metric_value v, enum metric_unit unit)
 const char *metric_value__bound(struct metric_value v)
 {
 	return v.kind == VALUE_AT_LEAST ? "at least" : v.kind == VALUE_AT_MOST ? "at most" : NULL;
+}
+
+bool metric_value__is_coarse(struct metric_value v)
+{
+	return v.kind == VALUE_EXACT && (v.under || v.over) &&
+	       demand__is_coarse(llround((v.number - v.under) * NS_PER_S),
+				 llround((v.number + v.over) * NS_PER_S));
 }
 
 /* Returns the value @x at the full @path, with what "bounds" and "unknown" say about it. */

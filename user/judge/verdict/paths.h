@@ -45,6 +45,8 @@ struct metric_value metric_value__from_json(const json_t *x, enum metric_unit un
 json_t *metric_value__json(struct metric_value v, enum metric_unit unit); /* new reference */
 /* Returns "at least", "at most", or NULL if @v is not a bound. */
 const char *metric_value__bound(struct metric_value v);
+/* Returns whether the resolution of the time @v is a large part of it. */
+bool metric_value__is_coarse(struct metric_value v);
 
 /*
  * Returns the value at @steps in @summary; if it is unknown, @why has the reason. @index has a name,

@@ -216,8 +216,8 @@ static bool expects_failures(const struct history *h)
 
 /* The operations of one kind of one workload. */
 struct op_tally {
-	int64_t n, ok, shed; /* @shed is part of @ok */
-	const char *error;   /* the first */
+	int64_t n, ok;
+	const char *error; /* the first */
 };
 
 /* Each workload needs successes of its own: those of another say nothing about its service. */
@@ -234,10 +234,7 @@ static void check_workloads(const struct history *h, struct evidence_gaps *d)
 
 		t->n++;
 		t->ok += o.outcome == OP_OK;
-		t->shed += request__is_shed(&o) && !h->workloads[o.workload].wants_rejections;
-		t->error = t->error
-				   ?: request__is_shed(&o) ? "shed with the status 429 or 5xx"
-							   : o.error;
+		t->error = t->error ?: o.error;
 	}
 	for (size_t w = 0; w < h->n_workloads; w++) {
 		_cleanup_free_ char *of =
@@ -298,8 +295,13 @@ static void check_workloads(const struct history *h, struct evidence_gaps *d)
 				of);
 		else if (!c->exists && !t[OP_ADD].n && !t[OP_READ].n && !t[OP_REQUEST].n)
 			add_reason(d->workloads, "", "no operation%s was attempted", of);
+		if (workload__was_always_shed(h, w))
+			add_reason(
+				d->workloads, "",
+				"no request%s succeeded (of %lld), because the service shed them",
+				of, (long long)t[OP_REQUEST].n);
 		for (size_t k = 0; k < ARRAY_SIZE(kinds); k++)
-			if (t[k].n && t[k].ok == t[k].shed)
+			if (t[k].n && !t[k].ok)
 				add_reason(d->workloads, t[k].error ?: "",
 					   "no %s%s succeeded (of %lld)", kinds[k], of,
 					   (long long)t[k].n);
@@ -558,6 +560,13 @@ static void find_value(const struct judgement *x, struct evaluation *j, struct e
 		windowed__summary(x->a, j->e, &j->by.summary, &j->by.worst, why);
 	if (j->by.summary)
 		j->value = expect__value(j->e, j->by.summary, &j->path, why);
+}
+
+/* A guard must decide, so it takes a time as it was measured, whatever its resolution. */
+static void find_guarded_value(const struct judgement *x, struct evaluation *j, struct error *why)
+{
+	find_value(x, j, why);
+	j->value.under = j->value.over = 0;
 }
 
 /* Returns whether the count that the metric needs in its phase is 0 there. */
@@ -895,7 +904,7 @@ static void apply_guard(struct judgement *x, const char *text)
 
 	if (strcmp(x->a->h->end.status, "complete") != 0 || expect__parse(text, &j.e, &ignored))
 		return;
-	find_value(x, &j, &ignored);
+	find_guarded_value(x, &j, &ignored);
 	if (expect__test(j.e, j.value) != 1 || is_cut_short(x, &j))
 		return;
 	found = expect__format(j.e, j.value);
@@ -1011,7 +1020,7 @@ int verdict__evaluate(const struct history *h, const json_t *summary, const char
 	analyzed = j.e->phase != IN_WHOLE_RUN || j.e->percentile;
 	if (analyzed)
 		analysis__run(h, &a);
-	find_value(&x, &j, why);
+	find_guarded_value(&x, &j, why);
 	if (j.value.kind == VALUE_UNKNOWN)
 		return -ENODATA;
 	if (j.value.kind == VALUE_NEVER && !isinf(j.e->number)) {

@@ -165,7 +165,7 @@ struct history_workload {
 	bool writes;	       /* its HTTP requests have a method that may change the state */
 	bool opaque;	       /* nothing shows whether its requests change the state */
 	const char *method;    /* of those requests, or NULL */
-	bool wants_rejections; /* it expects no status below 400 */
+	bool wants_rejections; /* it expects only statuses of errors */
 	bool ordered;	       /* a queue that must be FIFO */
 	bool closed;  /* closed loop: a client waits for the response, then for its think time */
 	bool poisson; /* open loop with random arrivals */

@@ -183,17 +183,17 @@ static void only_much_shedding_explains_a_lower_latency(void **state)
 	assert_regressions(15, 5, 1);
 }
 
-/* A closed loop slows down from the start. It goes on like that, or the fault makes it far slower. */
+/* A closed loop slows down from the start. It goes on like that, gets far slower, or stays at one level. */
 static void a_trend_of_the_baseline_is_no_effect(void **state)
 {
 	(void)state;
-	for (int factor = 1; factor <= 2; factor++) {
+	for (int factor = 0; factor <= 2; factor++) {
 		_cleanup_json_ json_t *s = NULL;
 		struct ev_record e;
 
 		start(&e, HTTP("web", ",\"mode\":\"closed\""));
 		for (int ms = 1, took; ms < 30000; ms += took) {
-			took = (20 + ms / 1500) * (ms > 10000 ? factor : 1);
+			took = ms < 10000 ? 20 + ms / 1500 : factor * (20 + ms / 1500) ?: 38;
 			respond(&e, "web", ms, took, false);
 		}
 		s = ev__complete(&e, 30300);

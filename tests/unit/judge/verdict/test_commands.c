@@ -1115,6 +1115,19 @@ static void a_client_that_must_stay_banned(void **state)
 	}
 }
 
+/* The service is back between two requests, 4.5 and 5 s after the heal. */
+static void a_guard_ignores_the_resolution(void **state)
+{
+	struct ev_record e;
+
+	(void)state;
+	start(&e, WEB, ",\"guards\":[\"recovery.time > 4.8s\"]", 15000);
+	for (int ms = 0; ms < 30000; ms += 500)
+		request(&e, "n1", ms, ms >= 10000 && ms < 20000 ? 500 : 200);
+	ev__phase(&e, 30000, "final");
+	assert_verdict(ev__complete(&e, 31000), "unknown", "became true too late");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -1164,6 +1177,7 @@ int main(void)
 		cmocka_unit_test(a_rare_evaluation_gives_a_range),
 		cmocka_unit_test(rare_role_samples_give_a_range),
 		cmocka_unit_test(a_client_that_must_stay_banned),
+		cmocka_unit_test(a_guard_ignores_the_resolution),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

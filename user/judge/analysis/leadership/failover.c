@@ -807,6 +807,16 @@ static void allow_for_skews(const struct timing *t, const struct claims *c, stru
 		ret->leaderless_in_fault_from_ns = most.leaderless_in_fault_from_ns;
 }
 
+/* If a fault began before the next sample, that is what has ended the claim @x. */
+static int64_t earliest_end(const struct timing *t, const struct claim *x)
+{
+	const size_t k = LOWER_BOUND(t->faults.n, i, t->faults.v[i].start_ns < x->inner.end_ns);
+
+	return k < t->faults.n && t->faults.v[k].start_ns <= x->outer.end_ns
+		       ? t->faults.v[k].start_ns
+		       : x->inner.end_ns;
+}
+
 /* A leader may have stepped down right after a sample, and the next have begun just before one. */
 static void allow_for_sampling(const struct timing *t, const struct claims *c,
 			       struct failovers *ret)
@@ -818,8 +828,8 @@ static void allow_for_sampling(const struct timing *t, const struct claims *c,
 	for (size_t i = 0; i < c->n; i++) {
 		v[i] = c->v[i];
 		v[i].outer.start_ns = MIN(v[i].inner.start_ns, v[i].inner.end_ns);
-		v[i].outer.end_ns =
-			v[i].end == CLAIM_RECORD_ENDED ? v[i].outer.end_ns : v[i].inner.end_ns;
+		if (v[i].end != CLAIM_RECORD_ENDED)
+			v[i].outer.end_ns = earliest_end(t, &v[i]);
 	}
 	certain.v = v;
 	find_leaderless(t, &certain, &most);

@@ -642,6 +642,27 @@ static void fail_conflict_runs(const struct history *h, const struct timing *t, 
 	}
 }
 
+bool workload__was_always_shed(const struct history *h, size_t workload)
+{
+	bool without_fault = false;
+
+	for (size_t i = 0; i < h->n_ops && !h->workloads[workload].wants_rejections; i++) {
+		const struct history_op o = history__op(h, i);
+		bool in_fault = false;
+
+		if ((size_t)o.workload != workload || !request__is_served(&o))
+			continue;
+		if (!request__is_shed(&o))
+			return false;
+		for (size_t k = 0; k < h->n_faults && !without_fault; k++)
+			in_fault |=
+				windows__overlap(&h->faults[k].actual,
+						 (struct window){o.scheduled_ns, o.return_ns + 1});
+		without_fault |= !in_fault;
+	}
+	return without_fault;
+}
+
 /* ---- the baseline of each series ---- */
 
 struct series_sums {

@@ -1420,22 +1420,25 @@ static double extrapolate_weight(const struct history *h, const struct goodput_b
 }
 
 /*
- * A service may slow down as its data grow. Returns whether series @i did so in its baseline, and
- * would have recovered in the second half of @seen if it were compared with that trend.
+ * A service may slow down as its data grow. Returns whether series @i did so in its baseline, still
+ * does in the second half of @seen, and would have recovered if it were compared with that trend.
  */
 static bool follows_trend(const struct history *h, const struct goodput_bins *b, size_t i,
 			  struct window seen)
 {
 	const int64_t quarter_ns = window__length(seen) / 4;
+	const struct window half = {seen.end_ns - 2 * quarter_ns, seen.end_ns};
 	struct sparse_series x;
+	double expected, rise;
 
-	if (!h->workloads[i / 2].closed ||
-	    has_failures(b, i, (struct window){seen.end_ns - 2 * quarter_ns, seen.end_ns}))
+	if (!h->workloads[i / 2].closed || has_failures(b, i, half))
 		return false;
-	x = sum_up(h, b, i, seen, true);
-	return !x.stuck && x.late.n &&
-	       RECOVERED_CLOSED * x.late.sum <
-		       x.late.n * extrapolate_weight(h, b, i, seen.end_ns - quarter_ns);
+	x = sum_up(h, b, i, half, true);
+	expected = extrapolate_weight(h, b, i, seen.end_ns - quarter_ns);
+	rise = extrapolate_weight(h, b, i, seen.end_ns - quarter_ns / 2) - expected;
+	/* Data grow more slowly as the service does, so a fifth of the rise suffices. */
+	return !x.stuck && x.late.n && RECOVERED_CLOSED * x.after.sum < x.after.n * expected &&
+	       x.late.sum / x.late.n - x.after.sum / x.after.n > rise / 5;
 }
 
 static void analyze_heal(const struct history *h, const struct timing *t,
@@ -2120,8 +2123,8 @@ static void check_rejections_after(const struct timing *t, const struct goodput_
 }
 
 /* An expected status such as 429 is no error, nor is a conflict. But far more of them are no recovery. */
-static void check_rejections(const struct timing *t, const struct goodput_bins *b, size_t i,
-			     struct recovery *r)
+static void check_rejections(const struct history *h, const struct timing *t,
+			     const struct goodput_bins *b, size_t i, struct recovery *r)
 {
 	const struct rejections *x = &b->v[i].rejections;
 	const int64_t end_ns = MIN(b->v[i].load_end_ns, t->end_ns);
@@ -2137,7 +2140,8 @@ static void check_rejections(const struct timing *t, const struct goodput_bins *
 		return;
 	heal_ns = t->foreground.v[n_healed - 1].end_ns;
 	/* A baseline may be little better, but without any goodput nothing shows a recovery. */
-	if (!r->degraded && rejections__are_all_shed(x, (struct window){heal_ns, end_ns})) {
+	if (!r->degraded && !h->workloads[i / 2].wants_rejections &&
+	    rejections__are_all_shed(x, (struct window){heal_ns, end_ns})) {
 		record_rejecting(r, x, i, heal_ns, 0);
 		r->degraded = "the service shed all requests of a workload";
 	}
@@ -2180,7 +2184,7 @@ void recovery__compute(const struct history *h, const struct timing *t, const st
 		if (b.v[i].bins && ret->unfinished < 0)
 			check_command_rate(h, t, &b, i, ret);
 		if (b.v[i].rejections.bins)
-			check_rejections(t, &b, i, ret);
+			check_rejections(h, t, &b, i, ret);
 		if (b.v[i].down_ns > ret->down_ns)
 			ret->down_ns = b.v[i].down_ns;
 		if (b.v[i].down_ns >= TAIL_MIN_NS)
