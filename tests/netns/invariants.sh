@@ -254,6 +254,9 @@ sed -i 's/within: 10s/within: 500ms/; s/-mmin -0.12/-mmin -0.05/' control.yaml
 touch "$tmp/start"
 "$CHAOS" run control.yaml --out too-slow >out 2>&1
 is "and is a limit" fail "$(jq -r '.invariants[0].verdict' too-slow/summary.json)" || diag "$(cat out)"
+sed 's/duration: 1s/duration: 7s/; s/within: 500ms/within: 5s/; s/-mmin -0.05/-false/' control.yaml >steady.yaml
+"$CHAOS" run steady.yaml --out steady >out 2>&1
+is "a run may be longer than that" pass "$(jq -r '.invariants[0].verdict' steady/summary.json)" || diag "$(cat out)"
 "$CHAOS" run relay.yaml --out relay >out 2>&1
 is "a relapse at the end of the load has all of \`within\`" "pass true" \
 	"$(jq -r '.invariants[0] | "\(.verdict) \(.time_s > 6)"' relay/summary.json)" || diag "$(cat out)"

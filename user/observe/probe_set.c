@@ -262,7 +262,7 @@ static bool is_invariant(const struct instance_probe *pr)
 
 /*
  * An invariant with `within` is not evaluated during a fault, because a request that hangs would
- * delay the first one after the heal.
+ * delay the first one after the heal. Without faults, it is evaluated from the start.
  */
 static bool is_due(const struct probe_set *ps, const struct instance_probe *pr)
 {
@@ -270,7 +270,8 @@ static bool is_due(const struct probe_set *ps, const struct instance_probe *pr)
 
 	if (ps->stopped_ns)
 		return is_invariant(pr);
-	return purpose == PURPOSE_WITHIN ? ps->healed : purpose != PURPOSE_END;
+	return purpose == PURPOSE_WITHIN ? ps->healed || !ps->cfg->e->n_faults
+					 : purpose != PURPOSE_END;
 }
 
 /* Stops the probe if its instance has left the namespace, and starts one in the new namespace. */

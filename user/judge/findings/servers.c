@@ -132,7 +132,7 @@ static void invariant_violated(struct finding *f)
 	else
 		finding__add(f,
 			     f->h->n_faults ? "at %s, more than %s after a heal"
-					    : "at %s, after more than %s",
+					    : "at %s, more than %s after the start",
 			     as_time(first->send_ns).v, as_seconds(x->probe->within_ns).v);
 	finding__add(f, ": %.200s", first->error);
 	if (x->probe->purpose == PURPOSE_END)

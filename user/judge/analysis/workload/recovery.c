@@ -1429,16 +1429,20 @@ static bool follows_trend(const struct history *h, const struct goodput_bins *b,
 	const int64_t quarter_ns = window__length(seen) / 4;
 	const struct window half = {seen.end_ns - 2 * quarter_ns, seen.end_ns};
 	struct sparse_series x;
-	double expected, rise;
+	double expected, rise, mean, noise;
 
 	if (!h->workloads[i / 2].closed || has_failures(b, i, half))
 		return false;
 	x = sum_up(h, b, i, half, true);
 	expected = extrapolate_weight(h, b, i, seen.end_ns - quarter_ns);
 	rise = extrapolate_weight(h, b, i, seen.end_ns - quarter_ns / 2) - expected;
+	if (x.stuck || !x.late.n)
+		return false;
+	mean = x.after.sum / x.after.n;
+	noise = SIGNIFICANT * mean * sqrt(relative_spread(&x.after)) / x.after.n;
 	/* Data grow more slowly as the service does, so a fifth of the rise suffices. */
-	return !x.stuck && x.late.n && RECOVERED_CLOSED * x.after.sum < x.after.n * expected &&
-	       x.late.sum / x.late.n - x.after.sum / x.after.n > rise / 5;
+	return RECOVERED_CLOSED * mean < expected &&
+	       x.late.sum / x.late.n - mean + noise > rise / 5;
 }
 
 static void analyze_heal(const struct history *h, const struct timing *t,
