@@ -96,6 +96,10 @@ invariant crlf "command: 'printf \"n=1\\r\\nn=0\"', sh: true, value: '^n=(\\d+)\
 invariant fraction "command: echo lag 1.0s, ok: 0s"
 invariant sentence "command: echo it is paid., ok: paid"
 invariant hyphen "command: echo not-paid, ok: paid"
+invariant negated "command: echo It is NOT paid, ok: paid"
+invariant not-negated "command: echo not shipped but knot paid, ok: paid"
+invariant python-boolean "command: echo True, ok: true"
+invariant several "command: echo overdrawn 3 of 12, ok: 0"
 invariant quoted "command: echo 10 0.5, ok: '0'"
 invariant quoted-decimal "command: echo 250.00, ok: '0.00'"
 invariant quoted-negative "command: echo -15, ok: '-1'"
@@ -142,6 +146,10 @@ while read -r name expected; do
 	is "$name: $expected" "$expected" "$(jq -r --arg n "$name" '.invariants[] | select(.name == $n) | .verdict // "unknown"' run/summary.json)"
 done <<'END'
 plain fail
+negated fail
+not-negated pass
+python-boolean pass
+several unknown
 part-of-variable fail
 variable pass
 keyed pass

@@ -188,6 +188,9 @@ static bool has_different_numbers(const struct text *response)
 	return false;
 }
 
+#define SEVERAL_NUMBERS \
+	"the response has several numbers; capture one with `value`, and use `expect`"
+
 static bool has_exit_status(const struct custom_exchange *x)
 {
 	return x->via == VIA_COMMAND || agent_link__is_used_by(x);
@@ -271,9 +274,7 @@ static void evaluate_exchange(struct health_probe *probe, struct sample *s)
 			compare(probe, &match, s);
 		else if (c->purpose != PURPOSE_HEALTH && c->exchange->ok_is_number &&
 			 has_different_numbers(&response))
-			sample__fail(
-				s, CAUSE_OTHER,
-				"the response has several numbers; capture one with `value`, and use `expect`");
+			sample__fail(s, CAUSE_OTHER, SEVERAL_NUMBERS);
 		else if (c->purpose != PURPOSE_HEALTH && c->exchange->ok_is_boolean && response.v &&
 			 strcasestr(response.v, "true") && strcasestr(response.v, "false"))
 			sample__fail(
@@ -289,7 +290,11 @@ static void evaluate_exchange(struct health_probe *probe, struct sample *s)
 	else if ((c->purpose != PURPOSE_HEALTH && resp.cause == CAUSE_WRONG_RESPONSE) ||
 		 has_no_result(c->exchange, &match, &resp))
 		resp.cause = CAUSE_OTHER;
-	sample__fail(s, resp.cause, "%s", resp.error);
+	if (resp.cause == CAUSE_INVALID_VALUE && c->exchange->ok_is_number &&
+	    has_different_numbers(&response))
+		sample__fail(s, resp.cause, SEVERAL_NUMBERS ": %.80s", match.line);
+	else
+		sample__fail(s, resp.cause, "%s", resp.error);
 	if (resp.cause == CAUSE_WRONG_RESPONSE)
 		s->hash = hash__update(HASH_INIT, response.v, response.n);
 }

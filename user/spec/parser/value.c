@@ -186,6 +186,19 @@ static bool is_word(const char *text)
 	return !*s && word_part(text) && !strchr("_-", s[-1]) && s - text < PATTERN_MAX / 2;
 }
 
+/* POSIX has no lookbehind, so this spells out the texts that do not end with the word "not". */
+#define UNLESS_NOT "(^|[^tT]|(^|[^oO])[tT]|(^|[^nN])[oO][tT]|[[:alnum:]][nN][oO][tT])"
+#define BEFORE_WORD "(^|[^[:alnum:]_. -]|" UNLESS_NOT " |(^|[^0-9])[.])"
+#define AFTER_WORD "($|[^[:alnum:]_.-]|[.]($|[^0-9]))"
+
+/* Languages differ in how they print a boolean. */
+static const char *any_case(const char *word)
+{
+	return !strcasecmp(word, "true")    ? "(true|True|TRUE)"
+	       : !strcasecmp(word, "false") ? "(false|False|FALSE)"
+					    : word;
+}
+
 bool parse_match_as_value(const struct yaml_node *n, char **pattern)
 {
 	_cleanup_free_ char *ok = TAKE_PTR(*pattern);
@@ -200,8 +213,7 @@ bool parse_match_as_value(const struct yaml_node *n, char **pattern)
 	else if (is_number)
 		*pattern = number_pattern(ok);
 	else
-		*pattern = xasprintf(
-			"(^|[^[:alnum:]_.-]|(^|[^0-9])[.])%s($|[^[:alnum:]_.-]|[.]($|[^0-9]))", ok);
+		*pattern = xasprintf(BEFORE_WORD "%s" AFTER_WORD, any_case(ok));
 	return is_number && is_plain;
 }
 
