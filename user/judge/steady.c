@@ -102,7 +102,7 @@ static bool roles_are_steady(const struct analysis *a, int64_t since_ns)
 
 static bool clients_are_steady(const struct analysis *a, int64_t since_ns)
 {
-	const struct recovery_time *time = &a->recovery.time;
+	const struct bounded_time *time = &a->recovery.time;
 	const struct history *h = a->h;
 
 	/* A command may have more to do. */
@@ -113,8 +113,7 @@ static bool clients_are_steady(const struct analysis *a, int64_t since_ns)
 		if (request__has_failed(a->outcomes.result[i]) &&
 		    history__op(h, i).return_ns >= since_ns)
 			return false;
-	return time->ns != HISTORY_NONE && time->ns != HISTORY_NEVER && !time->at_least &&
-	       !a->slowdown.at_least;
+	return time__is_finite(*time) && !time->open && !a->slowdown.at_least;
 }
 
 static bool probes_are_steady(const struct history *h, int64_t since_ns)

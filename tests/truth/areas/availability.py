@@ -234,17 +234,19 @@ def longest(times):
     return tuple(map(max, zip(*filter(None, times)))) or None
 
 
-def time_without_success(t, variants, partial=False):
+def time_without_success(t, variants, partial=False, unseen=0):
     """
     Each variant is (at least, at most) or None. The value is the latter, and an upper bound if they differ by over a quarter.
     With `partial`, the truth may lie between the variants, and be an upper bound although neither is.
+    An upper bound may be higher by `unseen`.
     """
     known, m = list(filter(None, variants)), 2 * margin(t)
     if not known:
         return UNKNOWN
     value = between(min(high for _, high in known) - m, max(high for _, high in known) + m)
+    upper = between(min(high for _, high in known) - m, max(high for _, high in known) + m + unseen)
     excess = [high - low - max(IDLE, high / 4) for low, high in known]
-    return unless_stalled(t, one_of(*[value] * (min(excess) <= m), *[at_most(value)] * (partial or max(excess) >= -m),
+    return unless_stalled(t, one_of(*[value] * (min(excess) <= m), *[at_most(upper)] * (partial or max(excess) >= -m or has_stalled(t)),
                                     *[UNKNOWN] * (None in variants)))
 
 
@@ -313,9 +315,15 @@ def ends_in_gap(t, side, most):
     return False
 
 
+def longest_idle(t, of_sides):
+    """Returns the longest time between two requests of a workload on any of the sides. An outage may begin at its start."""
+    series = [[o for o in sides(t)[side] if o[0].workload == w['name']] for side in of_sides for w in t.workloads()]
+    return max([IDLE] + [b - a for ops in series for (_, a), (b, _) in pairwise(waits(t, ops))])
+
+
 def gap_metric(t, of_sides, variants):
     """A gap that has not ended makes the longest one a lower bound."""
-    ended, m = time_without_success(t, variants, bool(redirected(t))), 2 * margin(t)
+    ended, m = time_without_success(t, variants, bool(redirected(t)), longest_idle(t, of_sides)), 2 * margin(t)
     if not any(variants) or not any(ends_in_gap(t, side, True) for side in of_sides):
         return ended
     bound = at_least(between(min((x or [0])[0] for x in variants) - m, max(x[0] for x in variants if x) + m))
@@ -331,6 +339,20 @@ def _(t):
 def _(t):
     outages = [x > 0 and (x, x) for x in outage(t) or (0, 0)]
     return gap_metric(t, sides(t), [longest([*gaps(t, most).values(), outages[most]]) for most in (False, True)])
+
+
+@prop
+def the_range_of_a_gap_covers_the_outage(t, run):
+    """However rare the requests are, no limit below the scripted length of an outage can pass once one has failed in it."""
+    if t.real or t.s['family'] != 'sparse' or t.s['impairments']:
+        return
+    times, path = successes(t, updates(t)), 'availability.gap_s'
+    found = run.summary['ranges'].get(path, [run.summary['availability']['gap_s']])[-1]
+    for start, end in merge([[e['from'], e['to']] for e in t.s['script']]):
+        seen = any(start <= o[0].due and o[-1].ended <= end and not served(o) for o in updates(t))
+        if seen and times and times[0] < start and end < times[-1] and run.summary['bounds'].get(path) != 'at least' and \
+                found < end - start - IDLE - 0.02:
+            yield f'the gap is at most {found}, but the server was down from {start} to {end}'
 
 
 @finding('availability.gap')
@@ -1269,13 +1291,17 @@ defect('idle: the silence of a command that has ended is an outage', DEMAND, 'if
        family='sparse', caught_by='availability.outage_s')
 defect('idle: a request that was overtaken is demand', DEMAND, 'if (later < b->served.n)', 'if (later > b->served.n)',
        family='stragglers', caught_by='availability.gap_s')
+defect('idle: an outage begins with its first failure', AVAILABILITY, '= unseen_start(x->demand, w, &u);', '= 0 * unseen_start(x->demand, w, &u);',
+       family='sparse', caught_by='the_range_of_a_gap_covers_the_outage')
 defect('idle: the drain is a gap', DEMAND, '#define DRAIN_NS NS_PER_S', '#define DRAIN_NS (-99 * NS_PER_S)',
        family='stragglers', caught_by='availability.gap_s')
 defect('idle: a side with only replicas has a gap', AVAILABILITY, '!v[i].demand->declined)', 'v[i].demand)',
        family='failover', caught_by='availability.sides')
-defect('idle: a tail that the next cut ends is exact', AVAILABILITY, 'tails->unfinished = true;', 'tails->unfinished |= last;',
+defect('idle: a tail that the next cut ends is exact', AVAILABILITY, 'time__at_least(demand__unserved_since(d, w))',
+       '(last ? time__at_least : time__exact)(demand__unserved_since(d, w))',
        family='sparse', caught_by='availability.first_ack_everywhere_s')
 defect('idle: a service has recovered before it is asked', RECOVERY, '!c.served && !s->reads &&', '!c.served && s->reads &&',
        family='sparse', caught_by='recovery.time_s')
-defect('idle: an upper bound becomes a lower bound', RECOVERY, 'longest->ns = min_ns;', '(void)0;',
+defect('idle: an upper bound becomes a lower bound', 'user/judge/analysis/bounded_time.c',
+       'time__open(low_ns) : time__at_least(low_ns)', 'time__open(longer.ns) : time__at_least(longer.ns)',
        family='sparse', caught_by='recovery.time_s')

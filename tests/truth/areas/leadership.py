@@ -559,7 +559,7 @@ def only_a_fault_that_stops_the_leader_proves_a_slow_election(t, run):
     add_episode(s, 'lead', ['n2'], round(7 + elected, 3), epoch=2)
     summary, low = chaos.run_virtual(s)[1].summary, 5 if how == 'all' else elected
     found = summary['availability']['t_elect_s']
-    if not low - 0.01 <= found <= low + 0.5 or ('availability.t_elect_s' in summary['bounds']) == (how == 'disk'):
+    if not (low - 0.25 <= found <= low + 0.01 if how == 'ports' else low - 0.01 <= found <= low + 0.5) or ('availability.t_elect_s' in summary['bounds']) == (how == 'disk'):
         yield f"t_elect is {found} with the bounds {summary['bounds']}, expected {low} after a fault on {how}"
 
 

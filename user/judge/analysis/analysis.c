@@ -22,6 +22,12 @@ void analysis__start(const struct history *h, struct analysis *a)
 	fault_intervals__compute(h, &a->fault_intervals);
 }
 
+/* Clients that could not run may account for all of @x. */
+static void allow_for_stall(const struct analysis *a, struct bounded_time *x)
+{
+	x->at_most |= a->clients.stalled && time__is_finite(*x) && !x->at_least;
+}
+
 void analysis__finish(struct analysis *a)
 {
 	split__compute(a->h, &a->timing, a->claims, &a->writes, true, &a->worst);
@@ -37,11 +43,10 @@ void analysis__finish(struct analysis *a)
 	goodput__compute(a->h, &a->timing, &a->writes, &a->outcomes, &a->demands, &a->goodput);
 	clients__compute(a->h, &a->timing, &a->outcomes, &a->demands, &a->recovery, &a->clients);
 	slowdown__compute(a->h, &a->timing, &a->slowdown);
-	a->availability.first_ack_at_most |= a->clients.stalled;
-	a->availability.heal_tail_at_most |= a->clients.stalled;
-	if (a->recovery.time.ns > 0 && a->recovery.time.ns != HISTORY_NEVER &&
-	    !a->recovery.time.is_bound)
-		a->recovery.time.at_most |= a->clients.stalled;
+	allow_for_stall(a, &a->availability.first_ack);
+	allow_for_stall(a, &a->availability.heal_tail);
+	if (a->recovery.time.ns > 0)
+		allow_for_stall(a, &a->recovery.time);
 	a->consumers = consumers__compute(a->h, &a->timing, &a->writes, NULL);
 	herd__compute(a->h, &a->timing, &a->recovery, &a->herd);
 	invariants__compute(a->h, &a->timing, &a->invariants);

@@ -218,7 +218,7 @@ static void check_relapses(const struct history *h, const struct timing *t, stru
 	if (last_ns - heal_ns <= inv->probe->within_ns || relapses < 3 ||
 	    fisher__test(until, after) >= 0.01 / (double)MAX(t->faults.n, 1))
 		return;
-	inv->time_at_least = true;
+	inv->time.at_least = true;
 	set_unknown(
 		inv,
 		xasprintf(
@@ -273,17 +273,17 @@ static void judge_heal(const struct history *h, const struct timing *t, struct i
 	}
 	check_relapses(h, t, inv, (struct evaluations){e.v + first, *at - first}, w.start_ns);
 	if (true_ns == HISTORY_NONE && false_ns != HISTORY_NONE) {
-		inv->time_at_least |= !last;
-		inv->time_ns = last			 ? HISTORY_NEVER
-			       : false_ns > inv->time_ns ? false_ns
-							 : inv->time_ns;
-	} else if (true_ns > inv->time_ns) {
-		inv->time_ns = true_ns;
+		inv->time.at_least |= !last;
+		inv->time.ns = last			 ? HISTORY_NEVER
+			       : false_ns > inv->time.ns ? false_ns
+							 : inv->time.ns;
+	} else if (true_ns > inv->time.ns) {
+		inv->time.ns = true_ns;
 	}
 	/* Under load it is often false for a moment, so only a long relapse leaves the time open. */
 	if (!held && since_ns != w.start_ns && false_ns > NS_PER_S) {
-		inv->time_at_least = true;
-		inv->time_ns = MAX(inv->time_ns, false_ns);
+		inv->time.at_least = true;
+		inv->time.ns = MAX(inv->time.ns, false_ns);
 	}
 	if (true_ns == HISTORY_NONE ? last || window__length(w) > within_ns : true_ns > within_ns)
 		set_unknown(
@@ -298,13 +298,12 @@ static void judge_heal(const struct history *h, const struct timing *t, struct i
 static void judge_inner_heal(const struct history *h, const struct timing *t, struct invariant *inv,
 			     struct evaluations e, struct window w)
 {
-	struct invariant own = {.probe = inv->probe, .time_ns = inv->time_ns};
+	struct invariant own = {.probe = inv->probe, .time = inv->time};
 	size_t at = LOWER_BOUND(e.n, i, e.v[i].t_ns < w.start_ns);
 
 	judge_heal(h, t, &own, e, &at, w);
-	inv->time_ns = own.time_ns;
+	inv->time = own.time;
 	inv->false_ns = MAX(inv->false_ns, own.false_ns);
-	inv->time_at_least |= own.time_at_least;
 	if (own.violations || own.why)
 		set_unknown(
 			inv,
@@ -387,7 +386,7 @@ static void judge_within(const struct history *h, const struct timing *t, struct
 
 	if (!h->n_faults) {
 		judge_heal(h, t, inv, e, &at, (struct window){0, INT64_MAX});
-		inv->time_ns = HISTORY_NONE;
+		inv->time.ns = HISTORY_NONE;
 		return;
 	}
 	if (!faults->n)
@@ -487,12 +486,12 @@ static void judge_invariant(const struct history *h, const struct timing *t, str
 	inv->verdict = inv->violations ? "fail" : inv->why ? NULL : "pass";
 	if (!inv->verdict)
 		inv->violations = HISTORY_NONE;
-	if (!inv->verdict && inv->time_ns == HISTORY_NEVER) {
-		inv->time_ns = inv->false_ns;
-		inv->time_at_least = true;
-	}
-	inv->time_at_least &= inv->time_ns != HISTORY_NEVER;
-	inv->blind_ns = inv->time_ns > inv->false_ns ? inv->time_ns - inv->false_ns : 0;
+	if (!inv->verdict && inv->time.ns == HISTORY_NEVER)
+		inv->time = time__at_least(inv->false_ns);
+	if (time__is_finite(inv->time))
+		inv->time.under_ns = MAX(inv->time.ns - inv->false_ns, 0);
+	else
+		inv->time = time__exact(inv->time.ns);
 }
 
 void invariants__compute(const struct history *h, const struct timing *t, struct invariants *ret)
@@ -503,7 +502,7 @@ void invariants__compute(const struct history *h, const struct timing *t, struct
 		if (h->probes[i].purpose == PURPOSE_HEALTH)
 			continue;
 		inv = ARRAY_ADD(ret->v, ret->n);
-		*inv = (struct invariant){.probe = &h->probes[i], .time_ns = HISTORY_NONE};
+		*inv = (struct invariant){.probe = &h->probes[i], .time = TIME_NONE};
 		judge_invariant(h, t, inv);
 	}
 }

@@ -3,6 +3,7 @@
 #ifndef CHAOS_ANALYSIS_INVARIANTS_H
 #define CHAOS_ANALYSIS_INVARIANTS_H
 
+#include "judge/analysis/bounded_time.h"
 #include "judge/analysis/timing.h"
 #include "record/reader/history.h"
 
@@ -11,11 +12,13 @@ struct invariant {
 	const char *verdict; /* "pass", "fail", or NULL for the reason @why */
 	char *why;
 	int64_t violations; /* HISTORY_NONE without a verdict */
-	int64_t time_ns;  /* from a heal until it was true; may be HISTORY_NONE or HISTORY_NEVER */
+	/*
+	 * From a heal until it was true. It is a lower bound if the invariant was false when the next
+	 * fault began, or perhaps on some servers.
+	 */
+	struct bounded_time time;
 	int64_t false_ns; /* the longest time from a heal for which it was seen to be false */
-	int64_t blind_ns; /* it may have been true this much earlier than @time_ns says */
-	bool time_at_least; /* it was false when the next fault began, or perhaps on some servers */
-	bool relapsed;	    /* after a heal it turned false under load, and then true again */
+	bool relapsed;	  /* after a heal it turned false under load, and then true again */
 	const struct history_probe_result *first_violation; /* or NULL */
 };
 

@@ -255,7 +255,7 @@ static void stale_replica(struct finding *f)
 	if (node >= 0 && !t->at_most && finding__ns(f, "reads.max_staleness_s") >= NOTABLE_LAG_NS)
 		finding__add(
 			f, "The data read through %s was stale by %s%s", history__node(f->h, node),
-			t->at_least || demand__is_coarse(t->ns, t->ns + t->over_ns) ? "" : "up to ",
+			t->at_least || time__is_coarse(t->ns, t->ns + t->over_ns) ? "" : "up to ",
 			finding__seconds(f, "reads.max_staleness_s").v);
 }
 

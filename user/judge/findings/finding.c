@@ -3,6 +3,7 @@
 #include "judge/findings/finding.h"
 #include "judge/analysis/analysis.h"
 #include "judge/verdict/defaults.h"
+#include "judge/verdict/paths.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 #include "lib/json.h"
@@ -121,24 +122,21 @@ int64_t finding__ns(struct finding *f, const char *path)
 struct formatted finding__seconds(struct finding *f, const char *path)
 {
 	_cleanup_free_ char *name = absolute(f, path);
-	const char *bound = json__text(json_object_get(f->summary, "bounds"), name, NULL);
-	const json_t *range = json_object_get(json_object_get(f->summary, "ranges"), name);
-	const int64_t low_ns = llround(json_number_value(json_array_get(range, 0)) * NS_PER_S);
-	const int64_t high_ns = llround(json_number_value(json_array_get(range, 1)) * NS_PER_S);
-	const int64_t ns = finding__ns(f, path);
+	const struct metric_value v =
+		metric_value__at(UNIT_SECONDS, f->summary, name, finding__value(f, path));
 	struct formatted w;
 	struct text t = text__in(w.v, sizeof(w.v));
 
-	if (bound)
-		text__add(&t, "%s ", bound);
-	if (finding__is_never(f, path)) {
+	if (metric_value__bound(v))
+		text__add(&t, "%s ", metric_value__bound(v));
+	if (v.kind == VALUE_NEVER) {
 		text__add(&t, "never");
-	} else if (demand__is_coarse(low_ns, high_ns)) {
-		text__seconds(&t, low_ns);
+	} else if (metric_value__is_coarse(v)) {
+		text__seconds(&t, llround((v.number - v.under) * NS_PER_S));
 		text__add(&t, " to ");
-		text__seconds(&t, high_ns);
+		text__seconds(&t, llround((v.number + v.over) * NS_PER_S));
 	} else {
-		text__seconds(&t, ns);
+		text__seconds(&t, finding__ns(f, path));
 	}
 	return w;
 }

@@ -234,7 +234,7 @@ static void describe_stepdown(struct finding *f, size_t i, const char *what)
 	const struct failover *v = &all->v[i];
 
 	finding__add(f, "%s stopped claiming %s ", history__node(f->h, v->old), what);
-	if (v->old_end_ns > 0)
+	if (v->old_end.ns > 0)
 		finding__add(
 			f, "%s after %s",
 			finding__seconds(f, member("failovers", i, "old_claim_end_after_heal_s").v)
@@ -245,7 +245,7 @@ static void describe_stepdown(struct finding *f, size_t i, const char *what)
 	/* A paused or dead leader has not stepped down. */
 	for (size_t k = 0; k < all->n_unresponsive; k++)
 		if (all->unresponsive[k].node == v->old &&
-		    llabs(all->unresponsive[k].from_ns - v->at_ns - v->stepdown_ns) <=
+		    llabs(all->unresponsive[k].from_ns - v->at_ns - v->stepdown.ns) <=
 			    f->a->claims[f->index].gap_ns)
 			finding__add(f, ", when it became unresponsive");
 }
@@ -253,7 +253,7 @@ static void describe_stepdown(struct finding *f, size_t i, const char *what)
 static void describe_failover(struct finding *f, size_t i)
 {
 	const struct failover *v = &f->a->failovers[f->index].v[i];
-	const bool stepped_down = v->stepdown_ns != HISTORY_NONE && v->stepdown_ns != HISTORY_NEVER;
+	const bool stepped_down = v->stepdown.ns != HISTORY_NONE && v->stepdown.ns != HISTORY_NEVER;
 	const char *name = resource_name(f);
 
 	if (v->elected < 0) {
@@ -277,9 +277,9 @@ static void describe_failover(struct finding *f, size_t i)
 	if (stepped_down) {
 		finding__add(f, "; ");
 		describe_stepdown(f, i, "it");
-	} else if (v->stepdown_ns == HISTORY_NEVER) {
+	} else if (v->stepdown.ns == HISTORY_NEVER) {
 		finding__add(f, "; %s was never seen to give it up", history__node(f->h, v->old));
-	} else if (v->old_throughout && v->elected_end_ns != HISTORY_NONE) {
+	} else if (v->old_throughout && v->elected_end.ns != HISTORY_NONE) {
 		finding__add(
 			f, " and gave it up %s after %s; %s claimed it throughout",
 			finding__seconds(f, member("failovers", i, "new_claim_end_after_heal_s").v)
@@ -294,7 +294,7 @@ static void failovers(struct finding *f)
 	size_t slowest = 0;
 
 	for (size_t i = 0; i < all->n; i++) {
-		slowest = all->v[i].elect_ns > all->v[slowest].elect_ns ? i : slowest;
+		slowest = all->v[i].elect.ns > all->v[slowest].elect.ns ? i : slowest;
 		if (all->n > FAILOVERS_LISTED_MAX)
 			continue;
 		describe_failover(f, i);
@@ -348,7 +348,7 @@ static void leaderless_in_fault(struct finding *f)
 	int64_t from = f->a->failovers[f->index].leaderless_in_fault_from_ns;
 	size_t k = windows__after(&t->cut, from);
 	bool partition = t->partitioned && k < t->cut.n && t->cut.v[k].start_ns <= from &&
-			 from + f->a->failovers[f->index].leaderless_in_fault_ns <=
+			 from + f->a->failovers[f->index].leaderless_in_fault.ns <=
 				 t->cut.v[k].end_ns + NS_PER_S;
 
 	if (!finding__ns(f, ".leaderless_in_fault_s"))

@@ -33,14 +33,14 @@ static void describe_clients(struct finding *f, size_t side)
 	bool named = false;
 
 	for (size_t s = 0; s < side; s++)
-		named |= f->a->availability.side_gap[s].ns != HISTORY_NONE &&
+		named |= f->a->availability.side_gap[s].time.ns != HISTORY_NONE &&
 			 f->a->availability.side_gap[s].workload != ALL_WORKLOADS;
 	if (workload != ALL_WORKLOADS && f->h->n_workloads > 1)
 		finding__add(f, "of workload `%s` ", f->h->workloads[workload].name);
 	else if (named && f->h->n_workloads > 1)
 		finding__add(f, "of all workloads "); /* "those" would mean the one named before */
 	for (size_t s = 0; s < f->a->timing.n_sides; s++)
-		sides += f->a->availability.side_gap[s].ns != HISTORY_NONE;
+		sides += f->a->availability.side_gap[s].time.ns != HISTORY_NONE;
 	if (sides < 2)
 		return;
 	finding__add(f, "at ");
@@ -88,7 +88,7 @@ static void unavailability(struct finding *f)
 	size_t listed = 0;
 
 	for (size_t s = 0; s < p->n_sides; s++)
-		notable |= f->a->availability.side_gap[s].min_ns > PAUSE_NS;
+		notable |= time__low(f->a->availability.side_gap[s].time) > PAUSE_NS;
 	if (!notable || !(f->a->writes.acked + f->a->writes.requests_ok))
 		return;
 	for (size_t i = 0; i < f->h->n_ops; i++) {
@@ -101,9 +101,10 @@ static void unavailability(struct finding *f)
 			served[side] = true;
 	}
 	for (size_t s = 0; s < p->n_sides && listed < 6; s++) {
-		const struct gap *gap = &f->a->availability.side_gap[s];
+		_cleanup_free_ char *path =
+			xasprintf("availability.sides[%s].longest_gap_s", p->side_names[s]);
 
-		if (gap->ns == HISTORY_NONE)
+		if (!finding__has(f, path))
 			continue;
 		finding__add(f, listed++ ? ", those " : "Clients ");
 		describe_clients(f, s);
@@ -113,11 +114,7 @@ static void unavailability(struct finding *f)
 		}
 		if (!described)
 			finding__add(f, "went without %s ", success);
-		finding__add(f, "for %s%s",
-			     !gap->open && demand__is_coarse(gap->min_ns, gap->ns) ? "at most "
-			     : gap->open || demand__may_hide_gaps(f->h)		   ? "at least "
-										   : "",
-			     as_seconds(gap->open ? gap->min_ns : gap->ns).v);
+		finding__add(f, "for %s", finding__seconds(f, path).v);
 		described = true;
 	}
 	if (described && has_long_idle_time(f))
@@ -194,7 +191,7 @@ static void recovered(struct finding *f)
 				     : baseline;
 	const int64_t ns = finding__ns(f, "recovery.time_s");
 
-	if (ns == HISTORY_NEVER || r->time.at_least || baseline <= 0)
+	if (ns == HISTORY_NEVER || r->time.open || baseline <= 0)
 		return;
 	if (r->may_reject)
 		return finding__add(
@@ -343,7 +340,7 @@ static void recovery_unfinished(struct finding *f)
 			r->unhealed->name);
 	else if (r->degraded)
 		finding__add(f, "After the last heal, %s, unlike before the faults", r->degraded);
-	else if (r->time.at_least && r->trend)
+	else if (r->time.open && r->trend)
 		finding__add(
 			f,
 			"Goodput stayed below its baseline, but had been falling before the first fault, so the recovery was not measured");
@@ -351,38 +348,38 @@ static void recovery_unfinished(struct finding *f)
 		finding__add(f, "Workload %s ended at %s, before the last heal",
 			     f->h->workloads[r->unfinished].name,
 			     as_time(f->h->workloads[r->unfinished].active.end_ns).v);
-	else if (r->time.at_least && last_success(f->h, r->workload) == HISTORY_NONE)
+	else if (r->time.open && last_success(f->h, r->workload) == HISTORY_NONE)
 		finding__add(f, "Workload %s never had a success, so it shows no recovery",
 			     f->h->workloads[r->workload].name);
-	else if (r->time.at_least && r->censored)
+	else if (r->time.open && r->censored)
 		finding__add(f, "Whether goodput recovered is unknown: " BASELINE_CENSORED);
-	else if (r->time.at_least && r->low_rate)
+	else if (r->time.open && r->low_rate)
 		finding__add(f,
 			     "The goodput of workload %s stayed below its baseline after the heal",
 			     f->h->workloads[r->unfinished].name);
-	else if (r->time.at_least && r->unfinished < 0 && r->masked_ns != HISTORY_NONE)
+	else if (r->time.open && r->unfinished < 0 && r->masked_ns != HISTORY_NONE)
 		finding__add(
 			f,
 			"Goodput stayed below its baseline after the heal at %s, but another fault was still active; end both together to measure the recovery",
 			as_time(r->masked_ns).v);
-	else if (r->time.at_least && r->unfinished >= 0)
+	else if (r->time.open && r->unfinished >= 0)
 		finding__add(f, "Workload %s ended at %s, before its goodput had recovered",
 			     f->h->workloads[r->unfinished].name,
 			     as_time(f->h->workloads[r->unfinished].active.end_ns).v);
-	else if (r->time.at_least && !timing__knows_faults(f->h, INT64_MAX))
+	else if (r->time.open && !timing__knows_faults(f->h, INT64_MAX))
 		finding__add(f,
 			     "A record breaks off before goodput had recovered from the last heal");
-	else if (r->time.at_least && r->heal_ns != HISTORY_NONE &&
+	else if (r->time.open && r->heal_ns != HISTORY_NONE &&
 		 f->h->duration_ns - r->heal_ns > r->time.ns + 2 * RECOVERY_NEVER_NS)
 		finding__add(
 			f,
 			"The responses after the heal at %s do not show whether goodput recovered",
 			as_time(r->heal_ns).v);
-	else if (r->time.at_least && r->time.ns < IMMEDIATE_NS)
+	else if (r->time.open && r->time.ns < IMMEDIATE_NS)
 		finding__add(
 			f,
 			"The run ended too soon after the last heal to show a recovery; set a longer `duration`, or end the fault earlier");
-	else if (r->time.at_least)
+	else if (r->time.open)
 		finding__add(
 			f,
 			"The run ended too soon after the last heal: goodput had not recovered for %s; set a longer `duration`, or end the fault earlier",
@@ -428,7 +425,7 @@ static void outage(struct finding *f)
 {
 	const struct clients *s = &f->a->clients;
 
-	if (s->stalled || demand__is_coarse(s->outage_ns, s->max_outage_ns) ||
+	if (s->stalled || time__is_coarse(s->outage_ns, s->max_outage_ns) ||
 	    !finding__misses_default(f, "availability.outage_s") ||
 	    !timing__knows_faults(f->h, s->outage_from_ns + s->outage_ns))
 		return;

@@ -35,13 +35,27 @@ static struct metric_value seconds(int64_t ns)
 	return metric_value__of(ns, UNIT_SECONDS);
 }
 
-static struct metric_value seconds_at_least(int64_t ns, bool is_bound)
+struct metric_value metric_value__of_time(struct bounded_time x)
 {
-	struct metric_value v = seconds(ns);
+	if (!time__is_finite(x))
+		return seconds(x.ns);
+	if (x.at_least)
+		return (struct metric_value){VALUE_AT_LEAST, seconds(time__low(x)).number};
+	if (x.at_most)
+		return (struct metric_value){VALUE_AT_MOST, seconds(time__high(x)).number};
+	return (struct metric_value){VALUE_EXACT, seconds(x.ns).number,
+				     .under = seconds(x.under_ns).number,
+				     .over = seconds(x.over_ns).number};
+}
 
-	if (is_bound)
-		v.kind = VALUE_AT_LEAST;
-	return v;
+static struct metric_value seconds_at_least(int64_t ns)
+{
+	return metric_value__of_time(time__at_least(ns));
+}
+
+static struct metric_value seconds_at_most(int64_t ns)
+{
+	return metric_value__of_time((struct bounded_time){ns, .at_most = true});
 }
 
 static struct metric_value string(const char *s)
@@ -156,55 +170,24 @@ static struct metric_value resource_system(const struct metric_at *at)
 	return string(at->a->h->resources[at->i].system);
 }
 
-static struct metric_value bounded_seconds(int64_t ns, bool at_least, bool at_most)
-{
-	struct metric_value v = seconds_at_least(ns, at_least);
-
-	if (v.kind == VALUE_EXACT && at_most)
-		v.kind = VALUE_AT_MOST;
-	return v;
-}
-
-/* The true value of the time @v may be @under_ns lower, or @over_ns higher. */
-static struct metric_value within(struct metric_value v, int64_t under_ns, int64_t over_ns)
-{
-	v.under = seconds(under_ns).number;
-	v.over = seconds(over_ns).number;
-	return v;
-}
-
 static struct metric_value resource_stepdown(const struct metric_at *at)
 {
-	const struct failovers *f = &at->a->failovers[at->i];
-
-	return within(bounded_seconds(f->stepdown_ns, f->stepdown_at_least, f->stepdown_at_most),
-		      f->stepdown_blind_ns, 0);
+	return metric_value__of_time(at->a->failovers[at->i].stepdown);
 }
 
 static struct metric_value resource_elect(const struct metric_at *at)
 {
-	const struct failovers *f = &at->a->failovers[at->i];
-
-	return within(bounded_seconds(f->elect_ns, f->elect_at_least, f->elect_at_most),
-		      f->elect_blind_ns, 0);
+	return metric_value__of_time(at->a->failovers[at->i].elect);
 }
 
 static struct metric_value resource_leaderless(const struct metric_at *at)
 {
-	const struct failovers *f = &at->a->failovers[at->i];
-
-	return within(
-		bounded_seconds(f->leaderless_ns, f->leaderless_at_least, f->leaderless_at_most), 0,
-		f->leaderless_blind_ns);
+	return metric_value__of_time(at->a->failovers[at->i].leaderless);
 }
 
 static struct metric_value resource_leaderless_in_fault(const struct metric_at *at)
 {
-	const struct failovers *f = &at->a->failovers[at->i];
-
-	return within(bounded_seconds(f->leaderless_in_fault_ns, f->leaderless_in_fault_at_least,
-				      f->leaderless_in_fault_at_most),
-		      0, f->leaderless_in_fault_blind_ns);
+	return metric_value__of_time(at->a->failovers[at->i].leaderless_in_fault);
 }
 
 static struct metric_value resource_sampling_gap(const struct metric_at *at)
@@ -297,7 +280,7 @@ static struct metric_value claim_ended(const struct metric_at *at)
 static bool side_with_gap(struct metric_at *at)
 {
 	set_name(at, "side", at->a->timing.side_names[at->i]);
-	return at->a->availability.side_gap[at->i].ns != HISTORY_NONE;
+	return at->a->availability.side_gap[at->i].time.ns != HISTORY_NONE;
 }
 
 static const struct metric_list sides = {
@@ -306,16 +289,11 @@ static const struct metric_list sides = {
 /* Idle time, and clients that could not run, leave only an upper bound. */
 static struct metric_value gap_of_clients(const struct analysis *a, struct gap x)
 {
-	const bool at_most =
-		x.ns != HISTORY_NONE && (demand__is_coarse(x.min_ns, x.ns) || a->clients.stalled ||
-					 a->latency.stall_ns > x.ns / 2);
-	const bool unreported = demand__may_hide_gaps(a->h);
-
 	if (x.open && !a->clients.stalled)
-		return seconds_at_least(x.min_ns, true);
-	if (x.ns == HISTORY_NONE)
-		return seconds(x.ns);
-	return within(bounded_seconds(x.ns, unreported && !at_most, at_most), x.ns - x.min_ns, 0);
+		return seconds_at_least(time__low(x.time));
+	x.time.at_most |= a->clients.stalled || a->latency.stall_ns > x.time.ns / 2;
+	x.time.at_least = !x.time.at_most && demand__may_hide_gaps(a->h);
+	return metric_value__of_time(x.time);
 }
 
 static struct metric_value side_gap(const struct metric_at *at)
@@ -327,28 +305,30 @@ static struct metric_value side_gap(const struct metric_at *at)
 static struct metric_value longest_gap(const struct metric_at *at)
 {
 	const struct analysis *a = at->a;
-	struct gap longest = {HISTORY_NONE};
+	struct gap longest = {TIME_NONE};
 	int64_t stall = 0;
 
 	if (a->clients.outage_ns > 0)
-		longest = (struct gap){a->clients.outage_ns, a->clients.outage_ns};
+		longest.time = time__exact(a->clients.outage_ns);
 	for (size_t s = 0; s < a->timing.n_sides; s++)
 		gap__add(&longest, a->availability.side_gap[s]);
 	for (size_t i = 0; i < a->h->n_consumers; i++)
 		if (a->consumers[i].stall_ns > stall)
 			stall = a->consumers[i].stall_ns;
-	longest.min_ns = stall > longest.min_ns ? stall : longest.min_ns;
-	return stall > 0 && stall > longest.ns ? seconds(stall) : gap_of_clients(a, longest);
+	if (stall > 0 && time__raise(&longest.time, time__exact(stall)))
+		return metric_value__of_time(longest.time);
+	return gap_of_clients(a, longest);
 }
 
 static struct metric_value longest_outage(const struct metric_at *at)
 {
 	const struct clients *c = &at->a->clients;
 
-	if (c->max_outage_ns && demand__is_coarse(c->outage_ns, c->max_outage_ns))
-		return bounded_seconds(c->max_outage_ns, false, true);
-	return within(bounded_seconds(c->outage_ns, c->outage_cut_ns && !c->stalled, c->stalled), 0,
-		      c->max_outage_ns ? c->max_outage_ns - c->outage_ns : 0);
+	if (c->max_outage_ns && time__is_coarse(c->outage_ns, c->max_outage_ns))
+		return seconds_at_most(c->max_outage_ns);
+	return metric_value__of_time((struct bounded_time){
+		c->outage_ns, .over_ns = c->max_outage_ns ? c->max_outage_ns - c->outage_ns : 0,
+		.at_least = c->outage_cut_ns && !c->stalled, .at_most = c->stalled});
 }
 
 /*
@@ -428,21 +408,11 @@ static struct metric_value lateness(const struct metric_at *at)
 
 static struct metric_value longest_leaderless(const struct metric_at *at)
 {
-	int64_t ns = HISTORY_NONE, most_ns = HISTORY_NONE;
-	bool at_least = false, at_most = false;
+	struct bounded_time longest = TIME_NONE;
 
-	for (size_t r = 0; r < at->a->h->n_resources; r++) {
-		const struct failovers *f = &at->a->failovers[r];
-
-		if (f->leaderless_ns > ns) {
-			ns = f->leaderless_ns;
-			at_most = f->leaderless_at_most;
-		}
-		if (f->leaderless_ns + f->leaderless_blind_ns > most_ns)
-			most_ns = f->leaderless_ns + f->leaderless_blind_ns;
-		at_least |= f->leaderless_at_least;
-	}
-	return within(bounded_seconds(ns, at_least, at_most), 0, most_ns - ns);
+	for (size_t r = 0; r < at->a->h->n_resources; r++)
+		time__raise(&longest, at->a->failovers[r].leaderless);
+	return metric_value__of_time(longest);
 }
 
 static struct metric_value servers_crashed(const struct metric_at *at)
@@ -491,8 +461,8 @@ static struct metric_value consumer_outage(const struct metric_at *at)
 
 	if (x->outage_at_least || x->outage_unbounded ||
 	    (is_masked && x->outage_ns > by_default_ns))
-		return seconds_at_least(x->outage_ns, true);
-	return bounded_seconds(is_masked ? x->max_outage_ns : x->outage_ns, false, is_masked);
+		return seconds_at_least(x->outage_ns);
+	return is_masked ? seconds_at_most(x->max_outage_ns) : seconds(x->outage_ns);
 }
 
 /* ---- herds ---- */
@@ -681,7 +651,7 @@ static struct metric_value unnamed_flows(const struct metric_at *at)
 
 static bool has_recovered(const struct analysis *a)
 {
-	return !a->recovery.time.at_least;
+	return !a->recovery.time.open;
 }
 
 /* Returns the time since a fault last began or, with @heal, ended; 0 if none has. */
@@ -709,7 +679,7 @@ static int64_t since_fault_start(const struct analysis *a)
 		for (size_t i = 0; i < a->failovers[r].n; i++) {
 			const struct failover *x = &a->failovers[r].v[i];
 
-			if (x->elect_ns == HISTORY_NEVER || x->stepdown_ns == HISTORY_NEVER)
+			if (x->elect.ns == HISTORY_NEVER || x->stepdown.ns == HISTORY_NEVER)
 				ns = CLAMP(ns, a->timing.end_ns - x->at_ns, INT64_MAX);
 		}
 	return ns;
@@ -722,7 +692,7 @@ static int64_t unrecovered_for(const struct analysis *a)
 
 struct metric_value metric__time_so_far(const struct metric *m, const struct analysis *a)
 {
-	return seconds_at_least(m->so_far ? m->so_far(a) : time_since(a, true), true);
+	return seconds_at_least(m->so_far ? m->so_far(a) : time_since(a, true));
 }
 
 static struct metric_value run_status(const struct metric_at *at)
@@ -1092,10 +1062,7 @@ const struct metric metric_table[] = {
 	{.path = "reads.max_staleness_s",
 	 .replication = true,
 	 .unit = UNIT_SECONDS,
-	 .field = OF(replication.staleness.ns),
-	 .at_least = OF(replication.staleness.at_least),
-	 .at_most = OF(replication.staleness.at_most),
-	 .over = OF(replication.staleness.over_ns),
+	 .field = OF(replication.staleness),
 	 .help = "Highest age of the oldest acknowledged write to a set that a replica still lacked, sampled every 100 ms until the clients stop; lost writes do not count. The replicas are the servers that the clients use, so with a `target` there is one. Behind a load balancer, it is the one that the connection of the samples has reached. " SAMPLED_WRITES,
 	 .if_at_least = "a replica did not respond or catch up, lacked a lost write, was not sampled or only for some writes, or the `target` is several servers, which `endpoints` can list instead; for a replica that refuses reads while it lags, expect `reads.stale == 0`",
 	 .finite = true,
@@ -1174,16 +1141,16 @@ const struct metric metric_table[] = {
 	 .needs = {&need_roles},
 	 .worse = WORSE_HIGHER},
 	{FAILOVER("at_s", at_ns), .help = "Start of a fault after which a claim began or ended."},
-	{FAILOVER("t_stepdown_s", stepdown_ns), .at_most = MEMBER(struct failover, stepdown_at_most),
-	 .under = MEMBER(struct failover, stepdown_blind_ns), .so_far = since_fault_start, .if_absent = NO_STEPDOWN,
+	{FAILOVER("t_stepdown_s", stepdown),
+	 .so_far = since_fault_start, .if_absent = NO_STEPDOWN,
 	 .help = "Time from the start of this fault until the old leader stepped down, or stopped responding to anything."},
-	{FAILOVER("t_elect_s", elect_ns), .at_most = MEMBER(struct failover, elect_at_most),
-	 .under = MEMBER(struct failover, elect_blind_ns), .so_far = since_fault_start, .if_absent = NO_ELECTION,
+	{FAILOVER("t_elect_s", elect),
+	 .so_far = since_fault_start, .if_absent = NO_ELECTION,
 	 .help = "Time from the start of this fault until a new leader was elected."},
-	{FAILOVER("old_claim_end_after_heal_s", old_end_ns), .at_most = MEMBER(struct failover, old_end_at_most), .negative = true,
+	{FAILOVER("old_claim_end_after_heal_s", old_end), .negative = true,
 	 .if_absent = NO_STEPDOWN,
 	 .help = "Time from the end of this fault until the old leader stepped down, or stopped responding to anything."},
-	{FAILOVER("new_claim_end_after_heal_s", elected_end_ns), .at_most = MEMBER(struct failover, elected_end_at_most),
+	{FAILOVER("new_claim_end_after_heal_s", elected_end),
 	 .if_absent = "no new leader stepped down after the heal",
 	 .help = "Time from the end of this fault until the new leader stepped down."},
 	{.path = "split_brain.minorities[nodes].acked",
@@ -1299,7 +1266,7 @@ const struct metric metric_table[] = {
 	 .get = longest_gap,
 	 .if_at_least = "requests were still failing when a workload ended, or the record may hide a longer gap, as when the results of a command have unfinished iterations or redirections, or are JUnit XML",
 	 .help = "Longest time in which a workload had no successful write or request on one side, with or without a fault. "
-		 "Idle time, in which none is due or in flight for over 250 ms, counts only between a failure and a later request. "
+		 "Idle time, in which none is due or in flight for over 250 ms, counts only between a failure and a later request; that before the first failure is in its range. "
 		 "It is an upper bound if over a quarter of it is idle time that is not between two failures, and a lower bound if a gap of 1 s or more had not ended when the clients stopped. "
 		 "A stall of the consumers of a log also counts, and so does a time in which its reads did not succeed either. A shed request is a success here. So is a conflict, unless it counts in requests.failed. "
 		 "A side's gap also ends when it declines a write while another side accepts them, unless a partition separates the two.",
@@ -1389,10 +1356,7 @@ const struct metric metric_table[] = {
 	{.path = "availability.t_stepdown_s",
 	 .performance = true,
 	 .unit = UNIT_SECONDS,
-	 .field = OF(availability.stepdown_ns), .so_far = since_fault_start,
-	 .at_least = OF(availability.stepdown_at_least),
-	 .at_most = OF(availability.stepdown_at_most),
-	 .under = OF(availability.stepdown_blind_ns),
+	 .field = OF(availability.stepdown), .so_far = since_fault_start,
 	 .if_at_least = "a fault hit a leader, its quorum or a server that it uses, and ended before that happened",
 	 .help = "Longest time from the start of a fault until the old leader stepped down, or stopped responding to anything and did not come back as the leader.",
 	 .needs = {&need_roles},
@@ -1402,10 +1366,7 @@ const struct metric metric_table[] = {
 	{.path = "availability.t_elect_s",
 	 .performance = true,
 	 .unit = UNIT_SECONDS,
-	 .field = OF(availability.elect_ns), .so_far = since_fault_start,
-	 .at_least = OF(availability.elect_at_least),
-	 .at_most = OF(availability.elect_at_most),
-	 .under = OF(availability.elect_blind_ns),
+	 .field = OF(availability.elect), .so_far = since_fault_start,
 	 .if_at_least = "a fault hit a leader, its quorum or a server that it uses, and ended before that happened",
 	 .help = "Longest time from the start of a fault until a new leader was elected. With a probe whose `every` is long, it is an upper bound.",
 	 .needs = {&need_roles},
@@ -1416,10 +1377,7 @@ const struct metric metric_table[] = {
 	 .performance = true,
 	 .unit = UNIT_SECONDS,
 	 .negative = true,
-	 .field = OF(availability.heal_tail_ns),
-	 .at_least = OF(availability.still_failing),
-	 .at_most = OF(availability.heal_tail_at_most),
-	 .under = OF(availability.heal_tail_idle_ns),
+	 .field = OF(availability.heal_tail),
 	 .help = "Longest time from the end of a partition, or without one of any fault, until the operations of each workload succeeded on every side and the old leader had stepped down. Reads count only if the workload has no writes; recovery.time covers both.",
 	 .if_absent = "no fault ended, or nothing succeeded after it",
 	 .worse = WORSE_HIGHER,
@@ -1428,9 +1386,7 @@ const struct metric metric_table[] = {
 	 .performance = true,
 	 .unit = UNIT_SECONDS,
 	 .negative = true,
-	 .field = OF(availability.old_end_after_heal_ns),
-	 .at_most = OF(availability.old_end_at_most),
-	 .under = OF(availability.old_end_blind_ns),
+	 .field = OF(availability.old_end),
 	 .help = "Longest time from the end of a fault until the old leader stepped down, or stopped responding to anything.",
 	 .needs = {&need_roles},
 	 .if_absent = "no old leader stepped down after a fault ended",
@@ -1439,10 +1395,7 @@ const struct metric metric_table[] = {
 	{.path = "availability.first_ack_everywhere_s",
 	 .performance = true,
 	 .unit = UNIT_SECONDS,
-	 .field = OF(availability.first_ack_all_ns),
-	 .at_least = OF(availability.still_failing),
-	 .at_most = OF(availability.first_ack_at_most),
-	 .under = OF(availability.first_ack_idle_ns),
+	 .field = OF(availability.first_ack),
 	 .help = "Longest time from the end of a partition, or without one of any fault, until an operation of each workload had succeeded on every side, or a side with only replicas refused writes as they do. Reads count only if the workload has no writes.",
 	 .needs = {&need_workloads},
 	 .if_absent = "no write or request followed a heal",
@@ -1452,11 +1405,7 @@ const struct metric metric_table[] = {
 	 .replication = true,
 	 .performance = true,
 	 .unit = UNIT_SECONDS,
-	 .field = OF(replication.convergence.ns),
-	 .at_least = OF(replication.convergence.at_least),
-	 .at_most = OF(replication.convergence.at_most),
-	 .under = OF(replication.convergence.under_ns),
-	 .over = OF(replication.convergence.over_ns),
+	 .field = OF(replication.convergence),
 	 .help = "Longest time from a heal until every replica had all writes that were acknowledged before it; `never` if one still lacks such a write after settling, or if they differ then. The replicas are the servers that the clients use. With a check other than `set`, only the final reads show it, which gives an upper bound. " SAMPLED_WRITES,
 	 .needs = {&need_workloads, &need_checked_workloads, &need_faults},
 	 .if_absent = "no fault has ended, no write was acknowledged, or no replica was read; clients with a `target` read only that server, and those of a bank only its total",
@@ -1697,9 +1646,7 @@ const struct metric metric_table[] = {
 	{.path = "invariants[name].time_s",
 	 .list = &invariants,
 	 .unit = UNIT_SECONDS,
-	 .field = MEMBER(struct invariant, time_ns),
-	 .at_least = MEMBER(struct invariant, time_at_least),
-	 .under = MEMBER(struct invariant, blind_ns),
+	 .field = MEMBER(struct invariant, time),
 	 .help = "With `within`: longest time until the invariant was seen to be true, from a heal or from when it turned false again under load. "
 		 "It is `never` if the invariant was still false at the end, and a lower bound if the next fault came first, or `within` had not passed by the end.",
 	 .needs = {&need_invariants},
@@ -1720,11 +1667,7 @@ const struct metric metric_table[] = {
 	{.path = "recovery.time_s",
 	 .performance = true,
 	 .unit = UNIT_SECONDS,
-	 .field = OF(recovery.time.ns),
-	 .at_least = OF(recovery.time.is_bound),
-	 .at_most = OF(recovery.time.at_most),
-	 .under = OF(recovery.time.idle_ns),
-	 .over = OF(recovery.time.unseen_ns),
+	 .field = OF(recovery.time),
 	 .is_finite = has_recovered,
 	 .so_far = unrecovered_for,
 	 .help = "Longest time from a heal until a workload's goodput was back at 90 % of its baseline, or 80 % in a closed loop, and stayed there for 10 s. With a rate, that is the share of the requests that succeed and are not lost, not counting those that replicas declined; a late response counts when it arrives, so a stall of over 1 s is a relapse. For a command, it also lasts while late responses clearly lower its rate. Significantly more shed requests than usual count too, and so do conflicts that cost a quarter of the transfers or half of other writes; if they last, or a closed loop has slowed down again at the end or in its baseline, it is a lower bound. "
@@ -1839,9 +1782,7 @@ const struct metric metric_table[] = {
 	{LOAD("attempts_end_per_s"), .unit = UNIT_PER_S, .field = OF_LOAD(load.end),
 	 .needs = {&need_herd_load}, .help = "Attempts per second at the end of the run.", NEUTRAL,
 	 .worse = WORSE_HIGHER},
-	{LOAD("recovery_s"), .unit = UNIT_SECONDS, OF_WORKLOAD(recovery_time.ns),
-	 .at_least = OF_LOAD(recovery_time.is_bound), .at_most = OF_LOAD(recovery_time.at_most),
-	 .under = OF_LOAD(recovery_time.idle_ns), .over = OF_LOAD(recovery_time.unseen_ns),
+	{LOAD("recovery_s"), .unit = UNIT_SECONDS, OF_WORKLOAD(recovery_time),
 	 .help = "The same as recovery.time, for one workload.",
 	 .if_absent = "no workload sent requests both before and after a heal",
 	 .worse = WORSE_HIGHER},

@@ -8,6 +8,8 @@
 #ifndef CHAOS_VERDICT_METRICS_H
 #define CHAOS_VERDICT_METRICS_H
 
+#include "judge/analysis/bounded_time.h"
+
 #include <jansson.h>
 #include <stdbool.h>
 #include <stddef.h>
@@ -120,7 +122,8 @@ struct metric_field {
 		MEMBER_INT,
 		MEMBER_DOUBLE,
 		MEMBER_BOOL,
-		MEMBER_STRING
+		MEMBER_STRING,
+		MEMBER_TIME /* struct bounded_time */
 	} type;
 	size_t offset;
 };
@@ -130,7 +133,8 @@ struct metric_field {
 	{                                                                                 \
 		_Generic(((of *)0)->member, int64_t: MEMBER_INT64, size_t: MEMBER_SIZE,	\
 		 int: MEMBER_INT, double: MEMBER_DOUBLE, bool: MEMBER_BOOL,	\
-		 const char *: MEMBER_STRING, char *: MEMBER_STRING),		\
+		 const char *: MEMBER_STRING, char *: MEMBER_STRING,	\
+		 struct bounded_time: MEMBER_TIME),				\
 	offsetof(of, member) \
 	}
 /* clang-format on */
@@ -176,7 +180,6 @@ struct metric {
 	struct metric_field field;
 	struct metric_value (*get)(const struct metric_at *at);
 	struct metric_field at_least, at_most; /* a bool: if it is set, @field is such a bound */
-	struct metric_field under, over;       /* like @field, for those members of metric_value */
 	/* Returns whether a lower bound is known not to be `never`. NULL: it may be. */
 	bool (*is_finite)(const struct analysis *a);
 	/* For metric__time_so_far(). NULL: the time counts from a heal. */
@@ -226,6 +229,8 @@ extern const size_t metric_table_size;
 
 /* Converts an int64_t as struct metric_field describes. */
 struct metric_value metric_value__of(int64_t x, enum metric_unit unit);
+/* Converts @x to seconds. A bound is the respective end of its range. */
+struct metric_value metric_value__of_time(struct bounded_time x);
 
 /*
  * Returns a lower bound of the time @m, which is `never` in the record @a of a run that goes on. The

@@ -145,17 +145,16 @@ const char *metric_value__bound(struct metric_value v)
 bool metric_value__is_coarse(struct metric_value v)
 {
 	return v.kind == VALUE_EXACT && (v.under || v.over) &&
-	       demand__is_coarse(llround((v.number - v.under) * NS_PER_S),
-				 llround((v.number + v.over) * NS_PER_S));
+	       time__is_coarse(llround((v.number - v.under) * NS_PER_S),
+			       llround((v.number + v.over) * NS_PER_S));
 }
 
-/* Returns the value @x at the full @path, with what "bounds" and "unknown" say about it. */
-static struct metric_value value_at(const struct metric *m, const json_t *summary, const char *path,
-				    const json_t *x)
+struct metric_value metric_value__at(enum metric_unit unit, const json_t *summary, const char *path,
+				     const json_t *x)
 {
 	const char *bound = json__text(json_object_get(summary, "bounds"), path, NULL);
 	const json_t *range = json_object_get(json_object_get(summary, "ranges"), path);
-	struct metric_value v = metric_value__from_json(x, m->unit);
+	struct metric_value v = metric_value__from_json(x, unit);
 
 	if (json_object_get(json_object_get(summary, "unknown"), path))
 		return (struct metric_value){VALUE_UNKNOWN};
@@ -415,7 +414,7 @@ struct metric_value metric__find(const struct metric *m, const struct metric_ste
 		if (!x)
 			return (struct metric_value){VALUE_UNKNOWN};
 	}
-	v = value_at(m, summary, path->v, x);
+	v = metric_value__at(m->unit, summary, path->v, x);
 	reason = json__text(json_object_get(summary, "unknown"), path->v, NULL);
 	if (reason)
 		err__set(why, -ENODATA, "%s", reason);
@@ -445,7 +444,8 @@ static void walk(struct metric_walk *w, size_t step, const json_t *x, size_t len
 	size_t i;
 
 	if (step == w->n) {
-		w->fn(w->arg, w->m, w->path.v, value_at(w->m, w->summary, w->path.v, x));
+		w->fn(w->arg, w->m, w->path.v,
+		      metric_value__at(w->m->unit, w->summary, w->path.v, x));
 		return;
 	}
 	x = json_object_get(x, s->name);

@@ -43,6 +43,9 @@ void metric_step__add_index(const struct metric_step *step, const json_t *elemen
 
 struct metric_value metric_value__from_json(const json_t *x, enum metric_unit unit);
 json_t *metric_value__json(struct metric_value v, enum metric_unit unit); /* new reference */
+/* Returns the value @x at the full @path, with what "bounds", "ranges" and "unknown" say about it. */
+struct metric_value metric_value__at(enum metric_unit unit, const json_t *summary, const char *path,
+				     const json_t *x);
 /* Returns "at least", "at most", or NULL if @v is not a bound. */
 const char *metric_value__bound(struct metric_value v);
 /* Returns whether the resolution of the time @v is a large part of it. */

@@ -50,6 +50,8 @@ static struct metric_value read_field(const struct metric *m, const struct metri
 	case MEMBER_STRING:
 		return (struct metric_value){*(const char *const *)p ? VALUE_EXACT : VALUE_UNKNOWN,
 					     .string = *(const char *const *)p};
+	case MEMBER_TIME:
+		return metric_value__of_time(*(const struct bounded_time *)p);
 	case MEMBER_NONE:
 		break;
 	}
@@ -78,10 +80,6 @@ static struct metric_value measure(const struct metric *m, const struct metric_a
 		v.kind = VALUE_AT_LEAST;
 	else if (v.kind == VALUE_EXACT && is_set(at, m->at_most))
 		v.kind = VALUE_AT_MOST;
-	if (m->under.type)
-		v.under = read_field(m, at, m->under).number;
-	if (m->over.type)
-		v.over = read_field(m, at, m->over).number;
 	return v;
 }
 

@@ -112,10 +112,14 @@ document.documentElement.dataset.errors = 0;
 	}, S);
 	R.bound = (path, S = R.S) => (S.bounds || {})[path];
 	R.whyUnknown = (path) => (R.S.unknown || {})[path];
-	// Formats a metric, with a sign in front if it is only a bound. Returns null if it is unknown.
+	// Formats a metric, with a sign in front if it is only a bound, or as its range if that is coarse, as in
+	// time__is_coarse(). Returns null if it is unknown.
 	R.metric = (path, format, S = R.S) => {
 		const v = R.get(path, S), sign = { 'at least': '\u2265\u00a0', 'at most': '\u2264\u00a0' }[R.bound(path, S)];
-		return R.has(v) ? (sign || '') + format(v) : null;
+		const [low, high] = (S.ranges || {})[path] || [];
+		if (!R.has(v))
+			return null;
+		return high - low > Math.max(0.25, high / 4) ? format(low) + ' to ' + format(high) : (sign || '') + format(v);
 	};
 	// Goodput does not count the reads of a workload, unlike the rate of requests, and has to say so if there are any.
 	R.withoutReads = () => R.L.ops.nodes.some(n => n.reads_total) ? ' without reads' : '';

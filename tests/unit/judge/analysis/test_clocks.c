@@ -240,9 +240,9 @@ static void a_missing_record_is_no_gap(void **state)
 		acked(&e, 1, 1, 4, 4000, 10000);
 		ev__phase(&e, 10000, "end");
 		ev__analyze(&e, &m);
-		assert_int_equal(m.a.availability.side_gap[0].ns,
+		assert_int_equal(m.a.availability.side_gap[0].time.ns,
 				 (complete ? 6000 : 10) * NS_PER_MS);
-		assert_int_equal(m.a.availability.side_gap[1].ns, 6 * NS_PER_S);
+		assert_int_equal(m.a.availability.side_gap[1].time.ns, 6 * NS_PER_S);
 	}
 }
 

@@ -67,7 +67,7 @@ static struct policy_result run(enum policy policy, uint64_t seed)
 			   .first_fault_ns = cut.start_ns,
 			   .last_clear_ns = cut.end_ns,
 			   .faults = {&cut, 1}};
-	struct recovery_time recovered = {HISTORY_NONE, false};
+	struct bounded_time recovered = TIME_NONE;
 	struct herd x = {0};
 	struct arrivals a = {0};
 	struct history_op attempt;

@@ -916,8 +916,8 @@ static void a_leader_whose_probes_fail_may_have_stepped_down(void **state)
 	ev__roles(&e, "n2", 12000, 30000, 1, 6);
 	ev__end(&e, 30000, "complete", 0);
 	ev__analyze(&e, &m);
-	assert_true(m.a.failovers[0].elect_ns > 0);
-	assert_true(m.a.failovers[0].stepdown_ns == HISTORY_NONE);
+	assert_true(m.a.failovers[0].elect.ns > 0);
+	assert_true(m.a.failovers[0].stepdown.ns == HISTORY_NONE);
 }
 
 /* The only client at n2 waits for one response while n1 serves. */

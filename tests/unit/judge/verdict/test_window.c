@@ -127,9 +127,9 @@ static void each_phase_has_its_own_metrics(void **state)
 		"latency.intended.max in fault == 2s",
 		"latency.intended.max in recovery <= 20ms",
 		"latency.service.p50 in baseline == 10ms",
-		/* a gap is clipped to the phase, and idle time counts only after a failure */
+		/* a gap is clipped to the phase, and idle time counts only next to a failure */
 		"availability.sides[n1].longest_gap in fault == 50ms",
-		"availability.gap in fault <= 5s",
+		"availability.gap in fault <= 6s",
 		"availability.sides[n2,n3].longest_gap in recovery == 1s",
 		"availability.gap in baseline == 10ms",
 		/* the tolerance allows for the sampling interval at both ends */

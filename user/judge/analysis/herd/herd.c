@@ -306,7 +306,7 @@ static struct herd_metric *add_metric(struct herd *x)
 		.first_byte_ns = HISTORY_NONE,
 		.baseline_period_ns = HISTORY_NONE,
 		.retry_interval_ns = HISTORY_NONE,
-		.recovery_time = {HISTORY_NONE, false},
+		.recovery_time = TIME_NONE,
 		.metastable = -1,
 	};
 	return m;

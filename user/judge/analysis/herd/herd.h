@@ -98,7 +98,7 @@ struct herd_metric {
 	int64_t retry_interval_ns;	  /* mean, from one attempt to the next; or HISTORY_NONE */
 	struct herd_load offered, served; /* scheduled operations, successes */
 	struct herd_load goodput;	  /* those successes that were not shed */
-	struct recovery_time recovery_time;
+	struct bounded_time recovery_time;
 };
 
 struct herd_evidence {

@@ -249,7 +249,7 @@ static void check_workload(const struct history *h, const struct herd *x, struct
 	const struct herd_windows *w = m->windows;
 	double need = recovered_per_s(w, m->served.baseline);
 	/* The mean at the end is low if the recovery came late. */
-	bool just_recovered = !m->recovery_time.at_least &&
+	bool just_recovered = !m->recovery_time.open &&
 			      m->recovery_time.ns >= w->end.start_ns - w->recovery.start_ns &&
 			      m->recovery_time.ns < window__length(w->recovery);
 

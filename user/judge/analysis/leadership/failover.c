@@ -491,15 +491,28 @@ static bool ends_leaderless(const struct claims *c, const struct timing *t)
 }
 
 /*
- * A change is seen up to one interval late, and later still if samples are missing; @blind_ns is the
- * time between the two that enclose it. Returns whether that is a notable part of @ns.
+ * Returns the time @ns of a change. It is seen up to one interval late, and later still if samples are
+ * missing; @blind_ns is the time between the two that enclose it. If that is a notable part of @ns,
+ * the result is an upper bound.
  */
-static bool is_coarse(const struct claims *c, int64_t ns, int64_t blind_ns)
+static struct bounded_time sampled_time(const struct claims *c, int64_t ns, int64_t blind_ns)
 {
-	const int64_t notable_ns = max_ns(RESOLUTION_NS, ns == HISTORY_NONE ? 0 : llabs(ns) / 10);
+	struct bounded_time x = time__exact(ns);
+	int64_t notable_ns;
 
-	return ns != HISTORY_NONE &&
-	       (c->every_ns > notable_ns || blind_ns - c->every_ns > notable_ns);
+	if (!time__is_finite(x))
+		return x;
+	notable_ns = max_ns(RESOLUTION_NS, llabs(ns) / 10);
+	x.at_most = c->every_ns > notable_ns || blind_ns - c->every_ns > notable_ns;
+	x.under_ns = max_ns(blind_ns, 0);
+	return x;
+}
+
+/* Makes the range of @x begin at 0 or later. */
+static struct bounded_time not_negative(struct bounded_time x)
+{
+	x.under_ns = MIN(x.under_ns, max_ns(x.ns, 0));
+	return x;
 }
 
 static int64_t blind_at_start(const struct claim *x)
@@ -547,62 +560,47 @@ static void measure_failover(const struct claims *c, const struct timing *t,
 	end = old ? end_of(c, old) : HISTORY_NONE;
 	v->old = old ? old->node : -1;
 	v->elected = next ? next->node : -1;
-	v->stepdown_ns = v->elect_ns = v->old_end_ns = v->elected_end_ns = HISTORY_NONE;
+	v->stepdown = v->elect = v->old_end = v->elected_end = TIME_NONE;
 	/* Without a successor, a later end belongs to a later fault. */
 	if (end != HISTORY_NONE && end >= v->at_ns && (next || end <= until_ns)) {
-		v->stepdown_ns = end - v->at_ns;
-		v->old_end_ns = after_heal(v, end);
-		v->stepdown_at_most = is_coarse(c, v->stepdown_ns, blind_at_end(last_part(c, old)));
-		v->stepdown_blind_ns = CLAMP(blind_at_end(last_part(c, old)), 0, v->stepdown_ns);
-		v->old_end_at_most = is_coarse(c, v->old_end_ns, blind_at_end(last_part(c, old)));
+		v->stepdown = not_negative(
+			sampled_time(c, end - v->at_ns, blind_at_end(last_part(c, old))));
+		v->old_end = sampled_time(c, after_heal(v, end), blind_at_end(last_part(c, old)));
+		v->old_end.under_ns = MIN(v->old_end.under_ns, v->stepdown.under_ns);
 	} else if (old && next && last_part(c, old)->end == CLAIM_RECORD_ENDED &&
 		   last_part(c, next)->end == CLAIM_RECORD_ENDED && !ends_unseen(c, old)) {
-		v->stepdown_ns = HISTORY_NEVER;
-		v->old_end_ns = after_heal(v, HISTORY_NEVER);
+		v->stepdown = TIME_NEVER;
+		v->old_end = time__exact(after_heal(v, HISTORY_NEVER));
 	}
 	if (next) {
 		end = end_of(c, next);
-		v->elect_ns = next->inner.start_ns - v->at_ns;
-		v->elect_at_most = is_coarse(c, v->elect_ns, blind_at_start(next));
-		v->elect_blind_ns = CLAMP(blind_at_start(next), 0, max_ns(v->elect_ns, 0));
+		v->elect = not_negative(
+			sampled_time(c, next->inner.start_ns - v->at_ns, blind_at_start(next)));
 		if (end >= v->heal_ns && end <= until_ns)
-			v->elected_end_ns = after_heal(v, end);
-		v->elected_end_at_most =
-			is_coarse(c, v->elected_end_ns, blind_at_end(last_part(c, next)));
+			v->elected_end = not_negative(sampled_time(
+				c, after_heal(v, end), blind_at_end(last_part(c, next))));
 	} else if (had_leader && until_ns == INT64_MAX && ends_leaderless(c, t)) {
-		v->elect_ns = HISTORY_NEVER;
+		v->elect = TIME_NEVER;
 	}
 }
 
-/* The longest of the times that have ended, and of those whose start is certain. */
-struct longest_time {
+/* The longest fault on the leader in which a time did not end; the same without a `match`. */
+struct pending_time {
 	int64_t ns, certain_ns;
-	int64_t min_ns; /* @ns, if each change was as early as the samples allow */
-	/* The longest fault on the leader in which the time did not end; the same without a `match`. */
-	int64_t pending_ns, certainly_pending_ns;
 };
 
-static void longest_time__add_pending(struct longest_time *x, const struct disruption *d,
-				      int64_t ns)
-{
-	x->pending_ns = max_ns(x->pending_ns, ns);
-	if (d->need == NEED_CERTAIN)
-		x->certainly_pending_ns = max_ns(x->certainly_pending_ns, ns);
-}
-
-/* Returns the longest time, if any has ended. @ret_at_least says that it is a lower bound. */
-static int64_t longest_time__get(const struct longest_time *x, bool *ret_at_least)
-{
-	*ret_at_least = x->ns != HISTORY_NONE && x->ns < x->pending_ns;
-	return *ret_at_least ? max_ns(x->certain_ns, x->certainly_pending_ns) : x->ns;
-}
-
-static void longest_time__add(struct longest_time *x, int64_t ns, int64_t blind_ns, bool at_most)
+static void pending_time__add(struct pending_time *x, const struct disruption *d, int64_t ns)
 {
 	x->ns = max_ns(x->ns, ns);
-	x->min_ns = max_ns(x->min_ns, ns - blind_ns);
-	if (!at_most)
+	if (d->need == NEED_CERTAIN)
 		x->certain_ns = max_ns(x->certain_ns, ns);
+}
+
+/* Makes @longest, of the times that have ended, a lower bound if one that is @pending is longer. */
+static void allow_for_pending(struct bounded_time *longest, struct pending_time pending)
+{
+	if (longest->ns != HISTORY_NONE && longest->ns < pending.ns)
+		time__raise(longest, time__at_least(pending.certain_ns));
 }
 
 /* Returns whether a fault that joined @d, or a heal, may have caused what happened @ns after its start. */
@@ -615,15 +613,23 @@ static bool may_have_later_cause(const struct disruption *d, int64_t ns)
 /* Returns whether @d has spared the leader, and had ended well before the change @v, such as a failback. */
 static bool may_be_unrelated(const struct disruption *d, const struct failover *v)
 {
-	return d->hit < 0 && !d->action && !d->from_witness && v->old_end_ns > NS_PER_S &&
-	       v->elect_ns != HISTORY_NEVER && v->elect_ns > d->end_ns - d->start_ns + NS_PER_S;
+	return d->hit < 0 && !d->action && !d->from_witness && v->old_end.ns > NS_PER_S &&
+	       v->elect.ns != HISTORY_NEVER && v->elect.ns > d->end_ns - d->start_ns + NS_PER_S;
+}
+
+/* Returns the time @x of @v, as an upper bound if @d may not be its cause. */
+static struct bounded_time caused_by(const struct disruption *d, const struct failover *v,
+				     struct bounded_time x)
+{
+	if (!time__is_finite(x) || (!may_be_unrelated(d, v) && !may_have_later_cause(d, x.ns)))
+		return x;
+	return (struct bounded_time){x.ns, max_ns(x.ns, 0), .at_most = true};
 }
 
 static void find_failovers(const struct history *h, const struct timing *t, const struct claims *c,
 			   size_t r, struct failovers *ret)
 {
-	struct longest_time stepdown = {HISTORY_NONE, HISTORY_NONE, HISTORY_NONE}, elect = stepdown,
-			    old_end = stepdown;
+	struct pending_time stepdown = {0}, elect = {0};
 	size_t n;
 	_cleanup_free_ struct disruption *d = find_disruptions(h, c, r, &n);
 
@@ -642,44 +648,31 @@ static void find_failovers(const struct history *h, const struct timing *t, cons
 				 next < n ? failover_end(c, &d[next]) : INT64_MAX, &v);
 		if (disables(&d[i]) || d[i].risks_lease) {
 			const int64_t end_ns = d[i].end_ns < t->end_ns ? d[i].end_ns : t->end_ns;
-			const bool elected = v.elect_ns != HISTORY_NONE;
+			const bool elected = v.elect.ns != HISTORY_NONE;
 
 			if (!elected)
-				longest_time__add_pending(&elect, &d[i], end_ns - v.at_ns);
-			if (v.stepdown_ns == HISTORY_NONE && (v.partition || d[i].risks_lease) &&
+				pending_time__add(&elect, &d[i], end_ns - v.at_ns);
+			if (v.stepdown.ns == HISTORY_NONE && (v.partition || d[i].risks_lease) &&
 			    (!elected || (old && last_part(c, old)->inner.end_ns >= end_ns)))
-				longest_time__add_pending(&stepdown, &d[i], end_ns - v.at_ns);
+				pending_time__add(&stepdown, &d[i], end_ns - v.at_ns);
 		}
-		if (v.stepdown_ns == HISTORY_NONE)
-			stepdown.pending_ns = max_ns(stepdown.pending_ns, d[i].no_quorum_ns);
+		if (v.stepdown.ns == HISTORY_NONE)
+			stepdown.ns = max_ns(stepdown.ns, d[i].no_quorum_ns);
 		if (v.elected >= 0 && old && ends_unseen(c, old))
-			stepdown.pending_ns = max_ns(stepdown.pending_ns, t->end_ns - v.at_ns);
-		if (v.stepdown_ns == HISTORY_NONE && v.elect_ns == HISTORY_NONE)
+			stepdown.ns = max_ns(stepdown.ns, t->end_ns - v.at_ns);
+		if (v.stepdown.ns == HISTORY_NONE && v.elect.ns == HISTORY_NONE)
 			continue;
 		/* The partition may be a fault that began later. */
 		v.partition &= !d[i].joined_ns;
 		*ARRAY_ADD(ret->v, ret->n) = v;
-		longest_time__add(&stepdown, v.stepdown_ns, v.stepdown_blind_ns,
-				  v.stepdown_at_most || may_be_unrelated(&d[i], &v) ||
-					  may_have_later_cause(&d[i], v.stepdown_ns));
-		longest_time__add(&elect, v.elect_ns, v.elect_blind_ns,
-				  v.elect_at_most || may_be_unrelated(&d[i], &v) ||
-					  may_have_later_cause(&d[i], v.elect_ns));
-		longest_time__add(&old_end, v.old_end_ns,
-				  v.old_end_ns == HISTORY_NONE ? 0 : v.stepdown_blind_ns,
-				  v.old_end_at_most);
+		time__raise(&ret->stepdown, caused_by(&d[i], &v, v.stepdown));
+		time__raise(&ret->elect, caused_by(&d[i], &v, v.elect));
+		time__raise(&ret->old_end, v.old_end);
 	}
-	ret->stepdown_ns = longest_time__get(&stepdown, &ret->stepdown_at_least);
-	ret->elect_ns = longest_time__get(&elect, &ret->elect_at_least);
-	ret->stepdown_pending_ns = stepdown.pending_ns;
-	ret->elect_pending_ns = elect.pending_ns;
-	ret->stepdown_at_most = !ret->stepdown_at_least && stepdown.certain_ns < stepdown.ns;
-	ret->elect_at_most = !ret->elect_at_least && elect.certain_ns < elect.ns;
-	ret->stepdown_blind_ns = ret->stepdown_at_least ? 0 : stepdown.ns - stepdown.min_ns;
-	ret->elect_blind_ns = ret->elect_at_least ? 0 : elect.ns - elect.min_ns;
-	ret->old_end_ns = old_end.ns;
-	ret->old_end_blind_ns = old_end.ns - old_end.min_ns;
-	ret->old_end_at_most = old_end.certain_ns < old_end.ns;
+	allow_for_pending(&ret->stepdown, stepdown);
+	allow_for_pending(&ret->elect, elect);
+	ret->stepdown_pending_ns = stepdown.ns;
+	ret->elect_pending_ns = elect.ns;
 }
 
 /* ---- times without a leader, or without a sample ---- */
@@ -711,8 +704,8 @@ static void join_across_actions(const struct timing *t, const struct claims *c, 
 			for (size_t k = windows__after(&t->faults, w.start_ns);
 			     k < t->faults.n && t->faults.v[k].start_ns < w.end_ns; k++)
 				ns -= window__length(window__intersect(w, t->faults.v[k]));
-			if (ns > max_ns(ret->leaderless_ns, 0)) {
-				ret->leaderless_ns = ns;
+			if (ns > max_ns(ret->leaderless.ns, 0)) {
+				ret->leaderless.ns = ns;
 				ret->leaderless_from_ns = w.start_ns;
 			}
 		}
@@ -732,15 +725,15 @@ static void find_leaderless(const struct timing *t, const struct claims *c, stru
 	for (size_t i = 0; i < t->faults.n && from < t->end_ns; i++) {
 		struct window fault = t->faults.v[i];
 
-		keep_longest(c, (struct window){from, fault.start_ns}, &ret->leaderless_ns,
+		keep_longest(c, (struct window){from, fault.start_ns}, &ret->leaderless.ns,
 			     &ret->leaderless_from_ns);
 		fault.start_ns = max_ns(fault.start_ns, from);
 		fault.end_ns = fault.end_ns < t->end_ns ? fault.end_ns : t->end_ns;
-		keep_longest(c, fault, &ret->leaderless_in_fault_ns,
+		keep_longest(c, fault, &ret->leaderless_in_fault.ns,
 			     &ret->leaderless_in_fault_from_ns);
 		from = max_ns(from, fault.end_ns);
 	}
-	keep_longest(c, (struct window){from, t->end_ns}, &ret->leaderless_ns,
+	keep_longest(c, (struct window){from, t->end_ns}, &ret->leaderless.ns,
 		     &ret->leaderless_from_ns);
 	/* A background fault that lasts to the end may be the cause, so there is only a bound. */
 	for (size_t i = 0; c->n && i < t->n_inner_heals; i++) {
@@ -749,9 +742,9 @@ static void find_leaderless(const struct timing *t, const struct claims *c, stru
 		if (!x->outage && x->after.end_ns >= t->end_ns && x->after.start_ns < from)
 			from = x->after.start_ns;
 	}
-	ret->leaderless_at_least = from <= t->end_ns - NS_PER_S && ends_leaderless(c, t);
-	if (ret->leaderless_at_least)
-		ret->leaderless_ns = max_ns(ret->leaderless_ns, 0);
+	ret->leaderless.at_least = from <= t->end_ns - NS_PER_S && ends_leaderless(c, t);
+	if (ret->leaderless.at_least)
+		ret->leaderless.ns = max_ns(ret->leaderless.ns, 0);
 }
 
 /* The times are only lower bounds if they would be longer with no leader in the sampling gaps. */
@@ -772,18 +765,18 @@ static void bound_leaderless(const struct timing *t, const struct claims *c, str
 	seen.v = v;
 	seen.n_gaps = 0;
 	find_leaderless(t, &seen, &most);
-	ret->leaderless_at_least |= most.leaderless_ns > max_ns(ret->leaderless_ns, 0);
-	ret->leaderless_in_fault_at_least =
-		most.leaderless_in_fault_ns > max_ns(ret->leaderless_in_fault_ns, 0);
+	ret->leaderless.at_least |= most.leaderless.ns > max_ns(ret->leaderless.ns, 0);
+	ret->leaderless_in_fault.at_least =
+		most.leaderless_in_fault.ns > max_ns(ret->leaderless_in_fault.ns, 0);
 }
 
-/* Replaces *@ns by @most_ns, and returns true, if it is short and the clock errors matter. */
-static bool take_upper_bound(int64_t *ns, int64_t most_ns, int64_t every_ns)
+/* Makes @most_ns the upper bound of @x, and returns true, if it is short and the clock errors matter. */
+static bool take_upper_bound(struct bounded_time *x, int64_t most_ns, int64_t every_ns)
 {
-	if (*ns == HISTORY_NONE || *ns >= LEADERLESS_NS ||
-	    most_ns - *ns <= max_ns(*ns / 10, every_ns))
+	if (x->at_least || x->ns == HISTORY_NONE || x->ns >= LEADERLESS_NS ||
+	    most_ns - x->ns <= max_ns(x->ns / 10, every_ns))
 		return false;
-	*ns = most_ns;
+	*x = (struct bounded_time){most_ns, most_ns - x->ns, .at_most = true};
 	return true;
 }
 
@@ -794,16 +787,9 @@ static void allow_for_skews(const struct timing *t, const struct claims *c, stru
 
 	early.ends_early = true;
 	find_leaderless(t, &early, &most);
-	ret->leaderless_at_most =
-		!ret->leaderless_at_least &&
-		take_upper_bound(&ret->leaderless_ns, most.leaderless_ns, c->every_ns);
-	ret->leaderless_in_fault_at_most =
-		!ret->leaderless_in_fault_at_least &&
-		take_upper_bound(&ret->leaderless_in_fault_ns, most.leaderless_in_fault_ns,
-				 c->every_ns);
-	if (ret->leaderless_at_most)
+	if (take_upper_bound(&ret->leaderless, most.leaderless.ns, c->every_ns))
 		ret->leaderless_from_ns = most.leaderless_from_ns;
-	if (ret->leaderless_in_fault_at_most)
+	if (take_upper_bound(&ret->leaderless_in_fault, most.leaderless_in_fault.ns, c->every_ns))
 		ret->leaderless_in_fault_from_ns = most.leaderless_in_fault_from_ns;
 }
 
@@ -833,11 +819,11 @@ static void allow_for_sampling(const struct timing *t, const struct claims *c,
 	}
 	certain.v = v;
 	find_leaderless(t, &certain, &most);
-	if (ret->leaderless_ns != HISTORY_NONE)
-		ret->leaderless_blind_ns = max_ns(most.leaderless_ns - ret->leaderless_ns, 0);
-	if (ret->leaderless_in_fault_ns != HISTORY_NONE)
-		ret->leaderless_in_fault_blind_ns =
-			max_ns(most.leaderless_in_fault_ns - ret->leaderless_in_fault_ns, 0);
+	if (ret->leaderless.ns != HISTORY_NONE)
+		ret->leaderless.over_ns = max_ns(most.leaderless.ns - ret->leaderless.ns, 0);
+	if (ret->leaderless_in_fault.ns != HISTORY_NONE)
+		ret->leaderless_in_fault.over_ns =
+			max_ns(most.leaderless_in_fault.ns - ret->leaderless_in_fault.ns, 0);
 }
 
 static void find_gaps(const struct claims *c, struct failovers *ret)
@@ -866,8 +852,9 @@ void failovers__compute(const struct history *h, const struct timing *t,
 	for (size_t r = 0; r < h->n_resources; r++) {
 		struct failovers *f = &(*ret)[r];
 
-		f->stepdown_ns = f->elect_ns = f->old_end_ns = f->leaderless_ns =
-			f->leaderless_in_fault_ns = f->sampling_gap_ns = HISTORY_NONE;
+		f->stepdown = f->elect = f->old_end = TIME_NONE;
+		f->leaderless = f->leaderless_in_fault = TIME_NONE;
+		f->sampling_gap_ns = HISTORY_NONE;
 		if (!claims[r].leads)
 			continue;
 		find_failovers(h, t, &claims[r], r, f);

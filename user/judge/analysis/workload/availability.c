@@ -45,28 +45,53 @@ struct success_series {
 
 void gap__add(struct gap *longest, struct gap x)
 {
-	longest->workload = x.ns > longest->ns ? x.workload : longest->workload;
-	longest->ns = max_ns(longest->ns, x.ns);
-	longest->min_ns = max_ns(longest->min_ns, x.min_ns);
+	if (time__raise(&longest->time, x.time))
+		longest->workload = x.workload;
 	longest->open |= x.open;
+}
+
+/*
+ * Returns how much of the idle time in @w before @u the service may already have been down for. A fault
+ * that began then is taken as the start. Without a failure, a response must have taken longer than that.
+ */
+static int64_t unseen_start(const struct demand *d, struct window w, const struct unserved *u)
+{
+	const struct window idle = {w.start_ns, u->span.start_ns};
+	int64_t ns = HISTORY_NONE;
+
+	if (d->loads.n > 1 || !d->busy.n || d->busy.v[0].start_ns >= idle.end_ns)
+		return 0;
+	for (const struct history_fault *f = d->h->faults; f < d->h->faults + d->h->n_faults; f++) {
+		const size_t k =
+			LOWER_BOUND(f->actual.n, i, f->actual.v[i].start_ns < idle.start_ns);
+
+		if (k < f->actual.n && f->actual.v[k].start_ns <= idle.end_ns)
+			ns = max_ns(ns, idle.end_ns - f->actual.v[k].start_ns);
+	}
+	if (u->failures)
+		return ns == HISTORY_NONE ? window__length(idle) : ns;
+	return window__length(u->span) > window__length(idle) ? max_ns(ns, 0) : 0;
 }
 
 static void end_gap(struct success_series *x, int64_t to_ns)
 {
 	const struct window w = {x->last_ns, to_ns < x->until_ns ? to_ns : x->until_ns};
+	struct gap gap = {.workload = x->longest.workload};
 	struct window silent;
 	struct unserved u;
 	int64_t ns;
 
 	x->last_ns = to_ns;
-	if (w.start_ns == HISTORY_NONE || window__length(w) <= x->longest.min_ns)
+	if (w.start_ns == HISTORY_NONE || window__length(w) <= time__low(x->longest.time))
 		return;
 	u = demand__unserved(x->demand, w);
 	silent = window__intersect(x->demand->silent, w);
 	ns = window__length(u.span) + window__length(silent);
-	if (ns)
-		gap__add(&x->longest,
-			 (struct gap){ns, window__length(u.certain), x->longest.workload});
+	if (!ns)
+		return;
+	gap.time = time__between(window__length(u.certain), ns);
+	gap.time.over_ns = unseen_start(x->demand, w, &u);
+	gap__add(&x->longest, gap);
 }
 
 /* Returns whether the requests of @x had been failing for a second or more when the last one was due. */
@@ -151,7 +176,7 @@ static void add_gaps(const struct history *h, const struct timing *t, const stru
 		const int workload = (int)(i % n) + ALL_WORKLOADS;
 
 		v[i] = (struct success_series){demands__of_side(d, i / n, workload), from_ns,
-					       .longest = {HISTORY_NONE, 0, workload}};
+					       .longest = {TIME_NONE, workload}};
 		/* The primary of the replicas that refuse writes may be on a missing host. */
 		v[i].until_ns = v[i].demand->declined ? timing__all_recorded(h, t) : INT64_MAX;
 	}
@@ -165,7 +190,7 @@ static void add_gaps(const struct history *h, const struct timing *t, const stru
 		v[i].longest.open = w.end_ns >= t->end_ns && ends_in_gap(&v[i]);
 		end_gap(&v[i], w.end_ns);
 		if (v[i].served)
-			v[i].longest.ns = max_ns(v[i].longest.ns, 0);
+			time__raise(&v[i].longest.time, time__exact(0));
 		/* Clients that only use replicas have no write that could succeed. */
 		if (v[i].demand->served || !v[i].demand->declined)
 			gap__add(&sides[i / n], v[i].longest);
@@ -179,7 +204,7 @@ static void find_gaps(const struct history *h, const struct timing *t, const str
 	struct op_cursor c = {0, writer};
 
 	for (size_t i = 0; i < t->n_sides; i++)
-		ret[i] = (struct gap){HISTORY_NONE, 0, ALL_WORKLOADS};
+		ret[i] = (struct gap){TIME_NONE, ALL_WORKLOADS};
 	if (!in)
 		add_gaps(h, t, x, d, (struct window){0, HISTORY_T_MAX}, t->cut_ns, &c, ret);
 	for (size_t k = 0; in && k < in->n; k++)
@@ -212,24 +237,18 @@ struct side_tail {
 	bool served, failing, refusing;
 };
 
-/* The longest tail of all sides and heals. */
-struct tails {
-	int64_t ns, min_ns; /* of those that ended; HISTORY_NONE if none did */
-	bool unfinished;    /* one did not, so only @min_ns is known */
-	bool never;
-};
-
 /* Accounts for a side that had no success in @w, which is from a heal to the next cut or the end. */
-static void add_unfinished(const struct demand *d, struct window w, bool last, struct tails *tails)
+static void add_unfinished(const struct demand *d, struct window w, bool last,
+			   struct bounded_time *longest)
 {
 	const struct unserved u = demand__unserved(d, w);
 
 	/* Cuts that are this close act as one. */
 	if (!window__exists(u.span) || (!last && window__length(w) < NS_PER_S))
 		return;
-	tails->unfinished = true;
-	tails->min_ns = max_ns(tails->min_ns, demand__unserved_since(d, w));
-	tails->never |= last && window__length(u.certain) >= RECOVERY_NEVER_NS;
+	time__raise(longest, last && window__length(u.certain) >= RECOVERY_NEVER_NS
+				     ? TIME_NEVER
+				     : time__at_least(demand__unserved_since(d, w)));
 }
 
 static void side_tail__add(struct side_tail *s, const struct history_op *o,
@@ -259,7 +278,7 @@ static struct window after_outages(const struct history *h, struct window tail)
 /* Follows the operations from *@at on through @w. The series are those of add_gaps(). */
 static void add_tails(const struct history *h, const struct timing *t, const struct outcomes *x,
 		      const struct demands *demands, struct window w, size_t *at,
-		      struct tails *tails)
+		      struct bounded_time *longest)
 {
 	const size_t n = h->n_workloads + 1;
 	_cleanup_free_ struct side_tail *v = xcalloc(t->n_sides * n + 1, sizeof(*v));
@@ -282,7 +301,7 @@ static void add_tails(const struct history *h, const struct timing *t, const str
 		int64_t min_ns;
 
 		if (!v[i].served && !v[i].refusing) {
-			add_unfinished(d, w, w.end_ns == HISTORY_T_MAX, tails);
+			add_unfinished(d, w, w.end_ns == HISTORY_T_MAX, longest);
 		} else if (tail.end_ns) {
 			const struct window own = after_outages(h, tail);
 			const bool starts_later =
@@ -290,14 +309,16 @@ static void add_tails(const struct history *h, const struct timing *t, const str
 				h->workloads[workload].active.start_ns > w.start_ns;
 
 			min_ns = window__length(own) - demand__last_idle(d, own);
-			tails->ns = max_ns(tails->ns, starts_later ? min_ns : window__length(tail));
-			tails->min_ns = max_ns(tails->min_ns, min_ns);
+			time__raise(longest,
+				    time__between(min_ns,
+						  starts_later ? min_ns : window__length(tail)));
 		}
 	}
 }
 
 static void add_heals(const struct history *h, const struct timing *t, const struct outcomes *x,
-		      const struct demands *d, const struct windows *faults, struct tails *tails)
+		      const struct demands *d, const struct windows *faults,
+		      struct bounded_time *longest)
 {
 	size_t at = 0;
 
@@ -305,81 +326,45 @@ static void add_heals(const struct history *h, const struct timing *t, const str
 		const int64_t next_ns =
 			k + 1 < faults->n ? faults->v[k + 1].start_ns : HISTORY_T_MAX;
 
-		add_tails(h, t, x, d, (struct window){faults->v[k].end_ns, next_ns}, &at, tails);
+		add_tails(h, t, x, d, (struct window){faults->v[k].end_ns, next_ns}, &at, longest);
 	}
 }
 
 static void after_heal(const struct history *h, const struct timing *t, const struct outcomes *x,
 		       const struct demands *d, struct availability *a)
 {
-	struct tails tails = {HISTORY_NONE, HISTORY_NONE};
-
-	add_heals(h, t, x, d, &t->cut, &tails);
+	add_heals(h, t, x, d, &t->cut, &a->first_ack);
 	/* A background fault does not hide the end of another. */
 	if (!t->partitioned && t->n_inner_heals)
-		add_heals(h, t, x, d, &t->foreground, &tails);
-	a->still_failing = tails.unfinished && !tails.never;
-	a->first_ack_all_ns = tails.never	 ? HISTORY_NEVER
-			      : a->still_failing ? tails.min_ns
-						 : tails.ns;
-	a->heal_tail_ns = a->first_ack_all_ns;
+		add_heals(h, t, x, d, &t->foreground, &a->first_ack);
+	a->heal_tail = time__max(a->first_ack, a->old_end);
 	/* The old claim may have been seen to end before the heal. */
-	if (a->old_end_after_heal_ns != HISTORY_NONE)
-		a->heal_tail_ns = max_ns(a->heal_tail_ns, max_ns(a->old_end_after_heal_ns, 0));
-	a->heal_tail_at_most =
-		a->old_end_at_most && a->old_end_after_heal_ns > max_ns(a->first_ack_all_ns, 0);
-	/* An upper bound of one part says nothing about a lower bound of the whole. */
-	if (a->heal_tail_at_most && a->still_failing) {
-		a->heal_tail_ns = a->first_ack_all_ns;
-		a->heal_tail_at_most = false;
-	}
-	if (tails.unfinished || tails.ns == HISTORY_NONE)
-		return;
-	a->first_ack_at_most = demand__is_coarse(tails.min_ns, tails.ns);
-	a->first_ack_idle_ns = tails.ns - tails.min_ns;
-	a->heal_tail_at_most |=
-		demand__is_coarse(max_ns(tails.min_ns, a->old_end_after_heal_ns), a->heal_tail_ns);
-	a->heal_tail_idle_ns = a->heal_tail_ns -
-			       max_ns(tails.min_ns, a->old_end_after_heal_ns - a->old_end_blind_ns);
+	if (a->heal_tail.ns != HISTORY_NONE)
+		time__raise(&a->heal_tail, time__exact(0));
+}
+
+/* A resource without any failover has no time, but may have waited for longer than the others took. */
+static void add_pending(struct bounded_time *longest, int64_t pending_ns)
+{
+	if (longest->ns >= 0 && pending_ns > longest->ns)
+		time__raise(longest, time__at_least(0));
 }
 
 void availability__compute(const struct history *h, const struct timing *t,
 			   const struct failovers *failovers, const struct outcomes *x,
 			   const struct demands *d, struct availability *ret)
 {
-	int64_t stepdown_min_ns = HISTORY_NONE, elect_min_ns = HISTORY_NONE,
-		old_end_min_ns = HISTORY_NONE;
-	size_t n = h->n_resources;
-
-	ret->stepdown_ns = ret->elect_ns = ret->old_end_after_heal_ns = ret->heal_tail_ns =
-		ret->first_ack_all_ns = HISTORY_NONE;
+	ret->stepdown = ret->elect = ret->old_end = ret->first_ack = ret->heal_tail = TIME_NONE;
 	ret->side_gap = xcalloc(t->n_sides + 1, sizeof(*ret->side_gap));
-	for (size_t i = 0; i < n; i++) {
-		const struct failovers *s = &failovers[i];
-
-		ret->stepdown_ns = max_ns(ret->stepdown_ns, s->stepdown_ns);
-		ret->elect_ns = max_ns(ret->elect_ns, s->elect_ns);
-		ret->old_end_after_heal_ns = max_ns(ret->old_end_after_heal_ns, s->old_end_ns);
-		ret->stepdown_at_least |= s->stepdown_at_least;
-		ret->elect_at_least |= s->elect_at_least;
-		ret->stepdown_at_most |= s->stepdown_at_most;
-		ret->elect_at_most |= s->elect_at_most;
-		ret->old_end_at_most |= s->old_end_at_most;
-		stepdown_min_ns = max_ns(stepdown_min_ns, s->stepdown_ns - s->stepdown_blind_ns);
-		elect_min_ns = max_ns(elect_min_ns, s->elect_ns - s->elect_blind_ns);
-		old_end_min_ns = max_ns(old_end_min_ns, s->old_end_ns - s->old_end_blind_ns);
+	for (const struct failovers *s = failovers; s < failovers + h->n_resources; s++) {
+		time__raise(&ret->stepdown, s->stepdown);
+		time__raise(&ret->elect, s->elect);
+		time__raise(&ret->old_end, s->old_end);
 	}
-	ret->old_end_blind_ns = ret->old_end_after_heal_ns - old_end_min_ns;
-	ret->stepdown_blind_ns = ret->stepdown_ns - stepdown_min_ns;
-	ret->elect_blind_ns = ret->elect_ns - elect_min_ns;
-	/* A resource without any failover has no time, but has taken longer than the others. */
-	for (const struct failovers *s = failovers; s < failovers + n; s++) {
-		ret->stepdown_at_least |=
-			ret->stepdown_ns >= 0 && s->stepdown_pending_ns > ret->stepdown_ns;
-		ret->elect_at_least |= ret->elect_ns >= 0 && s->elect_pending_ns > ret->elect_ns;
+	for (const struct failovers *s = failovers; s < failovers + h->n_resources; s++) {
+		add_pending(&ret->stepdown, s->stepdown_pending_ns);
+		add_pending(&ret->elect, s->elect_pending_ns);
 	}
-	ret->stepdown_at_least &= ret->stepdown_ns != HISTORY_NEVER;
-	ret->elect_at_least &= ret->elect_ns != HISTORY_NEVER;
 	availability__gaps(h, t, x, d, NULL, ret->side_gap);
 	if (t->heal_ns != HISTORY_NONE)
 		after_heal(h, t, x, d, ret);

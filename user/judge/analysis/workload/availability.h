@@ -13,10 +13,10 @@
 #include <stdint.h>
 
 struct gap {
-	int64_t ns;	/* HISTORY_NONE for a side without demand */
-	int64_t min_ns; /* without the idle time in which the service may have been up */
-	int workload;	/* whose gap it is; ALL_WORKLOADS if none had a success in it */
-	bool open;	/* requests were still failing at the end, so only @min_ns is known */
+	/* HISTORY_NONE for a side without demand. Its range is the idle time at its two ends. */
+	struct bounded_time time;
+	int workload; /* whose gap it is; ALL_WORKLOADS if none had a success in it */
+	bool open;    /* requests were still failing at the end, so only its low end is known */
 };
 
 /* Makes @longest cover @x too. */
@@ -24,14 +24,7 @@ void gap__add(struct gap *longest, struct gap x);
 
 struct availability {
 	struct gap *side_gap; /* the longest, by side */
-	int64_t stepdown_ns, elect_ns, old_end_after_heal_ns, first_ack_all_ns, heal_tail_ns;
-	bool stepdown_at_least, elect_at_least, stepdown_at_most, elect_at_most, old_end_at_most;
-	bool first_ack_at_most,
-		heal_tail_at_most; /* they are upper bounds: no request was due for a while */
-	/* The times may have been this much shorter. */
-	int64_t stepdown_blind_ns, elect_blind_ns, old_end_blind_ns, first_ack_idle_ns,
-		heal_tail_idle_ns;
-	bool still_failing; /* first_ack_all_ns and heal_tail_ns are lower bounds */
+	struct bounded_time stepdown, elect, old_end, first_ack, heal_tail;
 };
 
 void availability__compute(const struct history *h, const struct timing *t,

@@ -355,11 +355,6 @@ bool demand__may_be_backoff(const struct history *h, size_t workload, struct win
 	return waits && ns >= BACKOFF_MIN_NS && window__length(w) - NS_PER_S < ns;
 }
 
-bool demand__is_coarse(int64_t min_ns, int64_t max_ns)
-{
-	return max_ns - min_ns > IDLE_NS && max_ns - min_ns > max_ns / 4;
-}
-
 static bool is_redirection(const struct history_op *o)
 {
 	enum { NOT_MODIFIED = 304 };

@@ -6,6 +6,7 @@
 #ifndef CHAOS_ANALYSIS_DEMAND_H
 #define CHAOS_ANALYSIS_DEMAND_H
 
+#include "judge/analysis/bounded_time.h"
 #include "judge/analysis/timing.h"
 #include "judge/analysis/workload/outcomes.h"
 #include "record/reader/history.h"
@@ -76,8 +77,6 @@ int64_t demand__unserved_since(const struct demand *d, struct window w);
  * at a heal. Nothing has reached the service then, so it may have been up.
  */
 bool demand__may_be_backoff(const struct history *h, size_t workload, struct window w);
-/* Returns whether a time of @min_ns to @max_ns is so uncertain that @max_ns is only an upper bound. */
-bool demand__is_coarse(int64_t min_ns, int64_t max_ns);
 
 /*
  * Returns whether the results of a command may hide a longer gap. k6 reports nothing of the requests of

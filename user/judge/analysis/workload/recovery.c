@@ -122,7 +122,7 @@ struct goodput_series {
 	/* Since it last recovered: the time without a fault, and what its heals have shown. */
 	int64_t down_ns;
 	int64_t confirmed_down_ns; /* the part of it in long intervals at whose end it was down */
-	struct recovery_time unrecovered;
+	struct bounded_time unrecovered;
 };
 
 struct goodput_bins {
@@ -528,53 +528,22 @@ static int64_t up_with_writes(const struct goodput_bins *b, const struct goodput
 }
 
 /* The service may have been back at any time in which nothing was asked of it. */
-static struct recovery_time time_until_up(const struct goodput_bins *b,
-					  const struct goodput_series *s, const struct cusum *c,
-					  int64_t heal_ns)
+static struct bounded_time time_until_up(const struct goodput_bins *b,
+					 const struct goodput_series *s, const struct cusum *c,
+					 int64_t heal_ns)
 {
 	const int64_t from_ns =
 		c->up_ns - demand__last_idle(s->demand, (struct window){heal_ns, c->up_ns});
 	const int64_t up_ns = up_with_writes(b, s, (struct window){from_ns, c->up_ns});
-	const int64_t ns = up_ns - heal_ns, idle_ns = up_ns - from_ns;
+	struct bounded_time x = time__between(from_ns - heal_ns, up_ns - heal_ns);
 
-	if (c->doubtful)
-		return (struct recovery_time){ns - idle_ns, .is_bound = true};
-	return (struct recovery_time){ns, .at_most = demand__is_coarse(ns - idle_ns, ns),
-				      .idle_ns = idle_ns, .unseen_ns = c->up_ns - up_ns};
+	x.over_ns = c->up_ns - up_ns;
+	return c->doubtful ? time__at_least(time__low(x)) : x;
 }
 
-static struct recovery_time upper_bound(int64_t ns)
+static bool is_recovered(struct bounded_time x)
 {
-	return (struct recovery_time){ns, .at_most = true, .idle_ns = ns};
-}
-
-static int64_t shortest(struct recovery_time x)
-{
-	return x.ns - x.idle_ns;
-}
-
-/* Returns whether @x is the new maximum. */
-static bool keep_longest(struct recovery_time *longest, struct recovery_time x)
-{
-	const bool longer = x.ns > longest->ns;
-	const int64_t min_ns = shortest(x) > shortest(*longest) ? shortest(x) : shortest(*longest);
-	const int64_t max_ns = MAX(x.ns + x.unseen_ns, longest->ns + longest->unseen_ns);
-
-	longest->ns = longer ? x.ns : longest->ns;
-	longest->at_least = (longest->at_least || x.at_least) && longest->ns != HISTORY_NEVER;
-	longest->is_bound =
-		(longest->is_bound || x.is_bound || x.at_least) && longest->ns != HISTORY_NEVER;
-	if (longest->is_bound)
-		longest->ns = min_ns;
-	longest->idle_ns = longest->ns - min_ns;
-	longest->unseen_ns = longest->is_bound ? 0 : max_ns - longest->ns;
-	longest->at_most = demand__is_coarse(min_ns, longest->ns);
-	return longer;
-}
-
-static bool is_recovered(struct recovery_time x)
-{
-	return x.ns != HISTORY_NONE && x.ns != HISTORY_NEVER && !x.at_least;
+	return time__is_finite(x) && !x.open;
 }
 
 static bool is_still_down(const struct cusum *c, struct window w)
@@ -592,8 +561,8 @@ static bool is_still_down(const struct cusum *c, struct window w)
  * @w is from the heal to the next fault or, if @last, to the end of the run. The time after the end
  * of the load proves nothing, since even an overloaded service catches up then.
  */
-static struct recovery_time after_heal(const struct goodput_bins *b, const struct goodput_series *s,
-				       struct cusum c, struct window until_next, bool last)
+static struct bounded_time after_heal(const struct goodput_bins *b, const struct goodput_series *s,
+				      struct cusum c, struct window until_next, bool last)
 {
 	const struct window w =
 		window__intersect(until_next, (struct window){until_next.start_ns, s->load_end_ns});
@@ -623,7 +592,7 @@ static struct recovery_time after_heal(const struct goodput_bins *b, const struc
 		c.may_pause |= c.healthy;
 	}
 	if (!c.due && !c.served)
-		return (struct recovery_time){HISTORY_NONE, false};
+		return TIME_NONE;
 	/* During a long time of partial service, chance brings short runs of successes. */
 	if (has_recovered(&c, end) &&
 	    !(c.down_served && c.up_ns - c.outage_ns >= RECOVERY_NEVER_NS &&
@@ -631,16 +600,16 @@ static struct recovery_time after_heal(const struct goodput_bins *b, const struc
 		return time_until_up(b, s, &c, w.start_ns);
 	/* A first success after idle time may well be the recovery, although it proves none. */
 	may_be_up = c.up_ns != HISTORY_NONE && !c.down_served &&
-		    time_until_up(b, s, &c, w.start_ns).idle_ns;
+		    time_until_up(b, s, &c, w.start_ns).under_ns;
 	/* Rare successes may be too few to prove a recovery, but they rule out "never". */
 	may_be_up |= c.up_ns != HISTORY_NONE && w.end_ns - RECOVERY_NEVER_NS >= c.down_ns;
 	if (is_still_down(&c, demand__observed(s->demand, w)) && !may_be_up)
-		return (struct recovery_time){HISTORY_NEVER, false};
+		return TIME_NEVER;
 	if (c.up_ns != HISTORY_NONE)
-		return (struct recovery_time){shortest(time_until_up(b, s, &c, w.start_ns)), true};
+		return time__open(time__low(time_until_up(b, s, &c, w.start_ns)));
 	if (last && c.down_ns != HISTORY_NONE)
-		return (struct recovery_time){c.down_ns - w.start_ns, true};
-	return (struct recovery_time){demand__unserved_since(s->demand, w), true};
+		return time__open(c.down_ns - w.start_ns);
+	return time__open(demand__unserved_since(s->demand, w));
 }
 
 /* ---- closed loops with few requests ---- */
@@ -758,16 +727,13 @@ static struct sparse_series sum_up(const struct history *h, const struct goodput
 }
 
 /* The service was back after @from_ns, and by the time at which it was next asked. */
-static struct recovery_time until_next_demand(const struct demand *d, int64_t heal_ns,
-					      int64_t from_ns)
+static struct bounded_time until_next_demand(const struct demand *d, int64_t heal_ns,
+					     int64_t from_ns)
 {
 	const size_t k = windows__after(&d->busy, from_ns);
-	const int64_t idle_ns =
-		k < d->busy.n ? CLAMP(d->busy.v[k].start_ns - from_ns, 0, INT64_MAX) : 0;
-	const int64_t ns = from_ns - heal_ns + idle_ns;
+	const int64_t asked_ns = k < d->busy.n ? MAX(d->busy.v[k].start_ns, from_ns) : from_ns;
 
-	return (struct recovery_time){ns, .at_most = demand__is_coarse(ns - idle_ns, ns),
-				      .idle_ns = idle_ns};
+	return time__between(from_ns - heal_ns, asked_ns - heal_ns);
 }
 
 /* Returns within what time from the start of @w goodput was last below half, which the mean of all of @w can hide. */
@@ -792,9 +758,9 @@ static int64_t low_goodput_bound(const struct history *h, const struct goodput_b
  * in the second half of @w, the service has recovered if it is as fast as before, and has not if it
  * is significantly slower. In between, there are too few requests to tell.
  */
-static struct recovery_time review_sparse(const struct history *h, const struct timing *t,
-					  const struct goodput_bins *b, size_t i, struct window w,
-					  bool last, struct recovery_time x)
+static struct bounded_time review_sparse(const struct history *h, const struct timing *t,
+					 const struct goodput_bins *b, size_t i, struct window w,
+					 bool last, struct bounded_time x)
 {
 	const int64_t active_ns = window__length(timing__active(h, t, i / 2));
 	struct sparse_series s;
@@ -814,13 +780,13 @@ static struct recovery_time review_sparse(const struct history *h, const struct 
 		return x;
 	if (s.after.n && RECOVERED_CLOSED * s.after.sum <= s.after.n) {
 		x = until_next_demand(b->v[i].demand, w.start_ns, s.in_flight_ns);
-		keep_longest(&x, upper_bound(MAX(s.outlier_ns - w.start_ns,
-						 low_goodput_bound(h, b, i, w))));
+		time__raise(&x, time__between(0, MAX(s.outlier_ns - w.start_ns,
+						     low_goodput_bound(h, b, i, w))));
 		return x;
 	}
 	if (s.after.n ? is_slower(&s.before, &s.after) : x.ns != HISTORY_NEVER)
 		return x;
-	return (struct recovery_time){ns < window__length(w) ? ns : window__length(w), true};
+	return time__open(ns < window__length(w) ? ns : window__length(w));
 }
 
 /* Returns whether the @usual response times vary enough to explain those of @x. */
@@ -841,19 +807,19 @@ static bool is_within_spread(const struct weight_sums *usual, const struct weigh
  * responses from the tail of the usual distribution lower its goodput for a while. If they explain that
  * time, only the failures and the requests in flight at the heal are certain.
  */
-static struct recovery_time review_spread(const struct history *h, const struct goodput_bins *b,
-					  size_t i, struct window w, struct recovery_time x)
+static struct bounded_time review_spread(const struct history *h, const struct goodput_bins *b,
+					 size_t i, struct window w, struct bounded_time x)
 {
 	struct sparse_series s;
 
-	if (!h->workloads[i / 2].closed || !is_recovered(x) || x.is_bound || x.ns < DOWN_MIN_NS)
+	if (!h->workloads[i / 2].closed || !is_recovered(x) || x.at_least || x.ns < DOWN_MIN_NS)
 		return x;
 	w.end_ns = w.start_ns + x.ns;
 	s = sum_up(h, b, i, w, true);
 	if (s.outlier_ns > w.start_ns || !is_within_spread(&s.before, &s.after))
 		return x;
-	x.idle_ns = MAX(x.idle_ns, w.end_ns - s.in_flight_ns);
-	x.at_most = demand__is_coarse(shortest(x), x.ns);
+	x.under_ns = MAX(x.under_ns, w.end_ns - s.in_flight_ns);
+	x.at_most = time__is_coarse(time__low(x), x.ns);
 	return x;
 }
 
@@ -932,8 +898,8 @@ static bool fell_behind_before(const struct history *h, const struct goodput_bin
  * Rechecks @x, the result of the last heal. A service whose response time keeps rising has not
  * recovered. One whose response time is high but steady keeps up with its load.
  */
-static struct recovery_time review_trend(const struct history *h, const struct goodput_bins *b,
-					 size_t i, struct window seen, struct recovery_time x)
+static struct bounded_time review_trend(const struct history *h, const struct goodput_bins *b,
+					size_t i, struct window seen, struct bounded_time x)
 {
 	const struct window w = window__intersect(seen, (struct window){0, b->v[i].load_end_ns});
 	struct trend_part v[TREND_PARTS] = {0}, *p = &v[TREND_PARTS - 1];
@@ -950,13 +916,13 @@ static struct recovery_time review_trend(const struct history *h, const struct g
 		falls_behind &= served_fraction(&v[k]) < RECOVERED;
 	/* A service that was overloaded before the fault has had a growing queue all along. */
 	if (falls_behind && !fell_behind_before(h, b, i))
-		return (struct recovery_time){HISTORY_NEVER};
+		return TIME_NEVER;
 	for (ns = p->slowest_ns; p > v && is_steady(p - 1); p--)
 		ns = MAX(ns, p[-1].slowest_ns);
 	ns += window__length(w) / TREND_PARTS * (p - v);
 	if (ns > window__length(w) / 2 || (is_recovered(x) && x.ns <= ns))
 		return x;
-	return upper_bound(ns);
+	return time__between(0, ns);
 }
 
 /* ---- the rate of a command ---- */
@@ -1172,14 +1138,15 @@ static int64_t held_back_until(const struct history *h, const struct goodput_bin
  * If the response times do not explain that, the command has lowered its load by itself. If random
  * arrivals or the usual tail of the response times may explain it, the result is an upper bound.
  */
-static struct recovery_time command_stall(const struct history *h, const struct timing *t,
-					  const struct goodput_bins *b, size_t series,
-					  struct window w)
+static struct bounded_time command_stall(const struct history *h, const struct timing *t,
+					 const struct goodput_bins *b, size_t series,
+					 struct window w)
 {
 	const double per_bin = command_rate(h, t, b, series) * (double)b->width_ns / NS_PER_S;
 	const struct goodput_series *s = &b->v[series];
 	_cleanup_(cleanup_windows) struct windows late = {0};
 	int64_t low_ns = w.start_ns, certain_ns = w.start_ns;
+	struct bounded_time x;
 
 	if (per_bin && !s->late_ns)
 		measure_command(h, b, series);
@@ -1190,30 +1157,29 @@ static struct recovery_time command_stall(const struct history *h, const struct 
 
 		for (int64_t i = late.v[k].start_ns / b->width_ns;
 		     i < end && i * b->width_ns - low_ns < FINAL_NS;) {
-			const struct shortfall x = next_shortfall(b, series, per_bin, &i, end);
+			const struct shortfall part = next_shortfall(b, series, per_bin, &i, end);
 			struct response_times c;
 
-			if (!x.low_ns)
+			if (!part.low_ns)
 				continue;
-			c = count_sent(h, b, series, (struct window){x.start_ns, x.low_ns},
+			c = count_sent(h, b, series, (struct window){part.start_ns, part.low_ns},
 				       w.start_ns);
-			if (!explains_shortfall(s, &c, x.low_ns - x.start_ns,
+			if (!explains_shortfall(s, &c, part.low_ns - part.start_ns,
 						per_bin / (double)b->width_ns))
 				continue;
-			low_ns = x.low_ns;
+			low_ns = part.low_ns;
 			if (c.has_outlier || fisher__test(c.late, s->usually_late) < P_VALUE_LATE)
-				certain_ns = MAX(certain_ns, x.certain_ns);
+				certain_ns = MAX(certain_ns, part.certain_ns);
 		}
 	}
 	if (per_bin)
 		low_ns = MAX(low_ns,
 			     held_back_until(h, b, series, w, command_rate(h, t, b, series)));
 	/* Only one bound can be reported, and the lower one says more if most of the time is certain. */
-	return (struct recovery_time){
-		low_ns - w.start_ns, .idle_ns = low_ns - certain_ns,
-		.is_bound = w.end_ns - certain_ns < DOWN_MIN_NS ||
-			    (low_ns - certain_ns < certain_ns - w.start_ns &&
-			     demand__is_coarse(certain_ns - w.start_ns, low_ns - w.start_ns))};
+	x = time__between(certain_ns - w.start_ns, low_ns - w.start_ns);
+	x.at_least =
+		w.end_ns - certain_ns < DOWN_MIN_NS || (x.at_most && x.under_ns < time__low(x));
+	return x;
 }
 
 /* ---- all series and heals ---- */
@@ -1252,11 +1218,11 @@ static int64_t transient_failures(const struct goodput_bins *b, const struct goo
 	return ceased_ns;
 }
 
-static void record_recovery(struct recovery *r, size_t series, struct recovery_time x,
+static void record_recovery(struct recovery *r, size_t series, struct bounded_time x,
 			    int64_t heal_ns, enum recovery_end end)
 {
-	keep_longest(&r->by_workload[series / 2], x);
-	if (!keep_longest(&r->time, x))
+	time__raise(&r->by_workload[series / 2], x);
+	if (!time__raise(&r->time, x))
 		return;
 	r->workload = (int)(series / 2);
 	r->of_reads = series % 2;
@@ -1286,9 +1252,9 @@ static struct window after_fault(const struct timing *t, size_t k)
 }
 
 /* Returns the recovery time of series @i as if there had been a heal at the start of @w. */
-static struct recovery_time recovery_in(const struct history *h, const struct timing *t,
-					const struct goodput_bins *b, size_t i, struct window w,
-					bool last)
+static struct bounded_time recovery_in(const struct history *h, const struct timing *t,
+				       const struct goodput_bins *b, size_t i, struct window w,
+				       bool last)
 {
 	const struct cusum c = cusum__init(&b->v[i], h->workloads[i / 2].closed,
 					   timing__active(h, t, i / 2), w.start_ns);
@@ -1297,35 +1263,35 @@ static struct recovery_time recovery_in(const struct history *h, const struct ti
 }
 
 /* Records the result @x of the heal before @seen. Returns the time to report if it recovers later. */
-static struct recovery_time record_heal(struct goodput_series *s, struct window seen, bool last,
-					struct recovery_time x)
+static struct bounded_time record_heal(struct goodput_series *s, struct window seen, bool last,
+				       struct bounded_time x)
 {
 	const struct window w = demand__observed(s->demand, seen);
-	struct recovery_time most;
+	struct bounded_time most;
 
 	if (x.ns == HISTORY_NONE)
 		return x;
 	if (is_recovered(x)) {
 		s->down_ns = s->confirmed_down_ns = 0;
-		s->unrecovered = (struct recovery_time){0};
+		s->unrecovered = time__exact(0);
 		return x;
 	}
 	s->down_ns += w.end_ns - w.start_ns;
 	if (w.end_ns - w.start_ns >= INTERVAL_MIN_NS &&
 	    (x.ns >= window__length(w) || window__length(seen) - x.ns < DOWN_MIN_NS))
 		s->confirmed_down_ns += w.end_ns - w.start_ns;
-	keep_longest(&s->unrecovered, x);
+	time__raise(&s->unrecovered, x);
 	if (s->confirmed_down_ns >= RECOVERY_NEVER_NS &&
 	    w.end_ns - w.start_ns < s->confirmed_down_ns)
-		s->unrecovered = (struct recovery_time){HISTORY_NEVER, false};
+		s->unrecovered = TIME_NEVER;
 	if (last)
 		return x;
 	x.ns = x.ns == HISTORY_NEVER ? window__length(w) : x.ns;
 	/* The service may have been down for all of the idle time that follows. */
 	most = until_next_demand(s->demand, w.start_ns, w.start_ns + x.ns);
 	if (window__length(seen) < DOWN_MIN_NS)
-		return (struct recovery_time){x.ns};
-	return most.ns < DOWN_MIN_NS ? most : (struct recovery_time){x.ns, .is_bound = true};
+		return time__exact(x.ns);
+	return most.ns < DOWN_MIN_NS ? most : time__at_least(x.ns);
 }
 
 static bool has_failures(const struct goodput_bins *b, size_t i, struct window w)
@@ -1338,7 +1304,7 @@ static bool has_failures(const struct goodput_bins *b, size_t i, struct window w
 
 /* Returns whether @x rests only on responses that were slower than those of a censored baseline. */
 static bool lacks_baseline(const struct goodput_bins *b, size_t i, struct window seen,
-			   struct recovery_time x)
+			   struct bounded_time x)
 {
 	const struct request_series *s = b->outcomes->series;
 
@@ -1350,8 +1316,8 @@ static bool lacks_baseline(const struct goodput_bins *b, size_t i, struct window
 }
 
 /* A closed loop slows down if the service accepts the requests that it used to reject at once. */
-static struct recovery_time review_closed(const struct goodput_bins *b, size_t i,
-					  struct window seen, struct recovery_time x)
+static struct bounded_time review_closed(const struct goodput_bins *b, size_t i, struct window seen,
+					 struct bounded_time x)
 {
 	const struct window w = window__intersect(seen, (struct window){0, b->v[i].load_end_ns});
 	const int64_t ns = window__length(w) / TREND_PARTS;
@@ -1366,21 +1332,21 @@ static struct recovery_time review_closed(const struct goodput_bins *b, size_t i
 		    has_failures(b, i, part))
 			return x;
 	}
-	return upper_bound(2 * ns);
+	return time__between(0, 2 * ns);
 }
 
 /* While the clients only wait to retransmit, the service may have been back at any time. */
-static struct recovery_time review_backoff(const struct history *h, const struct goodput_bins *b,
-					   size_t i, struct window seen, struct recovery_time x)
+static struct bounded_time review_backoff(const struct history *h, const struct goodput_bins *b,
+					  size_t i, struct window seen, struct bounded_time x)
 {
 	seen.end_ns = MIN(seen.end_ns, b->v[i].load_end_ns);
-	if (is_recovered(x) && !x.is_bound &&
+	if (is_recovered(x) && !x.at_least &&
 	    demand__may_be_backoff(h, i / 2,
 				   (struct window){seen.start_ns, seen.start_ns + x.ns}) &&
 	    x.ns >= RECOVERY_NEVER_NS)
-		return upper_bound(x.ns);
+		return time__between(0, x.ns);
 	if (x.ns == HISTORY_NEVER && demand__may_be_backoff(h, i / 2, seen))
-		return (struct recovery_time){window__length(seen), true};
+		return time__open(window__length(seen));
 	return x;
 }
 
@@ -1450,7 +1416,7 @@ static void analyze_heal(const struct history *h, const struct timing *t,
 {
 	const bool last = k + 1 == t->faults.n || t->faults.v[k + 1].start_ns >= t->end_ns;
 	const struct window w = after_fault(t, k);
-	struct recovery_time longest = {HISTORY_NONE, false};
+	struct bounded_time longest = TIME_NONE;
 	int64_t failing_ns = 0;
 
 	for (size_t i = 0; i < b->n; i++) {
@@ -1459,7 +1425,7 @@ static void analyze_heal(const struct history *h, const struct timing *t,
 		const struct window seen = window__intersect(w, active);
 		const bool ends = last || seen.end_ns < w.end_ns;
 		enum recovery_end end = RECOVERY_OBSERVED;
-		struct recovery_time x, stall;
+		struct bounded_time x, stall;
 
 		/* Only a workload that runs at the heal, and for a while after it, sees the recovery. */
 		if (active.start_ns > w.start_ns || !window__exists(active) ||
@@ -1475,42 +1441,43 @@ static void analyze_heal(const struct history *h, const struct timing *t,
 		x = review_closed(b, i, seen, x);
 		x = review_backoff(h, b, i, seen, x);
 		stall = command_stall(h, t, b, i, seen);
-		r->stall_ns = MAX(r->stall_ns, stall.is_bound ? shortest(stall) : stall.ns);
+		r->stall_ns = MAX(r->stall_ns, stall.at_least ? time__low(stall) : stall.ns);
 		if (stall.ns && is_recovered(x))
-			keep_longest(&x, stall);
+			time__raise(&x, stall);
 		if (lacks_baseline(b, i, seen, x)) {
 			r->censored |= !is_recovered(x);
-			x.idle_ns = x.ns;
-			x = is_recovered(x) ? x : (struct recovery_time){0, true};
+			x.under_ns = x.ns;
+			x.at_most = time__is_coarse(0, x.ns);
+			x = is_recovered(x) ? x : time__open(0);
 		}
 		if (x.ns == HISTORY_NEVER && follows_trend(h, b, i, seen)) {
 			r->trend = true;
-			x = (struct recovery_time){0, true};
+			x = time__open(0);
 		}
 		failing_ns = MAX(failing_ns, transient_failures(b, s, seen));
 		if (!ends && !is_recovered(x))
 			end = RECOVERY_NEXT_FAULT;
 		x = record_heal(s, seen, ends, x);
 		/* Whether this remains a bound is up to check_early_stop(). */
-		if (x.at_least && recovery__stops_early(h, t, i / 2)) {
-			x.at_least = false;
+		if (x.open && recovery__stops_early(h, t, i / 2)) {
+			x = time__exact(x.ns);
 			end = RECOVERY_WORKLOAD_ENDED;
 		}
-		keep_longest(&longest, x);
+		time__raise(&longest, x);
 		record_recovery(r, i, x, w.start_ns, end);
 	}
 	/* A recovery that the end has cut short leaves no last few requests to give an error rate. */
-	if (longest.at_least && longest.ns > window__length(w) - DOWN_MIN_NS)
+	if (longest.open && longest.ns > window__length(w) - DOWN_MIN_NS)
 		failing_ns = MAX(failing_ns, effect_length(window__length(w)));
-	r->effect_end_ns[k] = w.start_ns + MAX(effect_length(shortest(longest)), failing_ns);
+	r->effect_end_ns[k] = w.start_ns + MAX(effect_length(time__low(longest)), failing_ns);
 	if (k && r->effect_end_ns[k] < r->effect_end_ns[k - 1])
 		r->effect_end_ns[k] = r->effect_end_ns[k - 1];
 }
 
 /* Like recovery_in(), but the errors that a background fault caused in @before are normal. */
-static struct recovery_time recovery_under(const struct history *h, const struct timing *t,
-					   const struct goodput_bins *b, size_t i,
-					   struct window before, struct window w)
+static struct bounded_time recovery_under(const struct history *h, const struct timing *t,
+					  const struct goodput_bins *b, size_t i,
+					  struct window before, struct window w)
 {
 	struct goodput_series s = b->v[i];
 	struct cusum c;
@@ -1529,7 +1496,7 @@ static struct recovery_time recovery_under(const struct history *h, const struct
 
 static void record_masked(struct recovery *r, size_t series, int64_t heal_ns, bool to_end)
 {
-	record_recovery(r, series, (struct recovery_time){0, true}, heal_ns, RECOVERY_OBSERVED);
+	record_recovery(r, series, time__open(0), heal_ns, RECOVERY_OBSERVED);
 	r->masked_ns = heal_ns;
 	r->masked_to_end |= to_end;
 }
@@ -1549,7 +1516,7 @@ static void analyze_inner_heal(const struct history *h, const struct timing *t,
 		const struct window w =
 			window__intersect(heal->after, (struct window){0, active.end_ns});
 		const bool last = w.end_ns == t->end_ns;
-		struct recovery_time x;
+		struct bounded_time x;
 
 		if (!b->v[i].bins || window__length(w) < TAIL_MIN_NS)
 			continue;
@@ -1563,10 +1530,10 @@ static void analyze_inner_heal(const struct history *h, const struct timing *t,
 		}
 		x = recovery_in(h, t, b, i, before, false);
 		/* Goodput that the background has lowered also varies, so this is only an upper bound. */
-		if (!is_recovered(x) || shortest(x) > window__length(before) / 2) {
+		if (!is_recovered(x) || time__low(x) > window__length(before) / 2) {
 			x = recovery_under(h, t, b, i, before, w);
 			if (!heal->outage && is_recovered(x) && w.start_ns + x.ns < heal->clear_ns)
-				record_recovery(r, i, upper_bound(x.ns), w.start_ns,
+				record_recovery(r, i, time__between(0, x.ns), w.start_ns,
 						RECOVERY_OBSERVED);
 			continue;
 		}
@@ -1578,7 +1545,7 @@ static void analyze_inner_heal(const struct history *h, const struct timing *t,
 		if (is_recovered(x) && w.start_ns + x.ns < heal->clear_ns)
 			record_recovery(r, i, x, w.start_ns, RECOVERY_OBSERVED);
 		if (x.ns == HISTORY_NONE ||
-		    (is_recovered(x) && w.start_ns + shortest(x) - AT_ONCE_NS < heal->clear_ns))
+		    (is_recovered(x) && w.start_ns + time__low(x) - AT_ONCE_NS < heal->clear_ns))
 			continue;
 		record_masked(r, i, w.start_ns, last && x.ns == HISTORY_NEVER);
 	}
@@ -1613,7 +1580,7 @@ static void check_outlasted_heal(const struct history *h, const struct timing *t
 		return;
 	for (size_t i = 0; i < b->n; i++) {
 		const struct window active = timing__active(h, t, i / 2);
-		struct recovery_time x;
+		struct bounded_time x;
 
 		if (!b->v[i].bins || active.start_ns > w.start_ns || active.end_ns < w.end_ns)
 			continue;
@@ -1625,7 +1592,7 @@ static void check_outlasted_heal(const struct history *h, const struct timing *t
 		if (is_recovered(x) && x.ns >= DOWN_MIN_NS &&
 		    (x.ns + b->v[i].usual_ns <= window__length(w) || mild) &&
 		    has_failures(b, i, (struct window){heal_ns, heal_ns + x.ns}))
-			record_recovery(r, i, upper_bound(x.ns), heal_ns, RECOVERY_OBSERVED);
+			record_recovery(r, i, time__between(0, x.ns), heal_ns, RECOVERY_OBSERVED);
 	}
 }
 
@@ -1703,12 +1670,12 @@ static bool same_service(const struct history_workload *a, const struct history_
 static int64_t served_from(const struct history *h, const struct timing *t,
 			   const struct goodput_bins *b, size_t workload, struct window w)
 {
-	struct recovery_time x = {HISTORY_NONE, false};
+	struct bounded_time x = TIME_NONE;
 
 	w = window__intersect(w, timing__active(h, t, workload));
 	for (size_t i = 2 * workload; i < 2 * workload + 2; i++)
 		if (b->v[i].bins && window__length(w) >= TAIL_MIN_NS)
-			keep_longest(&x, recovery_in(h, t, b, i, w, w.end_ns == t->end_ns));
+			time__raise(&x, recovery_in(h, t, b, i, w, w.end_ns == t->end_ns));
 	return is_recovered(x) ? w.start_ns + x.ns : HISTORY_NONE;
 }
 
@@ -1759,8 +1726,7 @@ static void check_early_stop(const struct history *h, const struct timing *t,
 	/* The workload did not end, but its record did, which is a reason of its own. */
 	if (active.end_ns == timing__record_end(t, i / 2)) {
 		if (s->down_ns || active.end_ns - fault.end_ns < TAIL_MIN_NS || k + 1 < t->faults.n)
-			record_recovery(r, i, (struct recovery_time){0, true}, fault.end_ns,
-					RECOVERY_OBSERVED);
+			record_recovery(r, i, time__open(0), fault.end_ns, RECOVERY_OBSERVED);
 		return;
 	}
 	/* analyze_heal() has judged a workload that went on for long enough after the heal. */
@@ -1771,14 +1737,13 @@ static void check_early_stop(const struct history *h, const struct timing *t,
 	if (recovered_ns == HISTORY_NONE) {
 		r->unfinished = (int)(i / 2);
 		r->low_rate = false;
-		record_recovery(r, i, (struct recovery_time){0, true}, fault.end_ns,
-				RECOVERY_OBSERVED);
+		record_recovery(r, i, time__open(0), fault.end_ns, RECOVERY_OBSERVED);
 		return;
 	}
 	s->down_ns = 0;
 	if (active.end_ns - fault.end_ns >= TAIL_MIN_NS && recovered_ns < after_fault(t, k).end_ns)
-		record_recovery(r, i, (struct recovery_time){recovered_ns - fault.end_ns, false},
-				fault.end_ns, RECOVERY_WORKLOAD_ENDED);
+		record_recovery(r, i, time__exact(recovered_ns - fault.end_ns), fault.end_ns,
+				RECOVERY_WORKLOAD_ENDED);
 }
 
 /* Returns whether the success ratio of @after is below that of a recovery, beyond chance. */
@@ -1863,10 +1828,9 @@ static void check_unhealed(const struct history *h, const struct timing *t,
 		w = window__intersect(w, active);
 		if (window__length(w) < DOWN_MIN_NS || !ends_failing(h, t, b, i, w))
 			continue;
-		if (!r->time.at_least)
+		if (!r->time.open)
 			r->unhealed = f;
-		record_recovery(r, i, (struct recovery_time){0, true}, r->heal_ns,
-				RECOVERY_OBSERVED);
+		record_recovery(r, i, time__open(0), r->heal_ns, RECOVERY_OBSERVED);
 	}
 }
 
@@ -1936,7 +1900,7 @@ static void record_low_rate(struct recovery *r, size_t series, int64_t heal_ns)
 {
 	r->unfinished = (int)(series / 2);
 	r->low_rate = true;
-	record_recovery(r, series, (struct recovery_time){0, true}, heal_ns, RECOVERY_OBSERVED);
+	record_recovery(r, series, time__open(0), heal_ns, RECOVERY_OBSERVED);
 	/* The requests in flight at the heal can explain a shorter time, so it is no lower bound. */
 	if (r->time.ns < DOWN_MIN_NS)
 		r->time.ns = r->by_workload[series / 2].ns = 0;
@@ -2015,8 +1979,7 @@ static void check_last_heal(const struct history *h, const struct timing *t, str
 		return;
 	r->unfinished = (int)latest;
 	r->before_heal = true;
-	record_recovery(r, 2 * latest, (struct recovery_time){0, true}, last.end_ns,
-			RECOVERY_OBSERVED);
+	record_recovery(r, 2 * latest, time__open(0), last.end_ns, RECOVERY_OBSERVED);
 }
 
 /* A busy host adds less than this to the mean response time. */
@@ -2047,7 +2010,7 @@ static void check_late_slowdown(const struct history *h, const struct timing *t,
 			return;
 	}
 	r->degraded = "a closed loop ended with slow responses and a low goodput";
-	record_recovery(r, i, (struct recovery_time){0, true}, heal_ns, RECOVERY_OBSERVED);
+	record_recovery(r, i, time__open(0), heal_ns, RECOVERY_OBSERVED);
 }
 
 /* A command may go on after the timeline, and then show that its recovery did not last. */
@@ -2072,7 +2035,7 @@ static void check_after_end(const struct history *h, const struct timing *t,
 	if (late.failed <= (1 - RECOVERED) * late.n || fisher__test(late, before) > 0.001)
 		return;
 	r->degraded = "the requests of a command failed after the `duration` of the run";
-	record_recovery(r, i, (struct recovery_time){0, true}, heal_ns, RECOVERY_OBSERVED);
+	record_recovery(r, i, time__open(0), heal_ns, RECOVERY_OBSERVED);
 }
 
 /* ---- requests that are rejected without an error ---- */
@@ -2084,7 +2047,7 @@ static void record_rejecting(struct recovery *r, const struct rejections *x, siz
 	r->degraded = x->shed	    ? "the service still shed many requests of a workload"
 		      : x->lease_ns ? "a lock was still refused"
 				    : "many writes of a workload still got a conflict";
-	record_recovery(r, series, (struct recovery_time){ns, true}, heal_ns, RECOVERY_OBSERVED);
+	record_recovery(r, series, time__open(ns), heal_ns, RECOVERY_OBSERVED);
 }
 
 /* Servers let the lease of a client that a fault has cut off run for up to twice its time. */
@@ -2108,20 +2071,18 @@ static void check_rejections_after(const struct timing *t, const struct goodput_
 		    x, (struct window){w.start_ns, MIN(w.end_ns, w.start_ns + FINAL_NS)}) &&
 	    !may_await_lease(x, w)) {
 		r->may_reject = true;
-		record_recovery(r, i, (struct recovery_time){0, .is_bound = true}, w.start_ns,
-				RECOVERY_OBSERVED);
+		record_recovery(r, i, time__at_least(0), w.start_ns, RECOVERY_OBSERVED);
 	}
 	if (!ns)
 		return;
 	r->may_reject |= x->rough;
 	if (rejections__have_ceased(x, low, w.end_ns))
 		record_recovery(r, i,
-				x->rough ? upper_bound(ns)
+				x->rough ? time__between(0, ns)
 					 : until_next_demand(s->demand, w.start_ns, low.end_ns),
 				w.start_ns, RECOVERY_OBSERVED);
 	else if (k + 1 < t->faults.n)
-		record_recovery(r, i, (struct recovery_time){certain_ns, .is_bound = true},
-				w.start_ns, RECOVERY_NEXT_FAULT);
+		record_recovery(r, i, time__at_least(certain_ns), w.start_ns, RECOVERY_NEXT_FAULT);
 	else
 		record_rejecting(r, x, i, w.start_ns, certain_ns);
 }
@@ -2166,8 +2127,7 @@ void recovery__compute(const struct history *h, const struct timing *t, const st
 {
 	_cleanup_(cleanup_bins) struct goodput_bins b = {0};
 
-	*ret = (struct recovery){
-		.time = {HISTORY_NONE, false}, .unfinished = -1, .masked_ns = HISTORY_NONE};
+	*ret = (struct recovery){.time = TIME_NONE, .unfinished = -1, .masked_ns = HISTORY_NONE};
 	ret->effect_end_ns = xcalloc(t->faults.n + 1, sizeof(*ret->effect_end_ns));
 	ret->by_workload = xcalloc(h->n_workloads + 1, sizeof(*ret->by_workload));
 	for (size_t i = 0; i < h->n_workloads; i++)

@@ -26,15 +26,6 @@
 #define EFFECT_MIN_NS (5 * NS_PER_S)
 #define EFFECT_MAX_NS (10 * NS_PER_S)
 
-struct recovery_time {
-	int64_t ns;	   /* HISTORY_NEVER; HISTORY_NONE if no request followed a heal */
-	bool at_least;	   /* the run or the workload ended too soon to tell more */
-	bool is_bound;	   /* @at_least, or the next fault began first and a recovery came later */
-	bool at_most;	   /* @idle_ns is too much of it (demand__is_coarse()) */
-	int64_t idle_ns;   /* the service may have been back this much earlier */
-	int64_t unseen_ns; /* or this much later, at its first read after the writes were back */
-};
-
 /* What ended the measurement of a recovery time. */
 enum recovery_end {
 	RECOVERY_OBSERVED,	 /* the recovery itself, or the end of the run */
@@ -43,10 +34,14 @@ enum recovery_end {
 };
 
 struct recovery {
-	struct recovery_time time; /* the longest of all heals and workloads */
-	int workload;		   /* the one with that time */
-	bool of_reads;		   /* that time is of its reads, not of its writes */
-	int64_t heal_ns;	   /* the heal that it is measured from */
+	/*
+	 * The longest of all heals and workloads; HISTORY_NONE if no request followed a heal. It is a
+	 * lower bound that is not open if the next fault began first, and a recovery came later.
+	 */
+	struct bounded_time time;
+	int workload;	 /* the one with that time */
+	bool of_reads;	 /* that time is of its reads, not of its writes */
+	int64_t heal_ns; /* the heal that it is measured from */
 	enum recovery_end end;
 	int64_t stall_ns; /* the longest time after a heal in which a command waited for late responses */
 	int64_t down_ns; /* the longest fault-free time since a workload last recovered, at the end */
@@ -64,7 +59,7 @@ struct recovery {
 	bool trend; /* a closed loop stayed slow, but had been slowing down before the faults */
 	/* A fault that lasted until the end of the run, with requests still failing, or NULL. */
 	const struct history_fault *unhealed;
-	struct recovery_time *by_workload;
+	struct bounded_time *by_workload;
 	/* by window of timing.faults: until when failed requests are an effect of that fault */
 	int64_t *effect_end_ns;
 };

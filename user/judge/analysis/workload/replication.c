@@ -568,16 +568,21 @@ static bool is_relay_too_slow(const struct estimate *e)
 	return e->relay_ns > e->lower || e->relay_ns > SILENCE_NS;
 }
 
+static struct bounded_time upper_bound_of(const struct estimate *e)
+{
+	return (struct bounded_time){e->upper, MAX(e->upper - e->lower, 0), .at_most = true};
+}
+
 static struct bounded_time staleness_of(const struct estimate *e)
 {
 	if (!e->measured)
-		return (struct bounded_time){.ns = HISTORY_NONE};
+		return TIME_NONE;
 	if (is_relay_too_slow(e)) {
 		/* Of the two bounds, the lower one says more if a lag or a silent replica was seen. */
 		if (e->growing || e->lower >= SILENCE_NS || e->lower > e->upper ||
 		    e->upper - e->relay_ns > RESOLUTION_NS)
-			return (struct bounded_time){e->lower, .at_least = true};
-		return (struct bounded_time){e->upper, .at_most = true};
+			return time__at_least(e->lower);
+		return upper_bound_of(e);
 	}
 	/* A lower bound above the upper one shows that the writes did not arrive in order. */
 	return (struct bounded_time){
@@ -588,17 +593,17 @@ static struct bounded_time staleness_of(const struct estimate *e)
 static struct bounded_time convergence_of(const struct estimate *e)
 {
 	if (!e->measured)
-		return (struct bounded_time){.ns = HISTORY_NONE};
+		return TIME_NONE;
 	if (e->lower == HISTORY_NEVER)
-		return (struct bounded_time){.ns = HISTORY_NEVER};
+		return TIME_NEVER;
 	if (e->upper == HISTORY_NEVER)
-		return (struct bounded_time){e->lower, .at_least = true};
+		return time__at_least(e->lower);
 	/* The final reads are far apart, and the replica may have converged at any time between two. */
 	if (e->upper - e->lower > RESOLUTION_NS || (e->best && e->best == e->by_final_ns))
-		return (struct bounded_time){e->upper, .at_most = true};
+		return upper_bound_of(e);
 	/* A replica that was not seen to lag may have been silent after the heal, or lagged unseen. */
 	if (e->upper - e->best > SILENCE_NS || is_relay_too_slow(e))
-		return (struct bounded_time){e->upper, .at_most = true};
+		return upper_bound_of(e);
 	return (struct bounded_time){e->best, .under_ns = MAX(e->best - e->lower, 0),
 				     .over_ns = MAX(e->upper - e->best, 0)};
 }

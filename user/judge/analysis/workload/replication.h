@@ -3,15 +3,9 @@
 #ifndef CHAOS_ANALYSIS_REPLICATION_H
 #define CHAOS_ANALYSIS_REPLICATION_H
 
+#include "judge/analysis/bounded_time.h"
 #include "judge/analysis/timing.h"
 #include "judge/analysis/workload/writes.h"
-
-/* A time, or a bound of it. */
-struct bounded_time {
-	int64_t ns; /* may be HISTORY_NONE or HISTORY_NEVER */
-	bool at_least, at_most;
-	int64_t under_ns, over_ns; /* otherwise, it may be this much shorter or longer */
-};
 
 struct replication {
 	struct bounded_time staleness, convergence;
