@@ -114,6 +114,10 @@ driven()
 		"$tmp/redis/report.html" >"$tmp/driven.html"
 	page=$(dom "$tmp/driven.html")
 }
+
+driven "document.title = [[1, 5], [4.9, 5]].map((r) => R.metric('t', String, {t: 5, ranges: {t: r}}))"
+like "only a coarse range takes the place of a time" '<title>1 to 5,5</title>' "$page"
+
 key() { echo "B.dispatchEvent(new KeyboardEvent('keydown', {key: '$1', shiftKey: ${2:-false}, bubbles: true}));"; }
 mouse() { echo "B.dispatchEvent(new PointerEvent('$1', {clientX: X.left + X.width * $2, clientY: X.top + 20, button: 0, pointerId: 1, bubbles: true}));"; }
 finger() { echo "B.dispatchEvent(new PointerEvent('$1', {clientX: X.left + X.width * $3, clientY: X.top + 20, button: 0, pointerId: $2, pointerType: 'touch', bubbles: true}));"; }

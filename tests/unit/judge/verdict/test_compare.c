@@ -555,6 +555,7 @@ static json_t *compare_times(const char *a, const char *b)
 #define TIME(verdict, value, more) \
 	"{\"verdict\":\"" verdict "\",\"recovery\":{\"time_s\":" value "}" more "}"
 #define AT_LEAST ",\"bounds\":{\"recovery.time_s\":\"at least\"}"
+#define RANGE(ends) ",\"ranges\":{\"recovery.time_s\":[" ends "]}"
 
 static void bounds_never_and_unknown_runs(void **state)
 {
@@ -563,6 +564,9 @@ static void bounds_never_and_unknown_runs(void **state)
 	} cases[] = {
 		{TIME("pass", "1", ""), TIME("pass", "5", AT_LEAST), "regression", "fail"},
 		{TIME("pass", "9", ""), TIME("pass", "5", AT_LEAST), "unknown", "pass"},
+		{TIME("pass", "2", ""), TIME("pass", "5", RANGE("1,5")), "unknown", "pass"},
+		{TIME("pass", "2", ""), TIME("pass", "5", RANGE("4.9,5")), "regression", "fail"},
+		{TIME("pass", "2", RANGE("2,6")), TIME("pass", "5", ""), "unknown", "pass"},
 		{TIME("fail", "9", ""), TIME("fail", "\"never\"", ""), "regression", "fail"},
 		{TIME("fail", "\"never\"", ""), TIME("pass", "9", ""), "improvement", "pass"},
 		{TIME("pass", "9", ""), TIME("unknown", "0", ""), "unknown", "unknown"},
