@@ -343,6 +343,7 @@ static void parse_workload(struct event_parser *ep, struct history *h, const jso
 	x->clients = event__int(ep, o, "clients");
 	x->total = event__int(ep, o, "total");
 	x->timeout_ns = event__int(ep, o, "timeout_ns");
+	x->think_ns = event__int(ep, o, "think_ns");
 	x->rate_per_s = event__number(ep, o, "rate_per_s");
 	x->reads = event__number(ep, o, "reads");
 	mode = event__string(ep, o, "mode");

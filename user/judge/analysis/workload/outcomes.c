@@ -29,6 +29,8 @@
 #include "judge/analysis/leadership/claims.h"
 #include "judge/analysis/workload/finals.h"
 #include "lib/algo/binary_search.h"
+#include "lib/algo/fisher.h"
+#include "lib/algo/hist.h"
 #include "lib/array.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
@@ -709,6 +711,9 @@ static void set_closed_loop(const struct history_workload *w, int64_t baseline_n
 		if (!sums[k].n)
 			continue;
 		ret[k].think_ns = fmax(0, ((double)w->clients * (double)baseline_ns - busy) / n);
+		/* Think times are exponential, so a few of them say little about their mean. */
+		if (n < MANY_RESPONSES && w->think_ns > 0)
+			ret[k].think_ns = (double)w->think_ns;
 		ret[k].response_ns = fmax(1, sums[k].response_ns / sums[k].n);
 		/* With few responses, the one in flight at the fault may well be slower than all. */
 		ret[k].slowest_ns +=
@@ -850,6 +855,51 @@ static uint32_t find_own_causes(const struct history *h, const struct timing *t,
 	return expected >= 1 && fabs(in_flight - expected) <= 2 * sqrt(variance) ? causes : 0;
 }
 
+/* This is above the error of a histogram, and the jitter of an idle host. */
+#define SHIFT_FACTOR 1.02
+#define SHIFT_NS (2 * NS_PER_MS)
+#define SHIFTED_MIN 6
+
+/*
+ * A small delay, or one outlier in the baseline, leaves no single request that is_affected(). Returns whether
+ * nearly all responses of series @k that arrived during a fault were slower than nine tenths of the
+ * baseline, including those to the requests in flight at its start, which were not slow before it.
+ */
+static bool are_shifted(const struct history *h, const struct timing *t, const struct outcomes *x,
+			size_t k)
+{
+	_cleanup_free_ struct hist *baseline = xcalloc(1, sizeof(*baseline));
+	struct error_count all = {0}, in_flight = {0};
+	double limit_ns = 0;
+
+	for (size_t i = 0; t->faults.n && i < h->n_ops; i++) {
+		const struct history_op o = history__op(h, i);
+		const int64_t ns = o.return_ns - o.scheduled_ns;
+		int64_t age_ns;
+
+		if (request__series(&o) != k || x->result[i] != REQUEST_SUCCEEDED ||
+		    outcomes__is_cold(x, &o))
+			continue;
+		if (o.return_ns < t->first_fault_ns)
+			hist__add(baseline, ns);
+		if (!baseline->n ||
+		    !windows__overlap(&t->faults, (struct window){o.return_ns - 1, o.return_ns}))
+			continue;
+		limit_ns =
+			limit_ns ?: SHIFT_FACTOR * (double)hist__quantile(baseline, 0.9) + SHIFT_NS;
+		all.n++;
+		all.failed += (double)ns > limit_ns;
+		if (!is_in_flight_at_start(t, &o))
+			continue;
+		age_ns = t->faults.v[windows__after(&t->faults, o.scheduled_ns)].start_ns -
+			 o.scheduled_ns;
+		in_flight.n++;
+		in_flight.failed += (double)ns > limit_ns && (double)age_ns <= limit_ns;
+	}
+	return all.n >= SHIFTED_MIN && all.failed >= 0.9 * all.n &&
+	       in_flight.failed > 0.7 * in_flight.n;
+}
+
 /* If a fault affects the requests in flight as it does the later ones, a choice by outcome would bias both phases. */
 static void find_hits_in_flight(const struct history *h, const struct timing *t,
 				const struct series_sums *sums, struct outcomes *x)
@@ -882,7 +932,8 @@ static void find_hits_in_flight(const struct history *h, const struct timing *t,
 		const double in_flight = v[k].affected[1] / fmax(1, v[k].n[1]);
 
 		x->series[k].hit_in_flight = !x->series[k].own_causes &&
-					     fmax(later, in_flight) < 2 * fmin(later, in_flight);
+					     (fmax(later, in_flight) < 2 * fmin(later, in_flight) ||
+					      (v[k].n[1] && are_shifted(h, t, x, k)));
 	}
 }
 
