@@ -123,6 +123,13 @@ def at_most(expected):
     return Expected(f'at most ({expected!r})', lambda value, bound: bound == 'at most' and agrees(expected, value))
 
 
+def limits(summary, path, value):
+    """Returns the lowest and the highest time that the `value` at `path` stands for, with its bound or its range."""
+    bound = summary['bounds'].get(path)
+    low, high = summary['ranges'].get(path, (value, value))
+    return 0 if bound == 'at most' else low, float('inf') if bound == 'at least' else high
+
+
 @functools.cache
 def steps(path):
     """Splits `a.b[key].c{what}` into (name, opening bracket, key)."""

@@ -113,7 +113,7 @@ static bool clients_are_steady(const struct analysis *a, int64_t since_ns)
 		if (request__has_failed(a->outcomes.result[i]) &&
 		    history__op(h, i).return_ns >= since_ns)
 			return false;
-	return time__is_finite(*time) && !time->open && !a->slowdown.at_least;
+	return time__is_finite(*time) && !time->open && !a->slowdown.time.at_least;
 }
 
 static bool probes_are_steady(const struct history *h, int64_t since_ns)

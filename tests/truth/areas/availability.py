@@ -11,7 +11,7 @@ from statistics import fmean as mean
 
 import chaos
 from areas.requests import downtime, last_requests_succeed, failed, has_backlog, is_down_for_good, failures_are_unambiguous, refusals, served
-from compare import ANY, NEVER, UNKNOWN, at_least, at_most, between, defect, finding, metric, near, one_of, prop
+from compare import ANY, NEVER, UNKNOWN, at_least, at_most, between, defect, finding, limits, metric, near, one_of, prop
 from scenario import FOREVER, add_episode, add_fault, add_nodes, add_workload, edges, emptied, family, isolate, nodes, uniform
 from truth import active, fact, fault_windows, merge, operations
 
@@ -346,12 +346,10 @@ def the_range_of_a_gap_covers_the_outage(t, run):
     """However rare the requests are, no limit below the scripted length of an outage can pass once one has failed in it."""
     if t.real or t.s['family'] != 'sparse' or t.s['impairments']:
         return
-    times, path = successes(t, updates(t)), 'availability.gap_s'
-    found = run.summary['ranges'].get(path, [run.summary['availability']['gap_s']])[-1]
+    times, found = successes(t, updates(t)), limits(run.summary, 'availability.gap_s', run.summary['availability']['gap_s'])[1]
     for start, end in merge([[e['from'], e['to']] for e in t.s['script']]):
         seen = any(start <= o[0].due and o[-1].ended <= end and not served(o) for o in updates(t))
-        if seen and times and times[0] < start and end < times[-1] and run.summary['bounds'].get(path) != 'at least' and \
-                found < end - start - IDLE - 0.02:
+        if seen and times and times[0] < start and end < times[-1] and found < end - start - IDLE - 0.02:
             yield f'the gap is at most {found}, but the server was down from {start} to {end}'
 
 
@@ -527,6 +525,9 @@ def outage_metric(t):
 
     exact = within(outage(t))
     if not is_cut(False):
+        idle = longest_idle(t, sides(t))
+        if idle > IDLE and outage(t) and outage(t)[1]:  # it may have begun and ended while no request was due
+            exact = one_of(exact, at_most(between(outage(t)[0], outage(t)[1] + 2 * idle)))
         return unless_stalled(t, exact)
     if is_cut(True) and counts_against_the_service(t) and not has_stalled(t):
         return at_least(exact)
@@ -1003,6 +1004,47 @@ def a_latency_tail_is_not_blamed_on_a_fault(t, _):
         yield f"{run.summary['verdict_reasons']} for {w['mode']}, {s['script']}, {s['faults']}"
     if kind == 'delay' and w['mode'] == 'open' and (n := run.summary['phases'][1]['requests']) > 41:
         yield f'a fault of 40 requests has {n}, because slow ones were in flight'
+
+
+@prop
+def rare_requests_give_a_range_around_the_truth(t, _):
+    """A few clients wait for slow responses, or send at a low rate, so that none sees when the scripted episode begins or ends."""
+    if t.real or t.s['family'] != 'stragglers':
+        return
+    rng, s = random.Random(t.s['seed']), one_server(t, 45)
+    path, length = rng.choice(['availability.slow_s', 'availability.outage_s', 'recovery.time_s']), uniform(rng, 8, 9.5)
+    if path == 'availability.slow_s':
+        add_workload(s, 'http', ['c1'], 'n1', mode='closed', clients=4, think=0.05, timeout=10)
+        add_episode(s, 'slow', ['n1'], 5, 5 + length, seconds=uniform(rng, 1.5, 3.5))
+    elif path == 'availability.outage_s':
+        add_workload(s, 'http', ['c1'], 'n1', rate=rng.choice([0.5, 1]))
+        add_episode(s, 'errors', ['n1'], 5.1, 5.1 + length)
+    else:
+        add_workload(s, 'http', ['c1'], 'n1', mode='closed', clients=2, think=1, timeout=10)
+        add_episode(s, 'slow', ['n1'], 6, 6 + length, seconds=1.1)
+        add_episode(s, 'slow', ['n1'], seconds=0.3)
+        add_fault(s, 'delay', 4, 2, source='c1', target='n1', latency=0.1)
+        length -= 3  # the last slow request may be sent that much earlier
+    summary, (group, name) = chaos.run_virtual(s)[1].summary, path.split('.')
+    low, high = limits(summary, path, summary[group][name])
+    if high < length - 0.01 or group == 'availability' and low > length + 0.01:
+        yield f'{path} is {low} to {high}, but the episode took {length}'
+
+
+@prop
+def a_delay_of_responses_in_flight_is_not_in_the_baseline(t, _):
+    """The delay is small for the service, or below an outlier of its baseline."""
+    if t.real or t.s['family'] != 'stragglers':
+        return
+    rng, s = random.Random(t.s['seed']), one_server(t, 16)
+    add_workload(s, 'http', ['c1'], 'n1', rate=20, clients=80, timeout=8)
+    add_episode(s, 'slow', ['n1'], seconds=1)
+    if rng.random() < 0.5:
+        add_episode(s, 'slow', ['n1'], 2, 2.05, seconds=2)
+    add_fault(s, 'delay', 6, 4, source='n1', target='c1', latency=uniform(rng, 0.06, 0.5))
+    s['expect'] = ['latency.intended.p95 in baseline <= 1050ms']
+    if (result := chaos.run_virtual(s)[1].summary['expectations'][0])['verdict'] != 'pass':
+        yield str(result)
 
 
 @prop

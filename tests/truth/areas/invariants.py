@@ -351,6 +351,19 @@ def a_request_in_flight_is_load(t, run):
 
 
 @prop
+def a_relapse_is_as_long_as_it_may_have_been(t, run):
+    """Under load it is false for a little longer than `within`, from and until some time between two evaluations."""
+    if t.s['family'] != 'rules' or not t.s['faults'] or not t.s['workloads'] or not t.s['invariants']:
+        return
+    s, start = copy.deepcopy(t.s), uniform(random.Random(t.s['seed']), 11, 12)
+    s.update(duration=20, expect=[], allow=[], impairments=[], busy_host=None, script=[])
+    s['workloads'][0].update(more={})
+    s['invariants'] = [{'name': 'within', 'within': 2.1, 'state': 'false', 'from': 2, 'to': 4, 'again': [(start, start + 2.15)]}]
+    if (found := chaos.run_virtual(s)[1].summary['invariants'][0])['verdict'] == 'pass':
+        yield f'{found}'
+
+
+@prop
 def partial_workload(t, run):
     """A healthy service has no outage while nobody sends to it, and the rate of its workload as its goodput."""
     if t.s['family'] != 'rules' or not t.s['faults'] or not t.s['workloads'] or not t.s['invariants']:

@@ -7,7 +7,7 @@ import random
 from collections import Counter, namedtuple
 
 import chaos
-from compare import ANY, NEVER, UNKNOWN, at_least, at_most, between, defect, finding, metric, near, one_of, prop
+from compare import ANY, NEVER, UNKNOWN, at_least, at_most, between, defect, finding, limits, metric, near, one_of, prop
 from scenario import FOREVER, add_episode, add_fault, add_nodes, add_workload, edges, emptied, family, isolate, nodes, uniform
 from truth import fact, fault_windows
 from virtual.harness import extension
@@ -490,8 +490,9 @@ def longest(t, name):
     if times is ANY or NEVER in times:
         return ANY if times is ANY else NEVER
     known = [x for x in times if x]
-    if not known:
-        return UNKNOWN
+    if not known:  # a fault on the leader that caused no failover gives its length as a lower bound
+        lengths = [at_least(near(min(b, t.end) - a, sampling_error(t))) for a, b in fault_windows(t) if name.startswith('t_')]
+        return one_of(UNKNOWN, *lengths) if lengths and claims(t) else UNKNOWN
     measured = between(max(x[0] for x in known), max(x[1] for x in known))
     # An election long after the heal need not be due to the fault.
     if name.startswith('t_') and any(f.new and f.new.start > f.heal + 1 - sampling_error(t) for f in failovers(t)):
@@ -561,6 +562,24 @@ def only_a_fault_that_stops_the_leader_proves_a_slow_election(t, run):
     found = summary['availability']['t_elect_s']
     if not (low - 0.25 <= found <= low + 0.01 if how == 'ports' else low - 0.01 <= found <= low + 0.5) or ('availability.t_elect_s' in summary['bounds']) == (how == 'disk'):
         yield f"t_elect is {found} with the bounds {summary['bounds']}, expected {low} after a fault on {how}"
+
+
+@prop
+def an_isolated_leader_that_stays_is_timed(t, run):
+    """It is cut off for 5 s, and never replaced, or it claims beside its successor until after the heal."""
+    if t.real or t.s['family'] != 'elections' or t.s['seed'] % 2:
+        return
+    rng, s = random.Random(t.s['seed']), copy.deepcopy(t.s)
+    s.update(duration=11, script=[], faults=[], workloads=[], probes=[], impairments=[], expect=[], allow=[], busy_host=None, roles=0.5)
+    add_fault(s, 'partition', 1, 5, sides=isolate(s, 'n1'))
+    outlived = rng.choice([None, uniform(rng, 0.2, 3)])
+    add_episode(s, 'lead', ['n1'], 0, 6 + outlived if outlived else FOREVER, epoch=1)
+    if outlived:
+        add_episode(s, 'lead', ['n2'], 2, epoch=2)
+    summary, name = chaos.run_virtual(s)[1].summary, 'outlived_heal_s' if outlived else 't_stepdown_s'
+    low, high = limits(summary, f'split_brain.resources[service].{name}', summary['split_brain']['resources'][0][name])
+    if not (low - 0.01 <= outlived <= high + 0.01 if outlived else low and 4.99 <= low <= 5.01 < high):
+        yield f'{name} is {low} to {high}, expected {outlived or "at least 5"}'
 
 
 @prop
@@ -874,7 +893,7 @@ def a_forgotten_term_has_two_leaders(t, _):
 
 defect('leadership: a claim that outlives the heal is L5, whatever it serves', SPLIT,
        '\ts->unattributed = g.served.unattributed;\n',
-       '\ts->unattributed = g.served.unattributed;\n\tif (s->outlived_ns > HEAL_GRACE_NS)\n\t\ts->level = 5;\n',
+       '\ts->unattributed = g.served.unattributed;\n\tif (s->outlived.ns > HEAL_GRACE_NS)\n\t\ts->level = 5;\n',
        family='failover', caught_by='split_brain.level')
 defect('leadership: a leader that returns from a pause is never L5', SPLIT,
        '\tadd_late_overlaps(&g->t->foreground, &w, error, &healed);\n',

@@ -301,7 +301,8 @@ static void an_old_leader_seen_again_has_not_stepped_down(void **state)
 	ev__roles(&e, "n1", 14000, 30000, 0, 2);
 	s = ev__until(&e, 30000, "final");
 	assert_number(s, "availability.t_stepdown_s", 4.001);
-	assert_null_at(s, "availability.t_elect_s");
+	assert_number(s, "availability.t_elect_s", 10);
+	assert_non_null(json_object_get(at(s, "bounds"), "availability.t_elect_s"));
 }
 
 static void initial_leader_is_no_failover(void **state)
@@ -381,7 +382,8 @@ static void a_second_master_that_yields(void **state)
 	ev__roles(&e, "n2", 13000, 20400, 1, -1);
 	ev__roles(&e, "n2", 20400, 30000, 0, -1);
 	s = ev__until(&e, 30000, "final");
-	assert_null_at(s, "availability.t_stepdown_s");
+	assert_number(s, "availability.t_stepdown_s", 10);
+	assert_non_null(json_object_get(at(s, "bounds"), "availability.t_stepdown_s"));
 	assert_number(s, "availability.t_elect_s", 3.001);
 	assert_true(ev__has_finding(
 		s,

@@ -227,6 +227,20 @@ static void check_relapses(const struct history *h, const struct timing *t, stru
 			h->n_faults ? "heal" : "start", as_time(heal_ns).v));
 }
 
+/* The invariant was true at both ends of @w. It may have been false for all the time between them. */
+static void add_relapse(struct invariant *inv, struct window w)
+{
+	inv->relapse_ns = MAX(inv->relapse_ns, window__length(w));
+	if (window__length(w) > inv->probe->within_ns)
+		set_unknown(
+			inv,
+			xasprintf(
+				"invariant `%s` turned false after %s and was next seen to be true %s later, so it may have been false for over %s; use a shorter `every`",
+				inv->probe->name, as_time(w.start_ns).v,
+				as_seconds(window__length(w)).v,
+				as_seconds(inv->probe->within_ns).v));
+}
+
 /* Judges the evaluations from index *@at on that fall into @w, which starts with a heal. */
 static void judge_heal(const struct history *h, const struct timing *t, struct invariant *inv,
 		       struct evaluations e, size_t *at, struct window w)
@@ -237,6 +251,7 @@ static void judge_heal(const struct history *h, const struct timing *t, struct i
 	int64_t true_ns = HISTORY_NONE, since_ns = w.start_ns;
 	const struct history_probe_result *held = NULL; /* the latest result, if it was true */
 	int64_t false_ns = HISTORY_NONE;		/* for how long it was seen to be false */
+	int64_t held_ns = 0;				/* when it was last asked and true */
 	int64_t missing = 0;
 
 	for (; *at < e.n && e.v[*at].t_ns < w.end_ns; ++*at) {
@@ -252,8 +267,10 @@ static void judge_heal(const struct history *h, const struct timing *t, struct i
 		if (!x->error) {
 			if (!held && x->t_ns - since_ns > true_ns)
 				true_ns = x->t_ns - since_ns;
-			inv->relapsed |= since_ns != w.start_ns;
+			if (!held && since_ns != w.start_ns)
+				add_relapse(inv, (struct window){held_ns, x->t_ns});
 			held = x;
+			held_ns = x->send_ns;
 			continue;
 		}
 		if (held)
@@ -461,7 +478,7 @@ static void judge_node(const struct history *h, const struct timing *t, struct i
 		add_violation(inv, last);
 	else
 		check_settled(inv, e, INT64_MIN);
-	if (inv->relapsed)
+	if (inv->relapse_ns)
 		check_settled(inv, e, t->faults.n ? t->faults.v[t->faults.n - 1].end_ns : 0);
 }
 
@@ -488,10 +505,12 @@ static void judge_invariant(const struct history *h, const struct timing *t, str
 		inv->violations = HISTORY_NONE;
 	if (!inv->verdict && inv->time.ns == HISTORY_NEVER)
 		inv->time = time__at_least(inv->false_ns);
-	if (time__is_finite(inv->time))
+	if (time__is_finite(inv->time)) {
 		inv->time.under_ns = MAX(inv->time.ns - inv->false_ns, 0);
-	else
+		inv->time.over_ns = MAX(inv->relapse_ns - inv->time.ns, 0);
+	} else {
 		inv->time = time__exact(inv->time.ns);
+	}
 }
 
 void invariants__compute(const struct history *h, const struct timing *t, struct invariants *ret)

@@ -17,8 +17,8 @@ struct invariant {
 	 * fault began, or perhaps on some servers.
 	 */
 	struct bounded_time time;
-	int64_t false_ns; /* the longest time from a heal for which it was seen to be false */
-	bool relapsed;	  /* after a heal it turned false under load, and then true again */
+	int64_t false_ns;   /* the longest time from a heal for which it was seen to be false */
+	int64_t relapse_ns; /* the longest between two true results around false ones under load */
 	const struct history_probe_result *first_violation; /* or NULL */
 };
 

@@ -131,7 +131,7 @@ struct formatted finding__seconds(struct finding *f, const char *path)
 		text__add(&t, "%s ", metric_value__bound(v));
 	if (v.kind == VALUE_NEVER) {
 		text__add(&t, "never");
-	} else if (metric_value__is_coarse(v)) {
+	} else if (metric_value__is_coarse(v) || (v.number > 0 && v.over > v.number)) {
 		text__seconds(&t, llround((v.number - v.under) * NS_PER_S));
 		text__add(&t, " to ");
 		text__seconds(&t, llround((v.number + v.over) * NS_PER_S));

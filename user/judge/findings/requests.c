@@ -425,8 +425,7 @@ static void outage(struct finding *f)
 {
 	const struct clients *s = &f->a->clients;
 
-	if (s->stalled || time__is_coarse(s->outage_ns, s->max_outage_ns) ||
-	    !finding__misses_default(f, "availability.outage_s") ||
+	if (clients__outage(s).at_most || !finding__misses_default(f, "availability.outage_s") ||
 	    !timing__knows_faults(f->h, s->outage_from_ns + s->outage_ns))
 		return;
 	finding__add(
@@ -536,7 +535,7 @@ static void slowdown(struct finding *f)
 	const struct slowdown *s = &f->a->slowdown;
 
 	if ((finding__misses_default(f, "availability.slow_s") || s->at_end) &&
-	    timing__knows_faults(f->h, s->from_ns + s->ns))
+	    timing__knows_faults(f->h, s->from_ns + s->time.ns))
 		finding__add(
 			f,
 			"The median service time of %s%s%s was %s%s instead of %s for %s from %s, although no fault of this run was active",

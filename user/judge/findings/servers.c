@@ -145,7 +145,7 @@ static void invariant_restored(struct finding *f)
 {
 	if (finding__is_never(f, ".time_s"))
 		return;
-	if (f->a->invariants.v[f->index].relapsed)
+	if (f->a->invariants.v[f->index].relapse_ns)
 		finding__add(
 			f,
 			"Invariant %s turned false again under load after the heal, and the longest time until it was true was %s",

@@ -429,6 +429,7 @@ struct compare_row {
 	const struct metric *metric;
 	double *v; /* by run, first "before", then "after"; NAN if not measured */
 	bool at_least[2], at_most[2]; /* a value before, or after, is such a bound */
+	double low[2], high[2];	      /* what these values may be at least and at most */
 	const json_t *phases[2]; /* the phase of the value, in a run before and after, or NULL */
 	const char *workload;	 /* of the value, or NULL; borrowed */
 };
@@ -460,7 +461,8 @@ static struct compare_row *row_of(struct compare_rows *r, const char *path, cons
 		return &r->v[json_integer_value(at)];
 	json_object_set_new(r->index, path, json_integer((json_int_t)r->n));
 	row = ARRAY_ADD(r->v, r->n);
-	*row = (struct compare_row){xstrdup(path), s, xcalloc(r->runs, sizeof(*row->v))};
+	*row = (struct compare_row){xstrdup(path), s, xcalloc(r->runs, sizeof(*row->v)),
+				    .low = {INFINITY, INFINITY}, .high = {-INFINITY, -INFINITY}};
 	for (size_t i = 0; i < r->runs; i++)
 		row->v[i] = NAN;
 	return row;
@@ -470,12 +472,17 @@ static void read_value(void *arg, const struct metric *m, const char *path, stru
 {
 	struct compare_rows *r = arg;
 	struct compare_row *row = row_of(r, path, m);
+	const bool after = r->run >= r->n_before;
 
 	row->v[r->run] = v.kind == VALUE_UNKNOWN ? NAN : v.number;
-	row->at_least[r->run >= r->n_before] |=
+	row->at_least[after] |=
 		v.kind == VALUE_AT_LEAST || (metric_value__is_coarse(v) && v.over > v.under);
-	row->at_most[r->run >= r->n_before] |=
+	row->at_most[after] |=
 		v.kind == VALUE_AT_MOST || (metric_value__is_coarse(v) && v.over <= v.under);
+	row->low[after] =
+		fmin(row->low[after], v.kind == VALUE_AT_MOST ? -INFINITY : v.number - v.under);
+	row->high[after] =
+		fmax(row->high[after], v.kind == VALUE_AT_LEAST ? INFINITY : v.number + v.over);
 }
 
 /* Reads the member @key of @values, which is the metric with the path @whole in @phase. */
@@ -706,6 +713,12 @@ static void withdraw(struct comparison *c, const char *reason)
 	snprintf(c->reason, sizeof(c->reason), "%s", reason);
 }
 
+/* Returns whether the ranges of all runs after lie above those before if @up, or else below. */
+static bool are_disjoint(const struct compare_row *row, bool up)
+{
+	return isfinite(row->low[up]) && row->high[!up] < row->low[up];
+}
+
 /*
  * Withdraws a result that the evidence does not support. A bound proves a change in only one
  * direction, and a run whose verdict is unknown may look better than it is, since its faults may
@@ -720,8 +733,9 @@ static void check_evidence(const struct compare_row *row, const struct compare_s
 
 	if (!strcmp(c->call, "unknown"))
 		return;
-	if (((same || up) && (row->at_least[0] || row->at_most[1])) ||
-	    ((same || !up) && (row->at_most[0] || row->at_least[1])))
+	if ((same || !are_disjoint(row, up)) &&
+	    (((same || up) && (row->at_least[0] || row->at_most[1])) ||
+	     ((same || !up) && (row->at_most[0] || row->at_least[1]))))
 		why = "only a bound is known";
 	else if (!strcmp(c->call, "regression") && count_verdict(before, VERDICT_UNKNOWN))
 		why = "the verdict of a run before is unknown";

@@ -322,13 +322,7 @@ static struct metric_value longest_gap(const struct metric_at *at)
 
 static struct metric_value longest_outage(const struct metric_at *at)
 {
-	const struct clients *c = &at->a->clients;
-
-	if (c->max_outage_ns && time__is_coarse(c->outage_ns, c->max_outage_ns))
-		return seconds_at_most(c->max_outage_ns);
-	return metric_value__of_time((struct bounded_time){
-		c->outage_ns, .over_ns = c->max_outage_ns ? c->max_outage_ns - c->outage_ns : 0,
-		.at_least = c->outage_cut_ns && !c->stalled, .at_most = c->stalled});
+	return metric_value__of_time(clients__outage(&at->a->clients));
 }
 
 /*
@@ -1109,7 +1103,7 @@ const struct metric metric_table[] = {
 	 .if_absent = "no claim had an epoch", .optional = true, .worse = WORSE_HIGHER,
 	 .scope = SCOPE_COMPLETED, .by_default = "== false"},
 	{RESOURCE("outlived_heal_s"), .unit = UNIT_SECONDS,
-	 .field = MEMBER(struct split_resource, outlived_ns),
+	 .field = MEMBER(struct split_resource, outlived),
 	 .at_least = MEMBER(struct split_resource, ongoing),
 	 .help = "Longest time for which two claims that overlapped during a fault still did so after its heal, until the samples show a break of over 1 s. An overlap that begins within 1 s of the end of a partition or a fault on processes counts too, as when a paused leader returns.",
 	 .if_absent = "no fault was healed", .worse = WORSE_HIGHER, .why_no_phase = FROM_FAULT},
@@ -1322,8 +1316,7 @@ const struct metric metric_table[] = {
 	{.path = "availability.slow_s",
 	 .performance = true,
 	 .unit = UNIT_SECONDS,
-	 .field = OF(slowdown.ns),
-	 .at_least = OF(slowdown.at_least),
+	 .field = OF(slowdown.time),
 	 .if_at_least = "the clients at one node waited over 10 s for a response without a fault, or the run needs more time without a fault: responses were still slow after the last heal, or too few came before the first fault",
 	 .help = "Longest slowdown: a time in which the median service time of a workload, or of its clients at one node, was ten times its baseline, and at least 100 ms above it. "
 		 "Faults, the 5 s after each, and shed requests are excluded. Timeouts extend a slowdown of 3 s or more that they adjoin. "

@@ -118,7 +118,7 @@ static void must_and_may(void **state)
 	assert_int_equal(s->may_ns, MS(501 - 280));
 	assert_int_equal(s->level, 1);
 	assert_int_equal(s->same_epoch, 0);
-	assert_int_equal(s->outlived_ns, HISTORY_NONE);
+	assert_int_equal(s->outlived.ns, HISTORY_NONE);
 	assert_int_equal(s->n_nodes, 2);
 }
 
@@ -937,7 +937,7 @@ static void a_stall_of_one_node_bounds_the_slowdown(void **state)
 		}
 		ev__end(&e, 30000, "complete", 0);
 		ev__analyze(&e, &m);
-		assert_int_equal(m.a.slowdown.at_least, stall_ms > 10000);
+		assert_int_equal(m.a.slowdown.time.at_least, stall_ms > 10000);
 	}
 }
 
@@ -1179,7 +1179,7 @@ static void it_outlives_the_last_heal(void **state)
 	ev__phase(&e, 30000, "final");
 	ev__analyze(&e, &m);
 	/* the last positive sample was sent at 22.98 s */
-	assert_int_equal(m.a.split.v[0].outlived_ns, MS(2980));
+	assert_int_equal(m.a.split.v[0].outlived.ns, MS(2980));
 	assert_int_equal(m.a.split.v[0].must_ns, MS(22980 - 12001));
 }
 
@@ -1200,7 +1200,7 @@ static void a_later_overlap_has_not_outlived_the_heal(void **state)
 	ev__roles(&e, "n2", 12000, 30000, 1, 2);
 	ev__phase(&e, 30000, "final");
 	ev__analyze(&e, &m);
-	assert_int_equal(m.a.split.v[0].outlived_ns, MS(980));
+	assert_int_equal(m.a.split.v[0].outlived.ns, MS(980));
 }
 
 static void a_sampling_gap_may_hide_the_worst(void **state)
@@ -1275,7 +1275,7 @@ static void a_sampling_gap_does_not_end_an_overlap(void **state)
 	ev__roles(&e, "n2", 12000, 30000, 1, 2);
 	ev__phase(&e, 30000, "final");
 	ev__analyze(&e, &m);
-	assert_in_range(m.a.split.v[0].outlived_ns, MS(4900), MS(5000));
+	assert_in_range(m.a.split.v[0].outlived.ns, MS(4900), MS(5000));
 }
 
 int main(void)

@@ -567,6 +567,7 @@ static void bounds_never_and_unknown_runs(void **state)
 		{TIME("pass", "2", ""), TIME("pass", "5", RANGE("1,5")), "unknown", "pass"},
 		{TIME("pass", "2", ""), TIME("pass", "5", RANGE("4.9,5")), "regression", "fail"},
 		{TIME("pass", "2", RANGE("2,6")), TIME("pass", "5", ""), "unknown", "pass"},
+		{TIME("pass", "1", RANGE("1,2")), TIME("pass", "5", ""), "regression", "fail"},
 		{TIME("fail", "9", ""), TIME("fail", "\"never\"", ""), "regression", "fail"},
 		{TIME("fail", "\"never\"", ""), TIME("pass", "9", ""), "improvement", "pass"},
 		{TIME("pass", "9", ""), TIME("unknown", "0", ""), "unknown", "unknown"},

@@ -505,7 +505,8 @@ static void few_requests_that_fail(void **state)
 	(void)state;
 	assert_number(seven, "availability.outage_s", 6.005);
 	assert_number(seven, "availability.missing_at_end", 0);
-	assert_number(two, "availability.outage_s", 1.005);
+	assert_number(two, "availability.outage_s", 3);
+	assert_non_null(json_object_get(at(two, "bounds"), "availability.outage_s"));
 	assert_number(one, "availability.outage_s", 0);
 	assert_null(find_default(one, "availability.missing_at_end <= 50%"));
 	assert_number(down, "availability.missing_at_end", 1);

@@ -490,22 +490,12 @@ static bool ends_leaderless(const struct claims *c, const struct timing *t)
 	       w.end_ns == t->end_ns && window__length(w) >= LEADERLESS_NS;
 }
 
-/*
- * Returns the time @ns of a change. It is seen up to one interval late, and later still if samples are
- * missing; @blind_ns is the time between the two that enclose it. If that is a notable part of @ns,
- * the result is an upper bound.
- */
-static struct bounded_time sampled_time(const struct claims *c, int64_t ns, int64_t blind_ns)
+/* Returns the time @ns of a change that was seen late: @blind_ns lie between the samples around it. */
+static struct bounded_time sampled_time(int64_t ns, int64_t blind_ns)
 {
-	struct bounded_time x = time__exact(ns);
-	int64_t notable_ns;
-
-	if (!time__is_finite(x))
-		return x;
-	notable_ns = max_ns(RESOLUTION_NS, llabs(ns) / 10);
-	x.at_most = c->every_ns > notable_ns || blind_ns - c->every_ns > notable_ns;
-	x.under_ns = max_ns(blind_ns, 0);
-	return x;
+	return ns == HISTORY_NONE || ns == HISTORY_NEVER
+		       ? time__exact(ns)
+		       : time__between(ns - max_ns(blind_ns, 0), ns);
 }
 
 /* Makes the range of @x begin at 0 or later. */
@@ -563,9 +553,9 @@ static void measure_failover(const struct claims *c, const struct timing *t,
 	v->stepdown = v->elect = v->old_end = v->elected_end = TIME_NONE;
 	/* Without a successor, a later end belongs to a later fault. */
 	if (end != HISTORY_NONE && end >= v->at_ns && (next || end <= until_ns)) {
-		v->stepdown = not_negative(
-			sampled_time(c, end - v->at_ns, blind_at_end(last_part(c, old))));
-		v->old_end = sampled_time(c, after_heal(v, end), blind_at_end(last_part(c, old)));
+		v->stepdown =
+			not_negative(sampled_time(end - v->at_ns, blind_at_end(last_part(c, old))));
+		v->old_end = sampled_time(after_heal(v, end), blind_at_end(last_part(c, old)));
 		v->old_end.under_ns = MIN(v->old_end.under_ns, v->stepdown.under_ns);
 	} else if (old && next && last_part(c, old)->end == CLAIM_RECORD_ENDED &&
 		   last_part(c, next)->end == CLAIM_RECORD_ENDED && !ends_unseen(c, old)) {
@@ -575,10 +565,10 @@ static void measure_failover(const struct claims *c, const struct timing *t,
 	if (next) {
 		end = end_of(c, next);
 		v->elect = not_negative(
-			sampled_time(c, next->inner.start_ns - v->at_ns, blind_at_start(next)));
+			sampled_time(next->inner.start_ns - v->at_ns, blind_at_start(next)));
 		if (end >= v->heal_ns && end <= until_ns)
-			v->elected_end = not_negative(sampled_time(
-				c, after_heal(v, end), blind_at_end(last_part(c, next))));
+			v->elected_end = not_negative(
+				sampled_time(after_heal(v, end), blind_at_end(last_part(c, next))));
 	} else if (had_leader && until_ns == INT64_MAX && ends_leaderless(c, t)) {
 		v->elect = TIME_NEVER;
 	}
@@ -599,7 +589,7 @@ static void pending_time__add(struct pending_time *x, const struct disruption *d
 /* Makes @longest, of the times that have ended, a lower bound if one that is @pending is longer. */
 static void allow_for_pending(struct bounded_time *longest, struct pending_time pending)
 {
-	if (longest->ns != HISTORY_NONE && longest->ns < pending.ns)
+	if (longest->ns == HISTORY_NONE ? pending.certain_ns > 0 : longest->ns < pending.ns)
 		time__raise(longest, time__at_least(pending.certain_ns));
 }
 

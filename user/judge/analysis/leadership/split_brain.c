@@ -987,15 +987,14 @@ static struct span *spans_of(const struct history *h, const struct claims *c,
 	return v;
 }
 
-static int64_t possible_overlap(const struct history *h, const struct claims *c, bool worst_case,
-				int64_t end_ns)
+static struct windows possible_overlaps(const struct history *h, const struct claims *c,
+					bool worst_case, int64_t end_ns)
 {
 	const struct clock_view all = {ALL_HOSTS, true};
 	size_t n;
 	_cleanup_free_ struct span *spans = spans_of(h, c, &all, worst_case, end_ns, &n);
-	_cleanup_(cleanup_windows) struct windows w = overlap__sweep(spans, n, h->nodes.n);
 
-	return windows__length(&w);
+	return overlap__sweep(spans, n, h->nodes.n);
 }
 
 /*
@@ -1058,6 +1057,37 @@ static void cleanup_claimants(struct claimants *p)
 	free(p->v);
 }
 
+/* Returns the longest time for which @overlaps outlived a heal, or HISTORY_NONE. */
+static int64_t time_after_heals(const struct split_builder *g, const struct windows *overlaps,
+				const struct windows *healed)
+{
+	int64_t longest = g->t->cut.n > (g->t->heal_ns == HISTORY_NONE) ? 0 : HISTORY_NONE;
+
+	for (size_t i = 0; i < healed->n; i++)
+		longest = MAX(longest,
+			      length_from_heal(g->c, overlaps, healed->v[i]) ?: HISTORY_NONE);
+	return MAX(longest, overlap_on_return(g->h, g->t, overlaps));
+}
+
+/* A certain overlap may have begun and ended anywhere between two samples. */
+static void add_possible(const struct split_builder *g, struct split_resource *s)
+{
+	_cleanup_(cleanup_windows) struct windows may =
+		possible_overlaps(g->h, g->c, g->worst_case, g->t->end_ns);
+	_cleanup_(cleanup_windows) struct windows healed = {0};
+	size_t n = 0;
+
+	s->may_ns = windows__length(&may);
+	for (size_t i = 0; i < may.n; i++)
+		if (windows__overlap(&s->must, may.v[i]))
+			may.v[n++] = may.v[i];
+	may.n = n;
+	healed = find_healed(g->t, &may, 0);
+	if (s->outlived.ns != HISTORY_NONE)
+		s->outlived.over_ns =
+			MAX(time_after_heals(g, &may, &healed), s->outlived.ns) - s->outlived.ns;
+}
+
 /* Adds the overlaps that are certain on the clock of @view. */
 static void add_certain(struct split_builder *g, const struct clock_view *view,
 			struct split_resource *s)
@@ -1084,15 +1114,7 @@ static void add_certain(struct split_builder *g, const struct clock_view *view,
 		error = e > error ? e : error;
 	}
 	healed = find_healed(g->t, &w, error);
-	if (g->t->cut.n > (g->t->heal_ns == HISTORY_NONE) && s->outlived_ns < 0)
-		s->outlived_ns = 0;
-	for (size_t i = 0; i < healed.n; i++) {
-		const int64_t outlived = length_from_heal(g->c, &w, healed.v[i]);
-
-		if (outlived && outlived > s->outlived_ns)
-			s->outlived_ns = outlived;
-	}
-	s->outlived_ns = MAX(s->outlived_ns, overlap_on_return(g->h, g->t, &w));
+	s->outlived.ns = MAX(s->outlived.ns, time_after_heals(g, &w, &healed));
 	add_late_overlaps(&g->t->foreground, &w, error, &healed);
 	skip_grace(&healed);
 	find_served(g, view, &w, &healed, &p);
@@ -1145,13 +1167,14 @@ static void analyze_resource(const struct history *h, const struct timing *t,
 	struct split_builder g = {h, t, c, w, resource, worst_case, in, {0}};
 
 	s->level = -1;
-	s->must_ns = s->may_ns = s->outlived_ns = HISTORY_NONE;
+	s->must_ns = s->may_ns = HISTORY_NONE;
+	s->outlived = TIME_NONE;
 	s->reused_epoch = s->unattributed = HISTORY_NONE;
 	s->same_epoch = -1;
 	if (!c->leads || !c->sampled)
 		return;
 	add_all_certain(&g, s);
-	s->may_ns = possible_overlap(h, c, worst_case, t->end_ns);
+	add_possible(&g, s);
 	check_epochs(h, resource, c, s);
 	s->must_ns = windows__length(&s->must);
 	s->ongoing = s->must.n && t->end_ns - s->must.v[s->must.n - 1].end_ns <=

@@ -3,6 +3,7 @@
 #ifndef CHAOS_ANALYSIS_SPLIT_BRAIN_H
 #define CHAOS_ANALYSIS_SPLIT_BRAIN_H
 
+#include "judge/analysis/bounded_time.h"
 #include "judge/analysis/leadership/claims.h"
 #include "judge/analysis/timing.h"
 #include "judge/analysis/workload/writes.h"
@@ -32,7 +33,7 @@ struct split_resource {
 	int64_t unattributed;	 /* writes that an unknown claimant acknowledged in an overlap */
 	struct windows must;	 /* the certain overlaps */
 	int64_t must_ns, may_ns; /* total length of the certain and of the possible overlaps */
-	int64_t outlived_ns;	 /* longest overlap after a heal; HISTORY_NONE if there was none */
+	struct bounded_time outlived; /* longest overlap after a heal, if there was a heal */
 	bool ongoing;	/* an overlap lasted until the record ended, so these are lower bounds */
 	int same_epoch; /* two nodes were leader in the same epoch: 0, 1, or -1 without epochs */
 	int64_t reused_epoch; /* in which two nodes were leader one after the other, or HISTORY_NONE */

@@ -79,10 +79,13 @@ static void add_outage(const struct windows *faults, int workload, int64_t from,
 		const int64_t ns = backoff ? 0 : window__length(u.certain);
 		const int64_t silent_ns =
 			window__length(window__intersect(x->demand->silent, part));
-		const int64_t most_ns = backoff	    ? window__length(part)
-					: silent_ns ? window__length(u.span) + silent_ns
-						    : 0;
 		const bool counts = ns >= x->min_hang_ns || (u.failures >= 2 && !x->tests);
+		const struct window possible =
+			backoff || silent_ns ? part : demand__observed(x->demand, part);
+		const int64_t most_ns = silent_ns && !backoff ? window__length(u.span) + silent_ns
+					: backoff || (counts && u.failures && !x->tests)
+						? window__length(possible)
+						: 0;
 		const bool is_cut =
 			x->last || (fault && window__length(demand__observed(
 						     x->demand, (struct window){until, to})) > 0);
@@ -96,7 +99,7 @@ static void add_outage(const struct windows *faults, int workload, int64_t from,
 		}
 		if (most_ns > s->max_outage_ns) {
 			s->max_outage_ns = most_ns;
-			s->max_outage_from_ns = part.end_ns - most_ns;
+			s->max_outage_from_ns = possible.end_ns - most_ns;
 		}
 		if (ns >= NS_PER_S && ns >= x->min_ns && !healed && !x->tail) {
 			x->sum_ns += ns;
@@ -408,4 +411,18 @@ void clients__compute(const struct history *h, const struct timing *t,
 	find_outages(h, t, outcomes, demands, false, ret);
 	add_total_outage(h, t, outcomes, demands, ret);
 	measure_end(h, t, outcomes, recovery, ret);
+}
+
+struct bounded_time clients__outage(const struct clients *c)
+{
+	const int64_t high_ns = MAX(c->max_outage_ns ?: c->outage_ns, c->outage_ns);
+	const bool is_cut = c->outage_cut_ns && !c->stalled;
+
+	if (c->outage_ns == HISTORY_NONE)
+		return c->max_outage_ns ? time__between(0, high_ns) : TIME_NONE;
+	/* Only one end can be the value. The low one says little if most of the time is uncertain. */
+	if (c->outage_ns < high_ns / 2 && time__is_coarse(c->outage_ns, high_ns) && !is_cut)
+		return time__between(c->outage_ns, high_ns);
+	return (struct bounded_time){c->outage_ns, .over_ns = high_ns - c->outage_ns,
+				     .at_least = is_cut, .at_most = c->stalled};
 }

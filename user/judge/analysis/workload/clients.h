@@ -16,7 +16,7 @@ struct clients {
 	int64_t outage_ns; /* longest time without a success while no fault was active */
 	int64_t outage_from_ns;
 	int64_t max_outage_from_ns;
-	int64_t max_outage_ns; /* with the silence of a command, and a backoff (demand.h) */
+	int64_t max_outage_ns; /* with idle time, the silence of a command, and a backoff (demand.h) */
 	/* When a fault or the end first cut a long outage short, or 0. @outage_ns is then a lower bound. */
 	int64_t outage_cut_ns;
 	int outage_workload;
@@ -31,5 +31,7 @@ struct clients {
 void clients__compute(const struct history *h, const struct timing *t,
 		      const struct outcomes *outcomes, const struct demands *demands,
 		      const struct recovery *recovery, struct clients *ret);
+/* Returns the longest outage with its range. */
+struct bounded_time clients__outage(const struct clients *c);
 
 #endif

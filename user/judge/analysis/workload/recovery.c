@@ -823,6 +823,43 @@ static struct bounded_time review_spread(const struct history *h, const struct g
 	return x;
 }
 
+/*
+ * Rechecks the recovery @x of a closed loop. With few clients, long think times let the deficit fall for a
+ * while although all responses are still slow. So the range of @x extends until the cumulative sum
+ * of their weights last rose, if they were significantly slower up to then.
+ */
+static struct bounded_time review_slow_tail(const struct history *h, const struct goodput_bins *b,
+					    size_t series, struct window w, struct bounded_time x)
+{
+	struct weight_sums after = {0}, slow = {0}, before;
+	int64_t from_ns, until_ns;
+
+	if (!h->workloads[series / 2].closed || !is_recovered(x) || x.at_least)
+		return x;
+	from_ns = until_ns = w.start_ns + x.ns;
+	for (size_t i = LOWER_BOUND(h->n_ops, k, history__op(h, k).return_ns < from_ns);
+	     i < h->n_ops; i++) {
+		const struct history_op o = history__op(h, i);
+
+		if (o.return_ns > MIN(w.end_ns, until_ns + FINAL_NS))
+			break;
+		if (request__series(&o) != series || o.scheduled_ns < from_ns ||
+		    b->outcomes->result[i] != REQUEST_SUCCEEDED)
+			continue;
+		weight_sums__add(&after, outcomes__weight(b->outcomes, &o));
+		if (RECOVERED_CLOSED * (after.sum - slow.sum) <= after.n - slow.n)
+			continue;
+		slow = after;
+		until_ns = o.return_ns;
+	}
+	if (slow.n < LIMIT_REQUESTS || until_ns - from_ns < INTERVAL_MIN_NS)
+		return x;
+	before = sum_up(h, b, series, w, true).before;
+	if (is_slower(&before, &slow))
+		x.over_ns = MAX(x.over_ns, until_ns - from_ns);
+	return x;
+}
+
 /* ---- open loops that stay slow ---- */
 
 #define TREND_PARTS 4
@@ -1438,7 +1475,7 @@ static void analyze_heal(const struct history *h, const struct timing *t,
 			x = review_sparse(h, t, b, i, seen, ends, x);
 		if (ends)
 			x = review_trend(h, b, i, seen, x);
-		x = review_closed(b, i, seen, x);
+		x = review_slow_tail(h, b, i, seen, review_closed(b, i, seen, x));
 		x = review_backoff(h, b, i, seen, x);
 		stall = command_stall(h, t, b, i, seen);
 		r->stall_ns = MAX(r->stall_ns, stall.at_least ? time__low(stall) : stall.ns);

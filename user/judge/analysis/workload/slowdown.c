@@ -239,6 +239,7 @@ struct slow_episode {
 	bool at_end;
 	/* measure() sets the rest. */
 	struct window w;    /* without the time after a fault */
+	int64_t over_ns;    /* between its slow requests and the ones next to them */
 	double n, slow;	    /* of the accepted responses */
 	int64_t fastest_ns; /* of the slow ones */
 	bool has_timeouts;
@@ -270,6 +271,23 @@ static struct window slow_time(const struct samples *s, const struct request_sam
 	return (struct window){from_ns, from_ns + MAX(ns, 0)};
 }
 
+/*
+ * Returns for how long the service may also have been slow next to the requests @a to @b, since none was
+ * sent. A closed loop sends none while it waits for the last slow responses.
+ */
+static int64_t time_around(const struct samples *s, const struct request_sample *a,
+			   const struct request_sample *b)
+{
+	const struct window w = fault_free_around(s->t, a->sent_ns);
+	const int64_t after_ns = w.start_ns + AFTER_NS;
+	const int64_t from_ns = a > s->v ? MAX(a[-1].sent_ns, a->sent_ns - IDLE_NS) : a->sent_ns;
+	const int64_t to_ns =
+		b + 1 < s->v + s->n ? MIN(b[1].sent_ns, returned(b) + IDLE_NS) : returned(b);
+
+	return MAX(a->sent_ns - MAX(from_ns, after_ns), 0) +
+	       MAX(MIN(to_ns, w.end_ns) - b->sent_ns, 0);
+}
+
 /* Completes @e, and adds it unless it is too short or most of its responses are fast. */
 static void measure(const struct samples *s, int64_t baseline_ns, struct slow_episode e,
 		    struct slow_episodes *ret)
@@ -295,6 +313,8 @@ static void measure(const struct samples *s, int64_t baseline_ns, struct slow_ep
 	if (e.has_timeouts)
 		e.w = (struct window){slow_time(s, &s->v[e.first], first).start_ns,
 				      s->v[e.last].sent_ns};
+	e.over_ns = e.has_timeouts ? time_around(s, &s->v[e.first], &s->v[e.last])
+				   : time_around(s, first, last);
 	if (window__length(e.w) >= EPISODE_MIN_NS)
 		*ARRAY_ADD(ret->v, ret->n) = e;
 }
@@ -490,9 +510,9 @@ static int64_t find_slowdowns(const struct samples *s, size_t series, int64_t ba
 			continue;
 		/* One slow second at the end may be a pause of this host. */
 		ret->at_end |= e->at_end && window__length(e->w) >= 2 * EPISODE_MIN_NS;
-		if (window__length(e->w) <= ret->ns)
+		if (!time__raise(&ret->time, (struct bounded_time){window__length(e->w),
+								   .over_ns = e->over_ns}))
 			continue;
-		ret->ns = window__length(e->w);
 		ret->series = series;
 		ret->from_ns = e->w.start_ns;
 		ret->baseline_ns = baseline_ns;
@@ -586,7 +606,7 @@ static void add_series(const struct history *h, const struct samples *s, size_t 
 	const int64_t before_ns = median_in(s, (struct window){INT64_MIN, first_fault(s->t)}, 1);
 
 	if (usual_ns != NO_BASELINE) {
-		ret->ns = MAX(ret->ns, 0);
+		ret->time.ns = MAX(ret->time.ns, 0);
 		find_slowdowns(s, series, usual_ns, ret);
 	}
 	if (slowdown__is_slow(usual_ns, lower_ns))
@@ -597,9 +617,9 @@ static void add_series(const struct history *h, const struct samples *s, size_t 
 	if (s->t->faults.n && s->n_before < EVIDENT_SAMPLES && before_ns != NO_BASELINE) {
 		const int64_t ns = find_slowdowns(s, series, MAX(before_ns, limited_ns), ret);
 
-		ret->at_least |= ns >= AFTER_NS && ns > ret->ns + AFTER_NS / 2;
+		ret->time.at_least |= ns >= AFTER_NS && ns > ret->time.ns + AFTER_NS / 2;
 	}
-	ret->at_least |=
+	ret->time.at_least |=
 		ret->at_end || ends_slow(h, s, timing__load_end(h, s->t, series / 2), upper_ns);
 }
 
@@ -648,19 +668,20 @@ static void add_clients(const struct history *h, const struct timing *t, size_t 
 	collect(h, series, node, n_ops, &s);
 	mark_reference(&s);
 	add_series(h, &s, series, ret);
-	ret->at_least |= node >= 0 && has_stall(&s);
+	ret->time.at_least |= node >= 0 && has_stall(&s);
 }
 
 /* A slowdown at one node replaces that of all clients only if it is clearly longer. */
 static void add_node(struct slowdown *all, struct slowdown own, int node)
 {
-	const int64_t margin_ns = all->node < 0 && all->ns > 0 ? all->ns / 5 + NS_PER_S : 0;
+	const int64_t margin_ns =
+		all->node < 0 && all->time.ns > 0 ? all->time.ns / 5 + NS_PER_S : 0;
 
-	all->at_least |= own.at_least;
-	if (own.ns <= 0 || own.ns <= all->ns + margin_ns)
+	all->time.at_least |= own.time.at_least;
+	if (own.time.ns <= 0 || own.time.ns <= all->time.ns + margin_ns)
 		return;
 	own.node = node;
-	own.at_least = all->at_least;
+	own.time.at_least = all->time.at_least;
 	*all = own;
 }
 
@@ -670,7 +691,7 @@ void slowdown__compute(const struct history *h, const struct timing *t, struct s
 	_cleanup_free_ size_t *n = xcalloc(n_series + 1, sizeof(*n));
 	_cleanup_free_ size_t *at_node = xcalloc(n_series * n_nodes + 1, sizeof(*at_node));
 
-	*ret = (struct slowdown){HISTORY_NONE, .node = -1};
+	*ret = (struct slowdown){TIME_NONE, .node = -1};
 	for (size_t i = 0; i < h->n_ops; i++) {
 		const struct history_op o = history__op(h, i);
 
@@ -683,13 +704,13 @@ void slowdown__compute(const struct history *h, const struct timing *t, struct s
 		if (n[series])
 			add_clients(h, t, series, -1, n[series], ret);
 	for (size_t i = 0; i < n_series * n_nodes; i++) {
-		struct slowdown own = {HISTORY_NONE};
+		struct slowdown own = {TIME_NONE};
 
 		if (!at_node[i] || at_node[i] == n[i / n_nodes])
 			continue;
 		add_clients(h, t, i / n_nodes, (int)(i % n_nodes), at_node[i], &own);
 		add_node(ret, own, (int)(i % n_nodes));
 	}
-	if (ret->at_least)
-		ret->ns = MAX(ret->ns, 0);
+	if (ret->time.at_least)
+		ret->time.ns = MAX(ret->time.ns, 0);
 }

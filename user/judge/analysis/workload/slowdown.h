@@ -3,17 +3,21 @@
 #ifndef CHAOS_ANALYSIS_SLOWDOWN_H
 #define CHAOS_ANALYSIS_SLOWDOWN_H
 
+#include "judge/analysis/bounded_time.h"
 #include "judge/analysis/timing.h"
 #include "record/reader/history.h"
 
 #include <stdint.h>
 
 struct slowdown {
-	int64_t ns;    /* 0 if there was none, HISTORY_NONE if no workload has a baseline */
-	bool at_least; /* the end of the run, a small baseline or a stall may hide a longer one */
-	bool at_end;   /* a slowdown lasted until the end of the load */
+	/*
+	 * 0 if there was none, HISTORY_NONE if no workload has a baseline. It is a lower bound if the end
+	 * of the run, a small baseline or a stall may hide a longer one.
+	 */
+	struct bounded_time time;
+	bool at_end; /* a slowdown lasted until the end of the load */
 
-	/* These are set if @ns is positive. */
+	/* These are set if @time is positive. */
 	size_t series; /* request__series() */
 	int node;      /* of the clients that it affected; negative for all */
 	int64_t from_ns;
