@@ -578,7 +578,7 @@ def an_isolated_leader_that_stays_is_timed(t, run):
         add_episode(s, 'lead', ['n2'], 2, epoch=2)
     summary, name = chaos.run_virtual(s)[1].summary, 'outlived_heal_s' if outlived else 't_stepdown_s'
     low, high = limits(summary, f'split_brain.resources[service].{name}', summary['split_brain']['resources'][0][name])
-    if not (low - 0.01 <= outlived <= high + 0.01 if outlived else low and 4.99 <= low <= 5.01 < high):
+    if not (low - 0.01 <= outlived <= high + 0.01 if outlived else low and 4.49 <= low <= 5.01 < high):
         yield f'{name} is {low} to {high}, expected {outlived or "at least 5"}'
 
 

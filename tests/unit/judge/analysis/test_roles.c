@@ -757,6 +757,46 @@ static void an_election_that_the_end_cuts_short(void **state)
 	assert_string_at(s, "expectations.1.verdict", "unknown");
 }
 
+/* n1 is not replaced during a fault of 5 s. That proves a slow election only if it needed one. */
+static void a_leader_may_stay_through_a_fault(void **state)
+{
+#define ONLY(type, more) "{\"name\":\"cut\",\"windows\":[],\"parts\":[\"" type "\"]," more "}"
+#define PAIR "\"edges\":[[\"n1\",\"n2\"],[\"n2\",\"n1\"]],\"sides\":[[\"n1\"],[\"n2\"]]"
+	static const struct {
+		const char *faults, *expect, *verdict;
+		bool responds;
+	} cases[] = {
+		{CUT, "\"availability.t_elect <= 2s\"", "fail", true},
+		/* n3 may be a witness that both sides can reach. */
+		{ONLY("partition", PAIR), "\"availability.t_elect <= 2s\"", "unknown", true},
+		/* The process may be a sidecar. */
+		{ONLY("pause", "\"processes_of\":[\"n1\"],\"process\":\"agent\""),
+		 "\"availability.t_elect <= 2s\"", "unknown", true},
+		/* It may have stepped down, and returned with the same epoch. */
+		{CUT, "\"availability.t_stepdown <= 2s\"", "unknown", false},
+	};
+
+	(void)state;
+	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+		_cleanup_json_ json_t *s = NULL;
+		struct ev_record e;
+
+		ev__run(&e, (struct ev_run){.faults = cases[i].faults,
+					    .workloads = "",
+					    .expect = cases[i].expect});
+		ev__armed(&e, "cut", 1000);
+		ev__cleared(&e, "cut", 6000, 5);
+		for (int ms = 0; ms < 8000; ms += 20) {
+			const bool silent = !cases[i].responds && ms >= 1500 && ms < 6100;
+
+			ev__role(&e, "n1", ms, silent ? -1 : 1, silent ? -1 : 1);
+			ev__role(&e, "n2", ms, 0, 1);
+		}
+		s = ev__complete(&e, 8000);
+		assert_string_at(s, "expectations.0.verdict", cases[i].verdict);
+	}
+}
+
 /* n2 takes over from n1, and stays with the witness n3 when n1 is cut off again. */
 static void an_isolated_standby_needs_no_failover(void **state)
 {
@@ -1033,6 +1073,7 @@ int main(void)
 		cmocka_unit_test(a_refusal_does_not_carry_the_fault_into_the_baseline),
 		cmocka_unit_test(a_resource_without_a_failover_bounds_the_others),
 		cmocka_unit_test(an_election_that_the_end_cuts_short),
+		cmocka_unit_test(a_leader_may_stay_through_a_fault),
 		cmocka_unit_test(an_isolated_standby_needs_no_failover),
 		cmocka_unit_test(a_leader_that_outlasts_its_lease_bounds_the_stepdown),
 		cmocka_unit_test(a_leader_that_outlasts_its_followers_bounds_the_stepdown),

@@ -10,9 +10,10 @@
  * A new epoch alone is no step-down and no election: a PostgreSQL server that has just been promoted
  * reports its old timeline for a moment.
  *
- * If one fault caused a failover, and a longer one that hit the leader did not, the length of that
- * one is a lower bound. A partition with a `match` may have spared the ports on which the servers
- * talk, so then only the time of the failover is. A fault on the disk or the clock gives no bound.
+ * If a fault that hit the leader caused no failover, its length is a lower bound; for t_stepdown, as far as
+ * the leader was seen to claim. A partition with a `match` may have spared the ports on which the servers
+ * talk, any partition a witness, and a fault on one process the server, so then only the time of another
+ * failover is. A fault on the disk or the clock gives no bound.
  *
  * Each pulse of a fault counts as a fault. A pulse that begins while there is no leader extends the
  * previous pulse's failover, unless that pulse belonged to another fault and the leader was seen to
@@ -76,11 +77,16 @@ static bool continues(const struct claims *c, const struct claim *x)
 	return (x->end == CLAIM_GAP || x->renewed) && x + 1 < c->v + c->n && x[1].node == x->node;
 }
 
-static bool lasts_without_gap(const struct claim *x)
+static const struct claim *last_before_gap(const struct claim *x)
 {
 	while (x->renewed)
 		x++;
-	return x->end == CLAIM_RECORD_ENDED;
+	return x;
+}
+
+static bool lasts_without_gap(const struct claim *x)
+{
+	return last_before_gap(x)->end == CLAIM_RECORD_ENDED;
 }
 
 static const struct claim *last_part(const struct claims *c, const struct claim *x)
@@ -304,15 +310,38 @@ static int64_t time_without_quorum(const struct history *h, const struct history
 	return at - w.start_ns;
 }
 
-/* Returns whether @f leaves @leader with a node that is none of @servers, and may hold its lease. */
-static bool may_keep_witness(const struct history_nodes *servers, int leader,
-			     const struct history_fault *f)
+static bool runs_clients(const struct history *h, int node)
 {
-	for (size_t s = 0; s < f->n_sides; s++)
-		for (size_t i = 0; i < f->sides[s].n; i++)
-			if (has_node(&f->sides[s], leader) && !has_node(servers, f->sides[s].v[i]))
-				return true;
+	for (size_t w = 0; w < h->n_workloads; w++)
+		if (has_node(&h->workloads[w].nodes, node))
+			return true;
 	return false;
+}
+
+/* Returns whether @f leaves @leader with a node that is none of @servers, and may hold its lease. */
+static bool may_keep_witness(const struct history *h, const struct history_nodes *servers,
+			     int leader, const struct history_fault *f)
+{
+	for (int node = 0; f->n_sides && (size_t)node < h->nodes.n; node++) {
+		size_t s = 0;
+
+		while (s < f->n_sides && !has_node(&f->sides[s], node))
+			s++;
+		if (!has_node(servers, node) &&
+		    (s < f->n_sides ? has_node(&f->sides[s], leader)
+				    : node != h->endpoint_of[leader] && !runs_clients(h, node) &&
+					      !is_between(f, leader, node) &&
+					      !is_between(f, node, leader)))
+			return true;
+	}
+	return false;
+}
+
+/* Returns whether @f acts on a named process from @at_ns on, and @leader went on claiming. */
+static bool may_hit_sidecar(const struct claim *leader, const struct history_fault *f,
+			    int64_t at_ns)
+{
+	return f->process && leader->inner.end_ns > at_ns + RESOLUTION_NS;
 }
 
 static bool disables(const struct disruption *d)
@@ -414,7 +443,9 @@ static struct disruption *find_disruptions(const struct history *h, const struct
 				(leader && may_cost_lease(h, servers, leader->node, f));
 			v[all - 1].no_quorum_ns =
 				time_without_quorum(h, servers, leader, f->actual.v[k]);
-			if (may_keep_witness(servers, v[all - 1].hit, f))
+			if (leader && disables(&v[all - 1]) &&
+			    (may_keep_witness(h, servers, leader->node, f) ||
+			     may_hit_sidecar(leader, f, f->actual.v[k].start_ns)))
 				v[all - 1].need = NEED_POSSIBLE;
 			if (disables(&v[all - 1]))
 				*ARRAY_ADD(hits.v, hits.n) = f->actual.v[k];
@@ -579,11 +610,13 @@ struct pending_time {
 	int64_t ns, certain_ns;
 };
 
-static void pending_time__add(struct pending_time *x, const struct disruption *d, int64_t ns)
+/* The time had not ended at @end_ns, and was seen not to have until @seen_ns. */
+static void pending_time__add(struct pending_time *x, const struct disruption *d, int64_t end_ns,
+			      int64_t seen_ns)
 {
-	x->ns = max_ns(x->ns, ns);
+	x->ns = max_ns(x->ns, end_ns - d->start_ns);
 	if (d->need == NEED_CERTAIN)
-		x->certain_ns = max_ns(x->certain_ns, ns);
+		x->certain_ns = max_ns(x->certain_ns, MIN(end_ns, seen_ns) - d->start_ns);
 }
 
 /* Makes @longest, of the times that have ended, a lower bound if one that is @pending is longer. */
@@ -641,10 +674,11 @@ static void find_failovers(const struct history *h, const struct timing *t, cons
 			const bool elected = v.elect.ns != HISTORY_NONE;
 
 			if (!elected)
-				pending_time__add(&elect, &d[i], end_ns - v.at_ns);
+				pending_time__add(&elect, &d[i], end_ns, end_ns);
 			if (v.stepdown.ns == HISTORY_NONE && (v.partition || d[i].risks_lease) &&
 			    (!elected || (old && last_part(c, old)->inner.end_ns >= end_ns)))
-				pending_time__add(&stepdown, &d[i], end_ns - v.at_ns);
+				pending_time__add(&stepdown, &d[i], end_ns,
+						  old ? last_before_gap(old)->inner.end_ns : 0);
 		}
 		if (v.stepdown.ns == HISTORY_NONE)
 			stepdown.ns = max_ns(stepdown.ns, d[i].no_quorum_ns);
