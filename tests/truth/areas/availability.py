@@ -1017,8 +1017,8 @@ def rare_requests_give_a_range_around_the_truth(t, _):
         add_workload(s, 'http', ['c1'], 'n1', mode='closed', clients=4, think=0.05, timeout=10)
         add_episode(s, 'slow', ['n1'], 5, 5 + length, seconds=uniform(rng, 1.5, 3.5))
     elif path == 'availability.outage_s':
-        add_workload(s, 'http', ['c1'], 'n1', rate=rng.choice([0.5, 1]))
-        add_episode(s, 'errors', ['n1'], 5.1, 5.1 + length)
+        add_workload(s, 'http', ['c1'], 'n1', rate=rng.choice([0.5, 1]), clients=10, timeout=20)
+        add_episode(s, rng.choice(['errors', 'stall']), ['n1'], 5.1, 5.1 + length)
     else:
         add_workload(s, 'http', ['c1'], 'n1', mode='closed', clients=2, think=1, timeout=10)
         add_episode(s, 'slow', ['n1'], 6, 6 + length, seconds=1.1)
@@ -1032,6 +1032,22 @@ def rare_requests_give_a_range_around_the_truth(t, _):
 
 
 @prop
+def a_recovery_is_not_before_the_responses_that_were_waiting(t, _):
+    """The server stalls from a fault until some time after its heal, and then answers everything at once."""
+    if t.real or t.s['family'] != 'stragglers':
+        return
+    rng, s = random.Random(t.s['seed']), one_server(t, 30)
+    heal, length = uniform(rng, 9, 10), uniform(rng, 0.1, 1.5)
+    add_workload(s, 'http', ['c1'], 'n1', rate=rng.choice([0.7, 1, 5, 20]), clients=100, timeout=10)
+    add_fault(s, 'delay', 6, heal - 6, source='c1', target='n1', latency=0.01)
+    add_episode(s, 'stall', ['n1'], 6, heal + length)
+    summary = chaos.run_virtual(s)[1].summary
+    low, high = limits(summary, 'recovery.time_s', summary['recovery']['time_s'])
+    if not low - 0.02 <= length <= high + 0.02:
+        yield f'recovery.time is {low} to {high}, but the server stalled until {length} after the heal'
+
+
+@prop
 def a_delay_of_responses_in_flight_is_not_in_the_baseline(t, _):
     """The delay is small for the service, or below an outlier of its baseline."""
     if t.real or t.s['family'] != 'stragglers':
@@ -1041,8 +1057,8 @@ def a_delay_of_responses_in_flight_is_not_in_the_baseline(t, _):
     add_episode(s, 'slow', ['n1'], seconds=1)
     if rng.random() < 0.5:
         add_episode(s, 'slow', ['n1'], 2, 2.05, seconds=2)
-    add_fault(s, 'delay', 6, 4, source='n1', target='c1', latency=uniform(rng, 0.06, 0.5))
-    s['expect'] = ['latency.intended.p95 in baseline <= 1050ms']
+    add_fault(s, 'delay', 6, 4, source='n1', target='c1', latency=rng.choice([0.02, uniform(rng, 0.06, 0.5)]))
+    s['expect'] = ['latency.intended.p95 in baseline <= 1015ms']
     if (result := chaos.run_virtual(s)[1].summary['expectations'][0])['verdict'] != 'pass':
         yield str(result)
 

@@ -1275,7 +1275,7 @@ const struct metric metric_table[] = {
 	 .help = "Longest time without a successful write or request while no fault was active; requests.failed_excess also covers reads. "
  "A time of over 1 s in which only reads were sent, and none succeeded, counts too. "
 		 "Idle time, in which no request is due or in flight for over 250 ms, counts only between two failures. "
-		 "An outage counts if it is as long as ten requests take to be due, or two failed in it. "
+		 "An outage counts if it is as long as ten requests take to be due, or two failed in it. For test cases, only a test that runs that long is one, since a failed test says little about the time until the next. "
  "Two requests also suffice if it lasts 1 s, and ten times the lower quartile of the service time. "
 		 "It is a lower bound if a fault began or the load ended after 5 s or more of an outage. Requests that time out after the end of the load do not extend it; the load of a command ends when it exits. "
 		 "It is an upper bound if all clients waited for 5 s or more after a heal, and TCP's retransmission backoff can explain that. "
@@ -1665,7 +1665,7 @@ const struct metric metric_table[] = {
 	 .so_far = unrecovered_for,
 	 .help = "Longest time from a heal until a workload's goodput was back at 90 % of its baseline, or 80 % in a closed loop, and stayed there for 10 s. With a rate, that is the share of the requests that succeed and are not lost, not counting those that replicas declined; a late response counts when it arrives, so a stall of over 1 s is a relapse. For a command, it also lasts while late responses clearly lower its rate. Significantly more shed requests than usual count too, and so do conflicts that cost a quarter of the transfers or half of other writes; if they last, or a closed loop has slowed down again at the end or in its baseline, it is a lower bound. "
 		 "Faults that overlap are healed together, unless one lies within another; a recovery of 1 s or more under a fault on packets that outlasts an outage by 2 s, or a mild delay or loss that does by 0.5 s, is an upper bound. So is one in which all clients may only have waited for TCP to retransmit. "
-		 "Rare reads that failed along with the writes are taken to be back with them, if the next read succeeds within 2 s. After one or two failures, 10 successes in a row over 5 s prove a recovery. "
+		 "Rare reads that failed along with the writes are taken to be back with them, if the next read succeeds within 2 s. After one or two failures, 10 successes in a row over 5 s prove a recovery. Its range extends to the first success if requests were waiting for it. "
 		 "It is a lower bound if the next fault began first, at least 1 s after the heal, and an upper bound if requests are too rare or the clients could not run. "
 		 "It is `never` if goodput was still lower at the end of the run, after at least 5 s without a fault; intervals of 2 s or more between faults add up.",
 	 .needs = {&need_faults, &need_workloads},

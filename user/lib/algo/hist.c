@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "lib/algo/hist.h"
+#include "lib/compare.h"
 
 #include <math.h>
 
@@ -69,4 +70,20 @@ int64_t hist__quantile(const struct hist *h, double q)
 		return v < h->min ? h->min : v > h->max ? h->max : v;
 	}
 	return h->max;
+}
+
+int64_t hist__median_from(const struct hist *h, int64_t min)
+{
+	const size_t first = bucket_of(CLAMP(min, 0, TOP - 1));
+	const size_t last = bucket_of(CLAMP(h->max, 0, TOP - 1));
+	uint64_t n = 0, seen = 0;
+
+	for (size_t i = first; i <= last; i++)
+		n += h->counts[i];
+	for (size_t i = first; n && i <= last; i++) {
+		seen += h->counts[i];
+		if (2 * seen >= n)
+			return hist__bucket_low(i) + hist__bucket_width(i);
+	}
+	return INT64_MAX;
 }

@@ -28,6 +28,8 @@ void hist__add(struct hist *h, int64_t value);
 void hist__add_many(struct hist *h, int64_t value, uint64_t n);
 /* Returns the middle of the bucket of quantile @q (0 to 1, nearest rank), or -1 if empty. */
 int64_t hist__quantile(const struct hist *h, double q);
+/* Returns the end of the bucket of the median of the values from @min on, or INT64_MAX if there are none. */
+int64_t hist__median_from(const struct hist *h, int64_t min);
 /* Bounds of bucket @i: lowest value, and its width. */
 int64_t hist__bucket_low(size_t i);
 int64_t hist__bucket_width(size_t i);

@@ -83,7 +83,7 @@ static void add_outage(const struct windows *faults, int workload, int64_t from,
 		const struct window possible =
 			backoff || silent_ns ? part : demand__observed(x->demand, part);
 		const int64_t most_ns = silent_ns && !backoff ? window__length(u.span) + silent_ns
-					: backoff || (counts && u.failures && !x->tests)
+					: backoff || (counts && !x->tests)
 						? window__length(possible)
 						: 0;
 		const bool is_cut =

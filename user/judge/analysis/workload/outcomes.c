@@ -855,22 +855,19 @@ static uint32_t find_own_causes(const struct history *h, const struct timing *t,
 	return expected >= 1 && fabs(in_flight - expected) <= 2 * sqrt(variance) ? causes : 0;
 }
 
-/* This is above the error of a histogram, and the jitter of an idle host. */
-#define SHIFT_FACTOR 1.02
-#define SHIFT_NS (2 * NS_PER_MS)
 #define SHIFTED_MIN 6
 
 /*
  * A small delay, or one outlier in the baseline, leaves no single request that is_affected(). Returns whether
- * nearly all responses of series @k that arrived during a fault were slower than nine tenths of the
- * baseline, including those to the requests in flight at its start, which were not slow before it.
+ * nearly all responses of series @k that arrived during a fault were slower than the median of the
+ * baseline. A request in flight at its start is compared with those that took at least its age.
  */
 static bool are_shifted(const struct history *h, const struct timing *t, const struct outcomes *x,
 			size_t k)
 {
 	_cleanup_free_ struct hist *baseline = xcalloc(1, sizeof(*baseline));
 	struct error_count all = {0}, in_flight = {0};
-	double limit_ns = 0;
+	int64_t median_ns = 0;
 
 	for (size_t i = 0; t->faults.n && i < h->n_ops; i++) {
 		const struct history_op o = history__op(h, i);
@@ -885,16 +882,15 @@ static bool are_shifted(const struct history *h, const struct timing *t, const s
 		if (!baseline->n ||
 		    !windows__overlap(&t->faults, (struct window){o.return_ns - 1, o.return_ns}))
 			continue;
-		limit_ns =
-			limit_ns ?: SHIFT_FACTOR * (double)hist__quantile(baseline, 0.9) + SHIFT_NS;
+		median_ns = median_ns ?: hist__median_from(baseline, 0);
 		all.n++;
-		all.failed += (double)ns > limit_ns;
+		all.failed += ns > median_ns;
 		if (!is_in_flight_at_start(t, &o))
 			continue;
 		age_ns = t->faults.v[windows__after(&t->faults, o.scheduled_ns)].start_ns -
 			 o.scheduled_ns;
 		in_flight.n++;
-		in_flight.failed += (double)ns > limit_ns && (double)age_ns <= limit_ns;
+		in_flight.failed += ns > hist__median_from(baseline, age_ns);
 	}
 	return all.n >= SHIFTED_MIN && all.failed >= 0.9 * all.n &&
 	       in_flight.failed > 0.7 * in_flight.n;

@@ -129,6 +129,7 @@ struct goodput_bins {
 	struct goodput_series *v;
 	size_t n, n_bins;
 	int64_t width_ns;
+	const struct history *h;
 	const struct outcomes *outcomes;
 	const struct writes *writes;
 };
@@ -350,6 +351,7 @@ static void fill_bins(const struct history *h, const struct timing *t, const str
 		*ARRAY_ADD(stalls[s->workload].v, stalls[s->workload].n) = s->during;
 	for (size_t i = 0; i < h->n_workloads; i++)
 		windows__merge(&stalls[i]);
+	b->h = h;
 	b->outcomes = x;
 	b->writes = w;
 	b->n = 2 * h->n_workloads;
@@ -527,6 +529,31 @@ static int64_t up_with_writes(const struct goodput_bins *b, const struct goodput
 	return up_ns;
 }
 
+/*
+ * The deficit grows only as requests become due, and a response that is a little late counts when it was
+ * due. Returns for how long after @up_ns the requests of @s were still kept waiting, with no success.
+ */
+static int64_t waited_after(const struct goodput_bins *b, const struct goodput_series *s,
+			    int64_t up_ns)
+{
+	const struct history *h = b->h;
+	const int64_t usual_ns = s->usual_ns - IN_FLIGHT_MARGIN_NS + JITTER_NS;
+	int64_t ns = 0;
+
+	for (size_t i = LOWER_BOUND(h->n_ops, k, history__op(h, k).return_ns < up_ns); i < h->n_ops;
+	     i++) {
+		const struct history_op o = history__op(h, i);
+
+		if (&b->v[request__series(&o)] != s)
+			continue;
+		if (o.return_ns - o.scheduled_ns > usual_ns)
+			ns = o.return_ns - usual_ns - up_ns;
+		if (b->outcomes->result[i] == REQUEST_SUCCEEDED)
+			return ns > BIN_NS ? ns : 0;
+	}
+	return 0;
+}
+
 /* The service may have been back at any time in which nothing was asked of it. */
 static struct bounded_time time_until_up(const struct goodput_bins *b,
 					 const struct goodput_series *s, const struct cusum *c,
@@ -537,7 +564,7 @@ static struct bounded_time time_until_up(const struct goodput_bins *b,
 	const int64_t up_ns = up_with_writes(b, s, (struct window){from_ns, c->up_ns});
 	struct bounded_time x = time__between(from_ns - heal_ns, up_ns - heal_ns);
 
-	x.over_ns = c->up_ns - up_ns;
+	x.over_ns = c->up_ns - up_ns + waited_after(b, s, c->up_ns);
 	return c->doubtful ? time__at_least(time__low(x)) : x;
 }
 
@@ -826,12 +853,14 @@ static struct bounded_time review_spread(const struct history *h, const struct g
 /*
  * Rechecks the recovery @x of a closed loop. With few clients, long think times let the deficit fall for a
  * while although all responses are still slow. So the range of @x extends until the cumulative sum
- * of their weights last rose, if they were significantly slower up to then.
+ * of their weights last rose, if they were significantly slower up to then, and in any case over
+ * the slow responses that continue a slowdown without a break.
  */
 static struct bounded_time review_slow_tail(const struct history *h, const struct goodput_bins *b,
 					    size_t series, struct window w, struct bounded_time x)
 {
 	struct weight_sums after = {0}, slow = {0}, before;
+	bool all_late = x.ns >= DOWN_MIN_NS;
 	int64_t from_ns, until_ns;
 
 	if (!h->workloads[series / 2].closed || !is_recovered(x) || x.at_least)
@@ -846,6 +875,10 @@ static struct bounded_time review_slow_tail(const struct history *h, const struc
 		if (request__series(&o) != series || o.scheduled_ns < from_ns ||
 		    b->outcomes->result[i] != REQUEST_SUCCEEDED)
 			continue;
+		all_late &= outcomes__is_late(b->outcomes, &o) &&
+			    RECOVERED_CLOSED * outcomes__weight(b->outcomes, &o) > 1;
+		if (all_late)
+			x.over_ns = MAX(x.over_ns, o.return_ns - from_ns);
 		weight_sums__add(&after, outcomes__weight(b->outcomes, &o));
 		if (RECOVERED_CLOSED * (after.sum - slow.sum) <= after.n - slow.n)
 			continue;

@@ -671,15 +671,19 @@ static void add_clients(const struct history *h, const struct timing *t, size_t 
 	ret->time.at_least |= node >= 0 && has_stall(&s);
 }
 
-/* A slowdown at one node replaces that of all clients only if it is clearly longer. */
+/* A slowdown at one node replaces that of all clients only if it is clearly longer, and else widens its range. */
 static void add_node(struct slowdown *all, struct slowdown own, int node)
 {
 	const int64_t margin_ns =
 		all->node < 0 && all->time.ns > 0 ? all->time.ns / 5 + NS_PER_S : 0;
 
 	all->time.at_least |= own.time.at_least;
-	if (own.time.ns <= 0 || own.time.ns <= all->time.ns + margin_ns)
+	if (own.time.ns <= 0)
 		return;
+	if (own.time.ns <= all->time.ns + margin_ns) {
+		all->time.over_ns = MAX(all->time.over_ns, time__high(own.time) - all->time.ns);
+		return;
+	}
 	own.node = node;
 	own.time.at_least = all->time.at_least;
 	*all = own;
