@@ -274,6 +274,10 @@ static void parse_exchange(struct reader *r, const struct yaml_node *n,
 			      "%d kinds of exchange; expected one of command, http, send", kinds);
 	read_patterns(r, n, a, x);
 	parse_match_as_value(yaml__get(n, "ok"), &x->patterns[CUSTOM_OK]);
+	for (size_t i = 0; i < ARRAY_SIZE(x->patterns); i++)
+		if (x->patterns[i] &&
+		    (!strcasecmp(x->patterns[i], "true") || !strcasecmp(x->patterns[i], "false")))
+			parse_match_as_value(NULL, &x->patterns[i]);
 	if (!w->session && !w->port)
 		reader__reject_key(
 			r, n, "send",
