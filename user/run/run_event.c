@@ -7,6 +7,8 @@
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 
+#include <math.h>
+#include <net/ethernet.h>
 #include <string.h>
 #include <sys/utsname.h>
 
@@ -109,7 +111,11 @@ static bool is_severe(const struct fault *f)
 	return ((f->types & CHAOS_BIT_DELAY) && reaches(f->delay.latency_ns, NS_PER_S)) ||
 	       ((f->types & CHAOS_BIT_LOSS) && f->loss.model == LOSS_RANDOM &&
 		reaches(f->loss.probability.p, 0.5)) ||
-	       ((f->types & CHAOS_BIT_REJECT) && reaches(f->reject.probability.p, 0.5));
+	       ((f->types & CHAOS_BIT_REJECT) && reaches(f->reject.probability.p, 0.5)) ||
+	       ((f->types & CHAOS_BIT_RESET) && reaches(f->reset.probability.p, 0.5)) ||
+	       ((f->types & CHAOS_BIT_CORRUPT) && reaches(f->corrupt.probability.p, 0.5)) ||
+	       ((f->types & CHAOS_BIT_RATE) &&
+		fmin(f->rate.bytes_per_s.from, f->rate.bytes_per_s.to) <= ETH_DATA_LEN);
 }
 
 static json_t *fault_json(const struct plan *plan, const struct dataplane *dp, size_t i)

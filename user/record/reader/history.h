@@ -145,6 +145,16 @@ static inline bool history_fault__is_outage(const struct history_fault *f)
 	return f->partition || (f->processes_of.n && !f->slow_disk);
 }
 
+/* Returns whether @f acts on the packets from the node @from to the node @to. */
+static inline bool history_fault__has_edge(const struct history_fault *f, int from, int to)
+{
+	for (const struct history_edge *e = f->edges; e < f->edges + f->n_edges; e++)
+		if ((e->from == from || e->from == HISTORY_OTHER) &&
+		    (e->to == to || e->to == HISTORY_OTHER))
+			return true;
+	return false;
+}
+
 struct history_resource {
 	const char *name, *system;
 	struct history_nodes nodes;

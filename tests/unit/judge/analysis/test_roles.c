@@ -769,6 +769,10 @@ static void a_leader_may_stay_through_a_fault(void **state)
 		{CUT, "\"availability.t_elect <= 2s\"", "fail", true},
 		/* n3 may be a witness that both sides can reach. */
 		{ONLY("partition", PAIR), "\"availability.t_elect <= 2s\"", "unknown", true},
+		/* It may be one that `except` exempts from an isolation, too. */
+		{ONLY("partition",
+		      "\"edges\":[[\"n1\",\"other\"],[\"other\",\"n1\"]],\"sides\":[[\"n1\"],[\"n2\"]]"),
+		 "\"availability.t_elect <= 2s\"", "unknown", true},
 		/* The process may be a sidecar. */
 		{ONLY("pause", "\"processes_of\":[\"n1\"],\"process\":\"agent\""),
 		 "\"availability.t_elect <= 2s\"", "unknown", true},

@@ -237,15 +237,6 @@ static bool has_node(const struct history_nodes *nodes, int node)
 	return false;
 }
 
-static bool is_between(const struct history_fault *f, int from, int to)
-{
-	for (const struct history_edge *e = f->edges; e < f->edges + f->n_edges; e++)
-		if ((e->from == from || e->from == HISTORY_OTHER) &&
-		    (e->to == to || e->to == HISTORY_OTHER))
-			return true;
-	return false;
-}
-
 /* Returns whether @leader was seen to be a client of @node. */
 static bool calls(const struct history *h, int leader, int node)
 {
@@ -266,7 +257,8 @@ static bool may_cost_lease(const struct history *h, const struct history_nodes *
 		    calls(h, leader, f->processes_of.v[i]))
 			return true;
 	for (int node = 0; (f->partition || f->severe) && (size_t)node < h->nodes.n; node++) {
-		if (node == leader || !(is_between(f, leader, node) || is_between(f, node, leader)))
+		if (node == leader || !(history_fault__has_edge(f, leader, node) ||
+					history_fault__has_edge(f, node, leader)))
 			continue;
 		if (has_node(servers, node))
 			impaired += f->severe;
@@ -290,8 +282,8 @@ static size_t count_lost_peers(const struct history *h, const struct history_nod
 			    windows__overlap(&f->actual, (struct window){t_ns, t_ns + 1}))
 				lost |= has_node(&f->processes_of, *peer) ||
 					((f->partition || f->severe) &&
-					 (is_between(f, leader, *peer) ||
-					  is_between(f, *peer, leader)));
+					 (history_fault__has_edge(f, leader, *peer) ||
+					  history_fault__has_edge(f, *peer, leader)));
 		n += lost && *peer != leader && *peer != h->endpoint_of[leader];
 	}
 	return n;
@@ -310,14 +302,6 @@ static int64_t time_without_quorum(const struct history *h, const struct history
 	return at - w.start_ns;
 }
 
-static bool runs_clients(const struct history *h, int node)
-{
-	for (size_t w = 0; w < h->n_workloads; w++)
-		if (has_node(&h->workloads[w].nodes, node))
-			return true;
-	return false;
-}
-
 /* Returns whether @f leaves @leader with a node that is none of @servers, and may hold its lease. */
 static bool may_keep_witness(const struct history *h, const struct history_nodes *servers,
 			     int leader, const struct history_fault *f)
@@ -327,11 +311,8 @@ static bool may_keep_witness(const struct history *h, const struct history_nodes
 
 		while (s < f->n_sides && !has_node(&f->sides[s], node))
 			s++;
-		if (!has_node(servers, node) &&
-		    (s < f->n_sides ? has_node(&f->sides[s], leader)
-				    : node != h->endpoint_of[leader] && !runs_clients(h, node) &&
-					      !is_between(f, leader, node) &&
-					      !is_between(f, node, leader)))
+		if (!has_node(servers, node) && (s < f->n_sides ? has_node(&f->sides[s], leader)
+								: node != h->endpoint_of[leader]))
 			return true;
 	}
 	return false;
