@@ -150,12 +150,12 @@ def partition_windows(t):
 
 
 @fact
-def sides(t):
+def sides(t, by_node=False):
     """Returns the updates of each side that has clients. Without a partition, each node is a side."""
     groups = {}
     for node in nodes(t.s):
         key = tuple(node in side for f in partitions(t) for side in f.spec['sides'])
-        groups.setdefault(key or node, []).append(node)
+        groups.setdefault(node if by_node else key or node, []).append(node)
     return {','.join(group): [o for o in updates(t) if o[0].node in group] for group in groups.values()
             if any(node in w['nodes'] for node in group for w in t.workloads())}
 
@@ -281,14 +281,14 @@ def gaps_with_reads(t, side, most):
 
 
 @fact
-def gaps(t, most):
+def gaps(t, most, by_node=False):
     """
     Returns the longest gap of each side, if all that may count against the service does (`most`), or only what certainly does.
     A gap counts from the first request or partition. Clients that have only replicas have none. It ends when a replica
     could have redirected them.
     """
     declined, found = set(map(id, refusals(t)[not most])), {}
-    for name, all_ops in sides(t).items():
+    for name, all_ops in sides(t, by_node).items():
         times = []
         for ops in [all_ops] + [own for w in t.workloads() if (own := [o for o in all_ops if o[0].workload == w['name']]) != all_ops]:
             first = successes(t, ops)[:1]
@@ -317,7 +317,7 @@ def ends_in_gap(t, side, most):
 
 def longest_idle(t, of_sides):
     """Returns the longest time between two requests of a workload on any of the sides. An outage may begin at its start."""
-    series = [[o for o in sides(t)[side] if o[0].workload == w['name']] for side in of_sides for w in t.workloads()]
+    series = [[o for o in updates(t) if o[0].node in side.split(',') and o[0].workload == w['name']] for side in of_sides for w in t.workloads()]
     return max([IDLE] + [b - a for ops in series for (_, a), (b, _) in pairwise(waits(t, ops))])
 
 
@@ -338,7 +338,9 @@ def _(t):
 @metric('availability.gap_s')
 def _(t):
     outages = [x > 0 and (x, x) for x in outage(t) or (0, 0)]
-    return gap_metric(t, sides(t), [longest([*gaps(t, most).values(), outages[most]]) for most in (False, True)])
+    by_node = any(f.windows and f.spec['kind'] != 'partition' for f in t.faults.values())
+    return gap_metric(t, {**sides(t), **sides(t, by_node)},
+                      [longest([*gaps(t, most).values(), *gaps(t, most, by_node).values(), outages[most]]) for most in (False, True)])
 
 
 @prop
@@ -1045,6 +1047,64 @@ def a_recovery_is_not_before_the_responses_that_were_waiting(t, _):
     low, high = limits(summary, 'recovery.time_s', summary['recovery']['time_s'])
     if not low - 0.02 <= length <= high + 0.02:
         yield f'recovery.time is {low} to {high}, but the server stalled until {length} after the heal'
+
+
+@prop
+def a_slow_or_stalled_baseline_hides_no_part_of_a_recovery(t, _):
+    """The server stalls, or drops requests, until seconds after the heal. Its baseline is slow, has a stall, or has few requests."""
+    if t.real or t.s['family'] != 'stragglers' or t.s['seed'] % 2:
+        return
+    rng, s = random.Random(t.s['seed']), one_server(t, 35)
+    heal, length, how = uniform(rng, 11, 12), uniform(rng, 2.5, 4), rng.choice(['slow', 'stall', 'hang'])
+    add_workload(s, 'http', ['c1'], 'n1', rate=rng.choice([0.5, 1] if how == 'hang' else [5, 10]), clients=100, timeout=12)
+    add_fault(s, 'delay', 8, heal - 8, source='c1', target='n1', latency=0.01)
+    add_episode(s, 'hang' if how == 'hang' else 'stall', ['n1'], 8, heal + length)
+    if how != 'hang':
+        add_episode(s, how, ['n1'], **({'seconds': 1.5} if how == 'slow' else {'start': 2, 'end': 5}))
+    summary = chaos.run_virtual(s)[1].summary
+    low, high = limits(summary, 'recovery.time_s', summary['recovery']['time_s'])
+    # The clients of a slow server cannot tell that it answered at once when the stall ended.
+    if not low - 0.25 <= length <= high + 0.02 + 1.5 * (how == 'slow'):
+        yield f'recovery.time is {low} to {high}, but the server was down until {length} after the heal ({how})'
+
+
+@prop
+def a_partition_hides_no_gap_of_another_fault(t, _):
+    """n3 is paused long after a partition in which it was on the side of n2."""
+    if t.real or t.s['family'] != 'stragglers' or t.s['seed'] % 4:
+        return
+    s = one_server(t, 16)
+    add_nodes(s, 3)
+    add_workload(s, 'http', s['servers'], rate=30, clients=60)
+    add_fault(s, 'partition', 2, 2, sides=isolate(s, 'n1'))
+    add_fault(s, 'pause', 7, 5, target='n3')
+    if abs((gap := chaos.run_virtual(s)[1].summary['availability']['gap_s']) - 5) > 0.3:
+        yield f'the gap is {gap}, but n3 was paused for 5 s'
+
+
+@prop
+def a_small_delay_leaves_the_tail_in_its_phase(t, _):
+    """The requests in flight at the start of the fault are nearly all from the tail."""
+    if t.real or t.s['family'] != 'stragglers' or t.s['seed'] % 4:
+        return
+    s = one_server(t, 14)
+    add_workload(s, 'http', ['c1'], 'n1', rate=30, clients=60, timeout=8)
+    add_episode(s, 'slow', ['n1'], seconds=2, ratio=0.1)
+    add_fault(s, 'delay', 7, 3, source='n1', target='c1', latency=0.02)
+    if (n := chaos.run_virtual(s)[1].summary['phases'][1]['requests']) > 91:
+        yield f'a fault of 90 requests has {n}'
+
+
+@prop
+def a_write_that_times_out_after_the_heal_belongs_to_the_fault(t, _):
+    if t.real or t.s['family'] != 'stragglers' or t.s['seed'] % 4:
+        return
+    s = one_server(t, 14)
+    add_workload(s, 'kv', ['c1'], 'n1', rate=10, clients=60, reads=0, timeout=5)
+    add_episode(s, 'hang', ['n1'], 4.05, 5.95)
+    add_fault(s, 'delay', 4, 2, source='c1', target='n1', latency=0.001)
+    s['expect'] = ['writes.unknown in fault >= 18', 'writes.unknown in recovery == 0']
+    yield from (str(x) for x in chaos.run_virtual(s)[1].summary['expectations'][:2] if x['verdict'] != 'pass')
 
 
 @prop

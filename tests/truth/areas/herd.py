@@ -7,7 +7,7 @@ import random
 from collections import Counter
 
 import chaos
-from compare import ANY, OTHERS, UNKNOWN, between, defect, finding, metric, metrics, near, one_of, prop
+from compare import ANY, OTHERS, UNKNOWN, at_most, between, defect, finding, metric, metrics, near, one_of, prop
 from scenario import add_episode, add_fault, add_nodes, add_workload, family, isolate, uniform
 from truth import active, fact, fault_windows, operations
 
@@ -213,7 +213,7 @@ def _(t, key):
         decided = (w['mode'] == 'open' and w['arrival'] == 'even' and mean(t, name, 'baseline') > 22
                    and length(t, 'baseline') >= 2 and over + 4 < length(t, 'recovery')
                    and all(a.due >= phases(t)['fault'][0] - 0.1 for a in bad))
-        return between(0, over + 1) if decided else ANY
+        return one_of(between(0, over + 1), at_most(between(0, over + 1))) if decided else ANY
     return by_workload(t, expected)
 
 

@@ -2,7 +2,9 @@
 """The traffic of each service. Only the network in virtual time counts its packets."""
 from collections import defaultdict
 
-from compare import ANY, UNKNOWN, defect, metric, metrics, near
+import chaos
+from compare import ANY, UNKNOWN, at_least, defect, metric, metrics, near, one_of, prop
+from scenario import add_fault, add_nodes, add_workload, edges, emptied
 from truth import fact
 from virtual.network import PACKET_BYTES
 
@@ -30,12 +32,30 @@ def _(t, name):
 
 @metrics('traffic.services[service].%s_ms', ['connect', 'first_byte'])
 def _(t, name):
-    """The record has whole microseconds."""
+    """The record has whole microseconds. A response is timed before a fault acts on it."""
+    faults = [(f.spec['kind'], set(edges(f.spec))) for f in t.faults.values() if f.windows]
+
     def mean(flows):
         samples = [seconds for flow in flows for _, seconds in t.timings[flow].get(name, ())]
-        return near(1000 * sum(samples) / len(samples), 1e-3) if samples else UNKNOWN
+        if not samples:
+            return UNKNOWN
+        value = near(1000 * sum(samples) / len(samples), 1e-3)
+        hit = any((flow[1], flow[0]) in pairs and kind != 'partition' for flow in flows for kind, pairs in faults)
+        return one_of(value, at_least(value)) if hit else value
 
     return by_service(t, mean)
+
+
+@prop
+def a_delay_of_responses_bounds_the_connect_time(t, _):
+    if t.real or t.s['family'] != 'faults' or t.s['seed'] % 4:
+        return
+    s = emptied(t.s, duration=4, traffic=0.1, roles=None)
+    add_nodes(s, 1, 1)
+    add_workload(s, 'http', ['c1'], 'n1', connections='new')
+    add_fault(s, 'delay', 1, 2, source='n1', target='c1', latency=0.2)
+    if chaos.run_virtual(s)[1].summary['bounds'].get('traffic.services[n1:8080].connect_ms') != 'at least':
+        yield 'the connect time is exact, but lacks the delay'
 
 
 @metric('traffic.services[service].port')

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /* traffic.c: aggregates the kernel's traffic counters by service. */
 #include "judge/analysis/traffic.h"
+#include "judge/analysis/intervals.h"
 #include "judge/analysis/format.h"
 #include "record/reader/history.h"
 #include "lib/cleanup.h"
@@ -79,6 +80,43 @@ char *bins__service_name(const struct history *h, const struct history_bins *b)
 	else if (b->proto != 6)
 		text__add(&t, "/%d", b->proto);
 	return text__take(&t);
+}
+
+static int endpoint_of(const struct history *h, int node)
+{
+	return node < 0 ? node : h->endpoint_of[node];
+}
+
+static bool acts_on(const struct history *h, const struct history_fault *f, int from, int to)
+{
+	return history_fault__has_edge(f, from, to) ||
+	       history_fault__has_edge(f, endpoint_of(h, from), endpoint_of(h, to));
+}
+
+static bool has_faulted_responses(const struct history *h, const struct history_bins *b)
+{
+	const struct window w = {b->start_ns, b->start_ns + (int64_t)b->n * b->bin_ns};
+
+	/* A partition in both directions drops the SYN, so there is no response to time. */
+	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++)
+		if (windows__overlap(&f->actual, w) && acts_on(h, f, b->server, b->client) &&
+		    !(f->partition && acts_on(h, f, b->client, b->server)))
+			return true;
+	return false;
+}
+
+bool service__has_faulted_responses(const struct history *h, const char *name)
+{
+	for (const struct history_bins *b = h->bins; b && b < h->bins + h->n_bins; b++) {
+		_cleanup_free_ char *own = NULL;
+
+		if (!b->counts[BINS_CONNECT_N] && !b->counts[BINS_FIRST_BYTE_N])
+			continue;
+		own = bins__service_name(h, b);
+		if (!strcmp(own, name) && has_faulted_responses(h, b))
+			return true;
+	}
+	return false;
 }
 
 /* ---- summary.json ---- */

@@ -37,6 +37,12 @@ static inline int64_t bins__middle(const struct history_bins *b, size_t i)
 void bins__add(const struct history_bins *b, enum bins_count c, int64_t width_ns, int64_t *to,
 	       size_t n);
 
+/*
+ * Returns whether a fault may have delayed or dropped the responses to new connections of the service with this
+ * @name. The hooks time a packet before they apply the faults.
+ */
+bool service__has_faulted_responses(const struct history *h, const char *name);
+
 /* Returns the member "traffic" of summary.json (new reference). */
 json_t *traffic__json(const struct history *h);
 

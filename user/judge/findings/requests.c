@@ -78,6 +78,19 @@ static bool has_long_idle_time(const struct finding *f)
 	return false;
 }
 
+/* The other nodes of its side hide the gap of one node. */
+static void add_node_gap(struct finding *f)
+{
+	const struct availability *a = &f->a->availability;
+	const struct bounded_time side = a->side_gap[f->a->timing.side_of[a->gap_node]].time;
+
+	if (a->node_gap.time.ns > 0 &&
+	    time__is_coarse(time__is_finite(side) ? side.ns : 0, a->node_gap.time.ns) &&
+	    llabs(finding__ns(f, "availability.gap_s") - a->node_gap.time.ns) < NS_PER_MS)
+		finding__add(f, "; those at %s alone for %s", f->h->nodes.v[a->gap_node],
+			     finding__seconds(f, "availability.gap_s").v);
+}
+
 static void unavailability(struct finding *f)
 {
 	const char *success =
@@ -117,6 +130,8 @@ static void unavailability(struct finding *f)
 		finding__add(f, "for %s", finding__seconds(f, path).v);
 		described = true;
 	}
+	if (described)
+		add_node_gap(f);
 	if (described && has_long_idle_time(f))
 		finding__add(f, ", not counting the time in which no request was due");
 	if (listed && history__is_incomplete(f->h) && has_resumed_record(f->h))

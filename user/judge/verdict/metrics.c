@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /* metrics.c: the table of metrics, after the lists and the functions that its rows refer to. */
 #include "judge/verdict/metrics.h"
+#include "judge/verdict/paths.h"
 #include "judge/analysis/analysis.h"
 #include "judge/analysis/connectivity.h"
 #include "judge/analysis/format.h"
@@ -312,12 +313,34 @@ static struct metric_value longest_gap(const struct metric_at *at)
 		longest.time = time__exact(a->clients.outage_ns);
 	for (size_t s = 0; s < a->timing.n_sides; s++)
 		gap__add(&longest, a->availability.side_gap[s]);
+	gap__add(&longest, a->availability.node_gap);
 	for (size_t i = 0; i < a->h->n_consumers; i++)
 		if (a->consumers[i].stall_ns > stall)
 			stall = a->consumers[i].stall_ns;
 	if (stall > 0 && time__raise(&longest.time, time__exact(stall)))
 		return metric_value__of_time(longest.time);
 	return gap_of_clients(a, longest);
+}
+
+static struct metric_value time_after_syn(const struct metric_at *at, const char *member)
+{
+	struct metric_value v = metric_value__from_json(json_object_get(at->json, member), UNIT_MS);
+
+	if (v.kind == VALUE_EXACT &&
+	    service__has_faulted_responses(at->a->h,
+					   json_string_value(json_object_get(at->json, "service"))))
+		v.kind = VALUE_AT_LEAST;
+	return v;
+}
+
+static struct metric_value connect_time(const struct metric_at *at)
+{
+	return time_after_syn(at, "connect_ms");
+}
+
+static struct metric_value first_byte_time(const struct metric_at *at)
+{
+	return time_after_syn(at, "first_byte_ms");
 }
 
 static struct metric_value longest_outage(const struct metric_at *at)
@@ -860,6 +883,9 @@ static const struct metric_list links = {.names = NAMES_EDGES}; /* see explore/l
 #define LOAD(name) .path = "herd.metrics[metric@]." name, .list = &loads, .performance = true
 #define OF_LOAD(member) MEMBER(struct herd_metric, member)
 #define OF_WORKLOAD(member) .field = OF_LOAD(member), .needs = {&need_herd_workload}
+#define COUNTS_RETRIES                  \
+	.at_least = OF_LOAD(of_command), \
+	.if_at_least = "a command may retry without reporting it; the connections to its service, herd.metrics[syn@NODE:PORT], show more"
 #define BY_PHASE(baseline, name)                                         \
 	.scope = SCOPE_SIBLING, .siblings = {[IN_BASELINE] = baseline,   \
 					     [IN_FAULT] = "fault_" name, \
@@ -879,6 +905,7 @@ static const struct metric_list links = {.names = NAMES_EDGES}; /* see explore/l
 	.if_absent = "the run has no such window", .optional = true, .label = true,           \
 	.subject = SUBJECT_FAULT, .performance = true
 
+#define TIMED_BEFORE_FAULT "a response is timed before a fault delays or drops it"
 #define TRAFFIC(name)                                                                          \
 	.path = "traffic.services[service]." name, .list = &services, .why_no_phase = COUNTED, \
 	.performance = true
@@ -901,12 +928,12 @@ static const struct metric_list links = {.names = NAMES_EDGES}; /* see explore/l
 const struct metric metric_table[] = {
 	{.path = "writes.attempted",
 	 .field = OF(writes.attempted),
-	 .help = "Writes that clients attempted.",
+	 .help = "Writes that clients attempted. In a phase, these are the writes that were due in it, as for requests.",
 	 .needs = NEEDS_WRITES,
-	 .scope = SCOPE_COMPLETED},
+	 .scope = SCOPE_SCHEDULED},
 	{.path = "writes.acked",
 	 .field = OF(writes.acked),
-	 .help = "Writes that were acknowledged.",
+	 .help = "Writes that were acknowledged. In a phase, these are the writes whose acknowledgement arrived in it.",
 	 .needs = NEEDS_WRITES,
 	 .worse = WORSE_LOWER,
 	 .samples = SAMPLES_ACKED,
@@ -922,14 +949,14 @@ const struct metric metric_table[] = {
 	 .help = "Writes that definitely failed. Unlike requests.failed, this includes conflicts and the refusals of replicas.",
 	 .needs = NEEDS_WRITES,
 	 .samples = SAMPLES_FAILED,
-	 .scope = SCOPE_COMPLETED},
+	 .scope = SCOPE_SCHEDULED},
 	{.path = "writes.unknown",
 	 .field = OF(writes.unknown),
 	 .help = "Indeterminate writes, which may or may not have taken effect.",
 	 .needs = NEEDS_WRITES,
 	 .worse = WORSE_HIGHER,
 	 .samples = SAMPLES_INDETERMINATE,
-	 .scope = SCOPE_COMPLETED},
+	 .scope = SCOPE_SCHEDULED},
 	{.path = "writes.final",
 	 .field = OF(writes.all.final),
 	 .help = "Values that are on at least one replica at the end.",
@@ -1260,6 +1287,7 @@ const struct metric metric_table[] = {
 	 .get = longest_gap,
 	 .if_at_least = "requests were still failing when a workload ended, or the record may hide a longer gap, as when the results of a command have unfinished iterations or redirections, or are JUnit XML",
 	 .help = "Longest time in which a workload had no successful write or request on one side, with or without a fault. "
+		 "A side is a set of nodes that no partition separated. If the run has no partition, or another fault as well, each node counts by itself. "
 		 "Idle time, in which none is due or in flight for over 250 ms, counts only between a failure and a later request; that before the first failure is in its range. "
 		 "It is an upper bound if over a quarter of it is idle time that is not between two failures, and a lower bound if a gap of 1 s or more had not ended when the clients stopped. "
 		 "A stall of the consumers of a log also counts, and so does a time in which its reads did not succeed either. A shed request is a success here. So is a conflict, unless it counts in requests.failed. "
@@ -1665,7 +1693,7 @@ const struct metric metric_table[] = {
 	 .so_far = unrecovered_for,
 	 .help = "Longest time from a heal until a workload's goodput was back at 90 % of its baseline, or 80 % in a closed loop, and stayed there for 10 s. With a rate, that is the share of the requests that succeed and are not lost, not counting those that replicas declined; a late response counts when it arrives, so a stall of over 1 s is a relapse. For a command, it also lasts while late responses clearly lower its rate. Significantly more shed requests than usual count too, and so do conflicts that cost a quarter of the transfers or half of other writes; if they last, or a closed loop has slowed down again at the end or in its baseline, it is a lower bound. "
 		 "Faults that overlap are healed together, unless one lies within another; a recovery of 1 s or more under a fault on packets that outlasts an outage by 2 s, or a mild delay or loss that does by 0.5 s, is an upper bound. So is one in which all clients may only have waited for TCP to retransmit. "
-		 "Rare reads that failed along with the writes are taken to be back with them, if the next read succeeds within 2 s. After one or two failures, 10 successes in a row over 5 s prove a recovery. Its range extends to the first success if requests were waiting for it. "
+		 "Rare reads that failed along with the writes are taken to be back with them, if the next read succeeds within 2 s. After one or two failures, 10 successes in a row over 5 s prove a recovery. Its range extends to the first success if requests were waiting for it, and over late responses that a short baseline excuses. "
 		 "It is a lower bound if the next fault began first, at least 1 s after the heal, and an upper bound if requests are too rare or the clients could not run. "
 		 "It is `never` if goodput was still lower at the end of the run, after at least 5 s without a fault; intervals of 2 s or more between faults add up.",
 	 .needs = {&need_faults, &need_workloads},
@@ -1742,8 +1770,8 @@ const struct metric metric_table[] = {
 	 .help = "Strength of that period (Rayleigh's R), from 0 to 1.", NEUTRAL, .worse = WORSE_HIGHER},
 	{LOAD("synchrony_p"), .unit = UNIT_RATIO, .field = OF_LOAD(synchrony.p),
 	 .help = "p-value of that period."},
-	{LOAD("amplification"), .unit = UNIT_RATIO, .field = OF_LOAD(amplification),
-	 .help = "Attempt rate during the faults, divided by the attempt rate before them.", .neutral_up_to = 1.2,
+	{LOAD("amplification"), .unit = UNIT_RATIO, .field = OF_LOAD(amplification), COUNTS_RETRIES,
+	 .help = "Attempt rate during the faults, divided by the attempt rate before them. It is a lower bound for a command.", .neutral_up_to = 1.2,
 	 .worse = WORSE_HIGHER},
 	LOAD_IN(baseline, WORSE_NEITHER, "before the faults"),
 	LOAD_IN(fault, WORSE_HIGHER, "during the faults"),
@@ -1756,8 +1784,8 @@ const struct metric metric_table[] = {
 	 .help = "Time from the end of the faults until the attempt rate returned to its baseline.",
 	 .worse = WORSE_HIGHER},
 	{LOAD("attempts_per_request"), .old_name = "attempts_per_intent", .unit = UNIT_RATIO,
-	 OF_WORKLOAD(attempts_per_op),
-	 .help = "Attempts per operation that was due during the faults and was sent.", .worse = WORSE_HIGHER},
+	 OF_WORKLOAD(attempts_per_op), COUNTS_RETRIES,
+	 .help = "Attempts per operation that was due during the faults and was sent. It is a lower bound for a command.", .worse = WORSE_HIGHER},
 	{LOAD("offered_baseline_per_s"), .unit = UNIT_PER_S, OF_WORKLOAD(offered.baseline),
 	 .help = "Offered load: operations scheduled per second before the faults."},
 	{LOAD("offered_fault_per_s"), .unit = UNIT_PER_S, OF_WORKLOAD(offered.fault),
@@ -1807,9 +1835,11 @@ const struct metric metric_table[] = {
 	{TRAFFIC("opened"), .help = "Connections that were opened."},
 	{TRAFFIC("closed"), .help = "Connections that were closed."},
 	{TRAFFIC("dropped"), .help = "Packets of the service that were dropped."},
-	{TRAFFIC("connect_ms"), .unit = UNIT_MS, .help = "Mean connect time.",
+	{TRAFFIC("connect_ms"), .unit = UNIT_MS, .get = connect_time, .finite = true, .if_at_least = TIMED_BEFORE_FAULT,
+	 .help = "Mean connect time. It is a lower bound if a fault acted on the packets from the server to a client.",
 	 .if_absent = "no connection was opened", NEUTRAL, .worse = WORSE_HIGHER},
-	{TRAFFIC("first_byte_ms"), .unit = UNIT_MS, .help = "Mean time to first byte.",
+	{TRAFFIC("first_byte_ms"), .unit = UNIT_MS, .get = first_byte_time, .finite = true, .if_at_least = TIMED_BEFORE_FAULT,
+	 .help = "Mean time from the SYN to the first byte of the response. It is a lower bound if a fault acted on the packets from the server to a client.",
 	 .if_absent = "no new connection got a response", NEUTRAL, .worse = WORSE_HIGHER},
 	{TRAFFIC("rtt_ms"), .unit = UNIT_MS, .help = "Mean round-trip time (RTT).",
 	 .if_absent = "no round trip was timed", NEUTRAL, .worse = WORSE_HIGHER},

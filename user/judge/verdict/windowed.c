@@ -8,7 +8,7 @@
  *   fault NAME  all times in which that fault was active
  *
  * The usual analyzers run on a slice of the history. It has the claims, clipped to the phase, and
- * the operations that completed in the phase. For latency and requests it has those due in it,
+ * the operations that completed in the phase. For latency, requests and failed writes it has those due in it,
  * because the delay that a fault causes belongs to that fault no matter when the operation
  * completes. Herd metrics come from the whole run, which already has them for each phase.
  *
@@ -380,7 +380,7 @@ static void analyze(const struct analysis *whole, const struct windows *s, struc
 	consumers__free(a->consumers, p->h.n_consumers);
 	a->consumers = consumers__compute(whole->h, &whole->timing, &whole->writes, s);
 	availability__gaps(whole->h, &whole->timing, &whole->outcomes, &whole->demands, s,
-			   a->availability.side_gap);
+			   &a->availability);
 	set_outage(&whole->clients, s, &a->clients);
 }
 

@@ -110,7 +110,7 @@ static void each_phase_has_its_own_metrics(void **state)
 		"writes.acked in fault == 2",
 		"writes.acked in recovery == 2",
 		"writes.acked in fault cut == 2",
-		"writes.attempted in fault == 3",
+		"writes.attempted in fault == 4",
 		"writes.failed in fault == 1",
 		"writes.lost in fault == 1",
 		"writes.lost in recovery == 0",

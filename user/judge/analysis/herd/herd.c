@@ -511,6 +511,7 @@ static void add_workload(const struct history *h, const struct timing *t, const 
 		return;
 	m = add_metric(x);
 	m->metric = "attempts";
+	m->of_command = h->workloads[w].command.exists;
 	m->workload = w;
 	m->windows = &x->workloads[w].windows;
 	m->reach = service__reach(h, w);

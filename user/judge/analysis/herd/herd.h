@@ -75,6 +75,7 @@ struct herd_metric {
 	const char *metric;
 	char *service;	   /* "web:80", or NULL */
 	int workload;	   /* or -1; with neither service nor workload, the total of all nodes */
+	bool of_command;   /* its retries are not seen, unless it reports them as requests */
 	bool connects;	   /* counts connection attempts */
 	bool is_first;	   /* of a service; that counts its connections, if it had new ones */
 	bool has_requests; /* set in exactly one metric of each service */

@@ -212,8 +212,9 @@ static void find_gaps(const struct history *h, const struct timing *t, const str
 }
 
 /* Writes may be rare, or wait behind reads that hang. So a time in which nothing at all succeeded counts too. */
-void availability__gaps(const struct history *h, const struct timing *t, const struct outcomes *x,
-			const struct demands *d, const struct windows *in, struct gap *ret)
+static void find_side_gaps(const struct history *h, const struct timing *t,
+			   const struct outcomes *x, const struct demands *d,
+			   const struct windows *in, struct gap *ret)
 {
 	_cleanup_free_ struct gap *total = xcalloc(t->n_sides + 1, sizeof(*total));
 
@@ -226,6 +227,40 @@ void availability__gaps(const struct history *h, const struct timing *t, const s
 
 		if (writes->served || !writes->declined)
 			gap__add(&ret[i], total[i]);
+	}
+}
+
+static bool has_fault_without_sides(const struct history *h)
+{
+	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++)
+		if (f->actual.n && !(f->partition && f->n_sides))
+			return true;
+	return false;
+}
+
+/* Without a partition each node is a side, so adding one must not hide the gap that another fault causes. */
+void availability__gaps(const struct history *h, const struct timing *t, const struct outcomes *x,
+			const struct demands *d, const struct windows *in, struct availability *ret)
+{
+	_cleanup_free_ struct gap *gaps = xcalloc(h->nodes.n + 1, sizeof(*gaps));
+	_cleanup_free_ int *own_side = xcalloc(h->nodes.n + 1, sizeof(*own_side));
+	_cleanup_(demands__free) struct demands by_node = {0};
+	struct timing nodes = *t;
+
+	find_side_gaps(h, t, x, d, in, ret->side_gap);
+	ret->node_gap = (struct gap){TIME_NONE, ALL_WORKLOADS};
+	if (t->n_sides == h->nodes.n || !has_fault_without_sides(h))
+		return;
+	for (size_t i = 0; i < h->nodes.n; i++)
+		own_side[i] = (int)i;
+	nodes.side_of = own_side;
+	nodes.n_sides = h->nodes.n;
+	demands__compute(h, &nodes, x, &by_node);
+	find_side_gaps(h, &nodes, x, &by_node, in, gaps);
+	for (size_t i = 0; i < h->nodes.n; i++) {
+		if (gaps[i].time.ns > ret->node_gap.time.ns)
+			ret->gap_node = (int)i;
+		gap__add(&ret->node_gap, gaps[i]);
 	}
 }
 
@@ -365,7 +400,7 @@ void availability__compute(const struct history *h, const struct timing *t,
 		add_pending(&ret->stepdown, s->stepdown_pending_ns);
 		add_pending(&ret->elect, s->elect_pending_ns);
 	}
-	availability__gaps(h, t, x, d, NULL, ret->side_gap);
+	availability__gaps(h, t, x, d, NULL, ret);
 	if (t->heal_ns != HISTORY_NONE)
 		after_heal(h, t, x, d, ret);
 }

@@ -24,6 +24,9 @@ void gap__add(struct gap *longest, struct gap x);
 
 struct availability {
 	struct gap *side_gap; /* the longest, by side */
+	/* The longest at a single node, if other faults than partitions can tell those of a side apart. */
+	struct gap node_gap;
+	int gap_node;
 	struct bounded_time stepdown, elect, old_end, first_ack, heal_tail;
 };
 
@@ -31,8 +34,9 @@ void availability__compute(const struct history *h, const struct timing *t,
 			   const struct failovers *failovers, const struct outcomes *x,
 			   const struct demands *d, struct availability *ret);
 void availability__free(struct availability *a);
-/* Computes the longest gap of each side within the windows @in, or if that is NULL, in the run. */
+/* Computes the gaps in @ret within the windows @in, or if that is NULL, in the run. */
 void availability__gaps(const struct history *h, const struct timing *t, const struct outcomes *x,
-			const struct demands *d, const struct windows *in, struct gap *ret);
+			const struct demands *d, const struct windows *in,
+			struct availability *ret);
 
 #endif

@@ -100,7 +100,7 @@ static bool lacks_slowest(const struct history *h, const struct outcomes *x)
 
 		if (o.scheduled_ns >= s->baseline_end_ns)
 			return false;
-		censored |= s->censored && s->hit_in_flight && o.return_ns <= s->baseline_end_ns;
+		censored |= s->censored && s->hit_age_ns && o.return_ns <= s->baseline_end_ns;
 	}
 	return censored;
 }

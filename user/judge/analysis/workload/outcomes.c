@@ -858,12 +858,15 @@ static uint32_t find_own_causes(const struct history *h, const struct timing *t,
 #define SHIFTED_MIN 6
 
 /*
- * A small delay, or one outlier in the baseline, leaves no single request that is_affected(). Returns whether
+ * A small delay, or one outlier in the baseline, leaves no single request that is_affected(). This tests whether
  * nearly all responses of series @k that arrived during a fault were slower than the median of the
  * baseline. A request in flight at its start is compared with those that took at least its age.
+ *
+ * Returns the age up to which those requests count for the fault, or 0. Older ones are from the tail
+ * alone (length-biased sampling), and would distort the percentiles of both phases.
  */
-static bool are_shifted(const struct history *h, const struct timing *t, const struct outcomes *x,
-			size_t k)
+static int64_t shifted_age(const struct history *h, const struct timing *t,
+			   const struct outcomes *x, size_t k)
 {
 	_cleanup_free_ struct hist *baseline = xcalloc(1, sizeof(*baseline));
 	struct error_count all = {0}, in_flight = {0};
@@ -889,11 +892,15 @@ static bool are_shifted(const struct history *h, const struct timing *t, const s
 			continue;
 		age_ns = t->faults.v[windows__after(&t->faults, o.scheduled_ns)].start_ns -
 			 o.scheduled_ns;
+		if (age_ns > median_ns + median_ns / 4)
+			continue;
 		in_flight.n++;
 		in_flight.failed += ns > hist__median_from(baseline, age_ns);
 	}
-	return all.n >= SHIFTED_MIN && all.failed >= 0.9 * all.n &&
-	       in_flight.failed > 0.7 * in_flight.n;
+	if (all.n < SHIFTED_MIN || all.failed < 0.9 * all.n ||
+	    in_flight.failed <= 0.7 * in_flight.n)
+		return 0;
+	return median_ns + median_ns / 4;
 }
 
 /* If a fault affects the requests in flight as it does the later ones, a choice by outcome would bias both phases. */
@@ -927,9 +934,12 @@ static void find_hits_in_flight(const struct history *h, const struct timing *t,
 		const double later = v[k].affected[0] / fmax(1, v[k].n[0]);
 		const double in_flight = v[k].affected[1] / fmax(1, v[k].n[1]);
 
-		x->series[k].hit_in_flight = !x->series[k].own_causes &&
-					     (fmax(later, in_flight) < 2 * fmin(later, in_flight) ||
-					      (v[k].n[1] && are_shifted(h, t, x, k)));
+		if (x->series[k].own_causes)
+			continue;
+		if (fmax(later, in_flight) < 2 * fmin(later, in_flight))
+			x->series[k].hit_age_ns = HISTORY_T_MAX;
+		else if (v[k].n[1])
+			x->series[k].hit_age_ns = shifted_age(h, t, x, k);
 	}
 }
 
@@ -1218,7 +1228,7 @@ int64_t outcomes__time(const struct outcomes *x, const struct timing *t, const s
 	const size_t i = windows__after(&t->faults, o->scheduled_ns);
 	const int64_t start = i < t->faults.n ? t->faults.v[i].start_ns : INT64_MAX;
 
-	if (!x->series[request__series(o)].hit_in_flight &&
+	if (o->scheduled_ns < start - x->series[request__series(o)].hit_age_ns &&
 	    (request__is_served(o) || o->scheduled_ns < start - IN_FLIGHT_MARGIN_NS) &&
 	    !is_affected(&x->series[request__series(o)], o))
 		return o->scheduled_ns;

@@ -85,8 +85,8 @@ struct request_series {
 	/* Like @slowest_ns, but without what the start of the service or a single request has added. */
 	int64_t usual_ns;
 	int64_t affected_ns; /* a response that took this long was delayed by a fault */
-	/* Requests in flight at the start of a fault failed or were delayed about as often as later ones. */
-	bool hit_in_flight;
+	/* The requests in flight at the start of a fault count for it up to this age, whatever their outcome. */
+	int64_t hit_age_ns;
 	bool failed_in_flight; /* one of them has failed */
 	/* A bit for each cause by which as many of them would have failed without a fault. */
 	uint32_t own_causes;
@@ -162,7 +162,7 @@ bool outcomes__awaited_error(const struct outcomes *x, const struct timing *t,
 			     const struct history_op *o);
 /*
  * Returns the time that decides in which window @o is: when it was due or, if it was in flight at
- * the start of a fault and was affected or its series has hit_in_flight, that start.
+ * the start of a fault and was affected or is within hit_age_ns, that start.
  */
 int64_t outcomes__time(const struct outcomes *x, const struct timing *t,
 		       const struct history_op *o);

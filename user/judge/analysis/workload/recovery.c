@@ -115,6 +115,7 @@ struct goodput_series {
 	double all;		  /* the requests of the whole run */
 	int64_t max_in_flight_ns;
 	int64_t usual_ns;    /* outcomes__usual_time() */
+	int64_t fastest_ns;  /* of its successes before the first fault, or 0 */
 	int64_t load_end_ns; /* timing__load_end() */
 	/* Of a command: the time from which a response is late, and how many were before the faults. */
 	int64_t late_ns;
@@ -263,6 +264,8 @@ static void add_request(struct goodput_bins *b, const struct timing *t, const st
 	s->usual_ns = outcomes__usual_time(x, o);
 	if (o->scheduled_ns < t->first_fault_ns - s->max_in_flight_ns) {
 		s->due++;
+		if (served && (!s->served || own_time(x, o) < s->fastest_ns))
+			s->fastest_ns = own_time(x, o);
 		s->served += served;
 		s->dropped += result == REQUEST_NO_FREE_CLIENT;
 	}
@@ -537,7 +540,12 @@ static int64_t waited_after(const struct goodput_bins *b, const struct goodput_s
 			    int64_t up_ns)
 {
 	const struct history *h = b->h;
-	const int64_t usual_ns = s->usual_ns - IN_FLIGHT_MARGIN_NS + JITTER_NS;
+	/* A stall in the baseline must not excuse another. */
+	const int64_t typical_ns =
+		s->tail.from_ns
+			?: 2 * (int64_t)b->outcomes->series[s - b->v].response_ns +
+				   IN_FLIGHT_MARGIN_NS;
+	const int64_t usual_ns = MIN(s->usual_ns - IN_FLIGHT_MARGIN_NS + JITTER_NS, typical_ns);
 	int64_t ns = 0;
 
 	for (size_t i = LOWER_BOUND(h->n_ops, k, history__op(h, k).return_ns < up_ns); i < h->n_ops;
@@ -547,7 +555,7 @@ static int64_t waited_after(const struct goodput_bins *b, const struct goodput_s
 		if (&b->v[request__series(&o)] != s)
 			continue;
 		if (o.return_ns - o.scheduled_ns > usual_ns)
-			ns = o.return_ns - usual_ns - up_ns;
+			ns = o.return_ns - s->fastest_ns - JITTER_NS - up_ns;
 		if (b->outcomes->result[i] == REQUEST_SUCCEEDED)
 			return ns > BIN_NS ? ns : 0;
 	}
@@ -560,7 +568,7 @@ static struct bounded_time time_until_up(const struct goodput_bins *b,
 					 int64_t heal_ns)
 {
 	const int64_t from_ns =
-		c->up_ns - demand__last_idle(s->demand, (struct window){heal_ns, c->up_ns});
+		c->up_ns - demand__last_unproven(s->demand, (struct window){heal_ns, c->up_ns});
 	const int64_t up_ns = up_with_writes(b, s, (struct window){from_ns, c->up_ns});
 	struct bounded_time x = time__between(from_ns - heal_ns, up_ns - heal_ns);
 
@@ -609,7 +617,7 @@ static struct bounded_time after_heal(const struct goodput_bins *b, const struct
 			return time_until_up(b, s, &c, w.start_ns);
 		/* After idle time, only a success shows a recovery. Reads may just be rare. */
 		if (!c.due && !c.served && !s->reads &&
-		    demand__last_idle(s->demand, (struct window){w.start_ns, at}))
+		    demand__last_unproven(s->demand, (struct window){w.start_ns, at}))
 			c.up_ns = HISTORY_NONE;
 		if (!c.deficit)
 			c.outage_ns = at;
@@ -894,6 +902,44 @@ static struct bounded_time review_slow_tail(const struct history *h, const struc
 }
 
 /* ---- open loops that stay slow ---- */
+
+/* The baseline has a response that is slower than all before it less often than this. */
+#define LATE_RATIO 0.1
+
+/*
+ * Rechecks the recovery @x of an open loop. After a short baseline, is_late() admits SLOWEST_FACTOR times its
+ * slowest response, which hides the end of a stall. So the range of @x extends over such responses to the
+ * requests that were due next, unless they are few.
+ */
+static struct bounded_time review_admitted(const struct history *h, const struct goodput_bins *b,
+					   size_t series, struct window w, struct bounded_time x)
+{
+	const struct goodput_series *s = &b->v[series];
+	struct error_count late = {0};
+	int64_t up_ns, until_ns = 0;
+
+	if (!s->tail.short_baseline || !is_recovered(x) || x.at_least)
+		return x;
+	up_ns = w.start_ns + x.ns;
+	for (size_t i = LOWER_BOUND(h->n_ops, k, history__op(h, k).return_ns < up_ns); i < h->n_ops;
+	     i++) {
+		const struct history_op o = history__op(h, i);
+
+		if (o.return_ns > MIN(w.end_ns, up_ns + (1 + SLOWEST_FACTOR) * s->usual_ns))
+			break;
+		if (request__series(&o) != series || b->outcomes->result[i] != REQUEST_SUCCEEDED ||
+		    o.scheduled_ns < up_ns || o.scheduled_ns > up_ns + s->usual_ns)
+			continue;
+		late.n++;
+		if (own_time(b->outcomes, &o) <= s->usual_ns)
+			continue;
+		late.failed++;
+		until_ns = o.return_ns - s->fastest_ns;
+	}
+	if (late.failed > fmax(x.ns ? 0 : 1, LATE_RATIO * late.n))
+		x.over_ns = MAX(x.over_ns, until_ns - up_ns);
+	return x;
+}
 
 #define TREND_PARTS 4
 #define TREND_REQUESTS_MIN 5 /* in each part */
@@ -1509,7 +1555,7 @@ static void analyze_heal(const struct history *h, const struct timing *t,
 		if (ends)
 			x = review_trend(h, b, i, seen, x);
 		x = review_slow_tail(h, b, i, seen, review_closed(b, i, seen, x));
-		x = review_backoff(h, b, i, seen, x);
+		x = review_backoff(h, b, i, seen, review_admitted(h, b, i, seen, x));
 		stall = command_stall(h, t, b, i, seen);
 		r->stall_ns = MAX(r->stall_ns, stall.at_least ? time__low(stall) : stall.ns);
 		if (stall.ns && is_recovered(x))
