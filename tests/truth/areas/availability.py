@@ -1401,7 +1401,7 @@ defect('availability: the longest gap ends with the heal', 'user/judge/analysis/
        '{0, HISTORY_T_MAX}', '{0, t->heal_ns > 0 ? t->heal_ns : t->end_ns}',
        family='comeback', caught_by='availability.gap_s')
 DEMAND, AVAILABILITY, RECOVERY = (f'user/judge/analysis/workload/{name}.c' for name in ('demand', 'availability', 'recovery'))
-defect('idle: a pause of seconds is demand', DEMAND, '(250 * NS_PER_MS)', '(2500 * NS_PER_MS)',
+defect('idle: a pause of seconds is demand', DEMAND[:-1] + 'h', '(250 * NS_PER_MS)', '(2500 * NS_PER_MS)',
        family='sparse', caught_by='availability.gap_s')
 defect('idle: it ends an outage between two failures', DEMAND, 'part.end_ns < failing.start_ns ||', 'failing.end_ns >= 0 ||',
        family='sparse', caught_by='availability.outage_s')
@@ -1409,7 +1409,7 @@ defect('idle: the silence of a command that has ended is an outage', DEMAND, 'if
        family='sparse', caught_by='availability.outage_s')
 defect('idle: a request that was overtaken is demand', DEMAND, 'if (later < b->served.n)', 'if (later > b->served.n)',
        family='stragglers', caught_by='availability.gap_s')
-defect('idle: an outage begins with its first failure', AVAILABILITY, '= unseen_start(x->demand, w, &u);', '= 0 * unseen_start(x->demand, w, &u);',
+defect('idle: an outage begins with its first failure', AVAILABILITY, 'max_ns(longest_possible(', 'max_ns(0 * longest_possible(',
        family='sparse', caught_by='the_range_of_a_gap_covers_the_outage')
 defect('idle: the drain is a gap', DEMAND, '#define DRAIN_NS NS_PER_S', '#define DRAIN_NS (-99 * NS_PER_S)',
        family='stragglers', caught_by='availability.gap_s')

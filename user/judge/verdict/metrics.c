@@ -1071,6 +1071,8 @@ const struct metric metric_table[] = {
 	{.path = "reads.stale",
 	 .replication = true,
 	 .field = OF(writes.reads_stale),
+	 .at_least = OF(writes.reads_unmatched),
+	 .if_at_least = "the response to some reads matched no pattern; let `none` match a missing value, and `fail` an error",
 	 .help = "Stale reads of sets, which missed an acknowledged write. Those of other workloads count in checks[NAME].violations.",
 	 .needs = {&need_workloads, &need_sets, &need_reads, &need_set_reads},
 	 .worse = WORSE_HIGHER,
@@ -1288,7 +1290,7 @@ const struct metric metric_table[] = {
 	 .if_at_least = "requests were still failing when a workload ended, or the record may hide a longer gap, as when the results of a command have unfinished iterations or redirections, or are JUnit XML",
 	 .help = "Longest time in which a workload had no successful write or request on one side, with or without a fault. "
 		 "A side is a set of nodes that no partition separated. If the run has no partition, or another fault as well, each node counts by itself. "
-		 "Idle time, in which none is due or in flight for over 250 ms, counts only between a failure and a later request; that before the first failure is in its range. "
+		 "Idle time, in which none is due or in flight for over 250 ms, counts only between a failure and a later request; the rest is in its range, from the start of a fault or the last success before a failure. "
 		 "It is an upper bound if over a quarter of it is idle time that is not between two failures, and a lower bound if a gap of 1 s or more had not ended when the clients stopped. "
 		 "A stall of the consumers of a log also counts, and so does a time in which its reads did not succeed either. A shed request is a success here. So is a conflict, unless it counts in requests.failed. "
 		 "A side's gap also ends when it declines a write while another side accepts them, unless a partition separates the two.",
@@ -1323,7 +1325,7 @@ const struct metric metric_table[] = {
 	 .help = "Fraction of the fault-free time that a workload spent in repeated outages. "
 		 "An outage counts if it lasted at least 1 s and ten requests were due in it. "
 		 "The longest one is left out, and so is one that directly follows a fault. "
-		 "In a closed loop, a request must have failed in it, or the response before it must have taken 1 s too.",
+		 "In a closed loop, a request must have failed in it, or the response before it must have taken 1 s too. Outages that only responses of 1 s or more separate are one.",
 	 .needs = {&need_workloads},
 	 .optional = true,
 	 .if_absent = "a fault was always active, or no write or request succeeded",
@@ -1693,7 +1695,7 @@ const struct metric metric_table[] = {
 	 .so_far = unrecovered_for,
 	 .help = "Longest time from a heal until a workload's goodput was back at 90 % of its baseline, or 80 % in a closed loop, and stayed there for 10 s. With a rate, that is the share of the requests that succeed and are not lost, not counting those that replicas declined; a late response counts when it arrives, so a stall of over 1 s is a relapse. For a command, it also lasts while late responses clearly lower its rate. Significantly more shed requests than usual count too, and so do conflicts that cost a quarter of the transfers or half of other writes; if they last, or a closed loop has slowed down again at the end or in its baseline, it is a lower bound. "
 		 "Faults that overlap are healed together, unless one lies within another; a recovery of 1 s or more under a fault on packets that outlasts an outage by 2 s, or a mild delay or loss that does by 0.5 s, is an upper bound. So is one in which all clients may only have waited for TCP to retransmit. "
-		 "Rare reads that failed along with the writes are taken to be back with them, if the next read succeeds within 2 s. After one or two failures, 10 successes in a row over 5 s prove a recovery. Its range extends to the first success if requests were waiting for it, and over late responses that a short baseline excuses. "
+		 "Rare reads that failed along with the writes are taken to be back with them, if the next read succeeds within 2 s. After one or two failures, 10 successes in a row over 5 s prove a recovery. Its range begins when the last failed request was due. It extends to the first success if requests were waiting for it, and over late responses that a short baseline does not rule out. "
 		 "It is a lower bound if the next fault began first, at least 1 s after the heal, and an upper bound if requests are too rare or the clients could not run. "
 		 "It is `never` if goodput was still lower at the end of the run, after at least 5 s without a fault; intervals of 2 s or more between faults add up.",
 	 .needs = {&need_faults, &need_workloads},

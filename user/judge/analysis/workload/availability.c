@@ -51,26 +51,27 @@ void gap__add(struct gap *longest, struct gap x)
 }
 
 /*
- * Returns how much of the idle time in @w before @u the service may already have been down for. A fault
- * that began then is taken as the start. Without a failure, a response must have taken longer than that.
+ * Returns for how long the service may have been down in @w, in which nothing succeeded and the clients saw
+ * @u. That is from the start of a fault, even if no request was due then, or from the last success if
+ * requests failed without one.
  */
-static int64_t unseen_start(const struct demand *d, struct window w, const struct unserved *u)
+static int64_t longest_possible(const struct demand *d, struct window w, const struct unserved *u)
 {
-	const struct window idle = {w.start_ns, u->span.start_ns};
-	int64_t ns = HISTORY_NONE;
+	int64_t from_ns = INT64_MAX;
 
-	if (d->loads.n > 1 || !d->busy.n || d->busy.v[0].start_ns >= idle.end_ns)
+	if (d->loads.n > 1 || !d->busy.n)
 		return 0;
+	w = demand__observed(
+		d, window__intersect(w, (struct window){d->busy.v[0].start_ns, w.end_ns}));
 	for (const struct history_fault *f = d->h->faults; f < d->h->faults + d->h->n_faults; f++) {
-		const size_t k =
-			LOWER_BOUND(f->actual.n, i, f->actual.v[i].start_ns < idle.start_ns);
+		const size_t k = windows__after(&f->actual, w.start_ns);
 
-		if (k < f->actual.n && f->actual.v[k].start_ns <= idle.end_ns)
-			ns = max_ns(ns, idle.end_ns - f->actual.v[k].start_ns);
+		if (k < f->actual.n)
+			from_ns = MIN(from_ns, max_ns(f->actual.v[k].start_ns, w.start_ns));
 	}
-	if (u->failures)
-		return ns == HISTORY_NONE ? window__length(idle) : ns;
-	return window__length(u->span) > window__length(idle) ? max_ns(ns, 0) : 0;
+	if (u->failures && from_ns > u->span.start_ns)
+		from_ns = w.start_ns;
+	return from_ns < w.end_ns ? w.end_ns - from_ns : 0;
 }
 
 static void end_gap(struct success_series *x, int64_t to_ns)
@@ -90,7 +91,7 @@ static void end_gap(struct success_series *x, int64_t to_ns)
 	if (!ns)
 		return;
 	gap.time = time__between(window__length(u.certain), ns);
-	gap.time.over_ns = unseen_start(x->demand, w, &u);
+	gap.time.over_ns = max_ns(longest_possible(x->demand, w, &u) - ns, 0);
 	gap__add(&x->longest, gap);
 }
 

@@ -48,7 +48,8 @@ struct outage_state {
 	int64_t min_response_ns; /* goodput__min_response_time() */
 	const struct demand *demand;
 	bool tests; /* a test case that fails says little about the time until the next one */
-	int64_t sum_ns, longest_ns;
+	/* Of the outages for `interrupted`. Those that only slow responses separate are one. */
+	int64_t sum_ns, current_ns, longest_ns;
 	double served,
 		served_ns;   /* the successful operations of the run, and their total duration */
 	int64_t late, tried; /* operations since the last success: stalled or dropped; failed */
@@ -80,10 +81,12 @@ static void add_outage(const struct windows *faults, int workload, int64_t from,
 		const int64_t silent_ns =
 			window__length(window__intersect(x->demand->silent, part));
 		const bool counts = ns >= x->min_hang_ns || (u.failures >= 2 && !x->tests);
+		/* Too few requests to count it do not show that there was none. */
+		const bool hung = x->tried && ns >= HANG_MIN_NS;
 		const struct window possible =
 			backoff || silent_ns ? part : demand__observed(x->demand, part);
 		const int64_t most_ns = silent_ns && !backoff ? window__length(u.span) + silent_ns
-					: backoff || (counts && !x->tests)
+					: backoff || ((counts || hung) && !x->tests)
 						? window__length(possible)
 						: 0;
 		const bool is_cut =
@@ -103,7 +106,8 @@ static void add_outage(const struct windows *faults, int workload, int64_t from,
 		}
 		if (ns >= NS_PER_S && ns >= x->min_ns && !healed && !x->tail) {
 			x->sum_ns += ns;
-			x->longest_ns = ns > x->longest_ns ? ns : x->longest_ns;
+			x->current_ns += ns;
+			x->longest_ns = MAX(x->longest_ns, x->current_ns);
 		}
 		healed = fault;
 		from = fault ? faults->v[i].end_ns + x->min_response_ns : to;
@@ -269,6 +273,8 @@ static void find_outages(const struct history *h, const struct timing *t,
 		else
 			add_success_gap(faults, o->workload, last[o->workload], o->invoke_ns,
 					o->return_ns, &state[o->workload], s);
+		if (state[o->workload].took_ns < NS_PER_S)
+			state[o->workload].current_ns = 0;
 		last[o->workload] = o->return_ns;
 	}
 	for (size_t w = 0; w < h->n_workloads; w++) {
@@ -304,6 +310,10 @@ static void add_total_outage(const struct history *h, const struct timing *t,
 		return;
 	find_outages(h, t, outcomes, demands->with_reads, true, &total);
 	s->outage_cut_ns = s->outage_cut_ns ?: total.outage_cut_ns;
+	if (total.outage_ns > NS_PER_S && total.max_outage_ns > s->max_outage_ns) {
+		s->max_outage_ns = total.max_outage_ns;
+		s->max_outage_from_ns = total.max_outage_from_ns;
+	}
 	if (total.outage_ns <= MAX(s->outage_ns, NS_PER_S))
 		return;
 	s->outage_ns = total.outage_ns;

@@ -7,8 +7,6 @@
  * - one that a later request overtakes, when that succeeds;
  * - one that is left when the load ends, if it fails or the service had a success just before.
  *
- * A request that is overtaken and then fails was dropped, so its wait does not prove that the service was down.
- *
  * The record has a request only once it has ended. So while clients still run, a silence that is long
  * for their rate is demand. After a command has ended, its silence is idle.
  */
@@ -22,8 +20,6 @@
 #include <string.h>
 #include <sys/param.h>
 
-/* A longer time without a request is idle. A shorter one is the resolution of the measurement. */
-#define IDLE_NS (250 * NS_PER_MS)
 /* A service that has a success this close to the end of the load is up when that ends. */
 #define DRAIN_NS NS_PER_S
 /* Random arrivals leave a silence of this many mean intervals once in e^10 times. */
@@ -60,21 +56,6 @@ static void join(struct windows *list)
 		list->v[i].end_ns -= IDLE_NS;
 }
 
-/* Of the windows that end at the same time, only the shortest is kept. */
-static void add_unproven(struct demand *d, struct window w)
-{
-	struct windows *list = &d->unproven;
-	const size_t k = LOWER_BOUND(list->n, i, list->v[i].end_ns < w.end_ns);
-
-	if (k < list->n && list->v[k].end_ns == w.end_ns) {
-		list->v[k].start_ns = MAX(list->v[k].start_ns, w.start_ns);
-		return;
-	}
-	ARRAY_ADD(list->v, list->n);
-	memmove(&list->v[k + 1], &list->v[k], (list->n - 1 - k) * sizeof(w));
-	list->v[k] = w;
-}
-
 static void add_request(struct demand *d, struct demand_builder *b, const struct timing *t,
 			size_t i, const struct history_op *o, enum request_result result)
 {
@@ -93,8 +74,6 @@ static void add_request(struct demand *d, struct demand_builder *b, const struct
 				   : result != REQUEST_SUCCEEDED || is_up_at_end)
 		w.end_ns = load_end_ns;
 	w.end_ns = CLAMP(w.end_ns, INT64_MIN, timing__reported_end(d->h, t, (size_t)o->workload));
-	if (later < b->served.n && result == REQUEST_FAILED)
-		add_unproven(d, (struct window){o->scheduled_ns, b->served.v[later].start_ns});
 	/* The request that overtook it covers the time from when that was due. */
 	if (later < b->served.n)
 		w.end_ns = CLAMP(w.end_ns, INT64_MIN, b->served.v[later].start_ns);
@@ -211,7 +190,6 @@ void demands__free(struct demands *d)
 	for (size_t i = 0; i < d->n; i++) {
 		free(d->v[i].busy.v);
 		free(d->v[i].loads.v);
-		free(d->v[i].unproven.v);
 		free(d->v[i].failed);
 	}
 	free(d->v);
@@ -311,21 +289,6 @@ int64_t demand__last_idle(const struct demand *d, struct window w)
 		return 0;
 	failures_in(d, (struct window){idle.end_ns, w.end_ns}, &failures);
 	return failures ? 0 : window__length(idle);
-}
-
-int64_t demand__last_unproven(const struct demand *d, struct window w)
-{
-	const struct windows *list = &d->unproven;
-	const size_t k = windows__after(list, w.end_ns - IDLE_NS);
-	const int64_t idle_ns = demand__last_idle(d, w);
-	size_t failures;
-
-	if (k == list->n || list->v[k].end_ns > w.end_ns + IDLE_NS ||
-	    window__length(list->v[k]) <= IDLE_NS)
-		return idle_ns;
-	w.start_ns = MAX(w.start_ns, list->v[k].start_ns);
-	failures_in(d, w, &failures);
-	return failures ? idle_ns : MAX(window__length(w), idle_ns);
 }
 
 int64_t demand__unserved_since(const struct demand *d, struct window w)

@@ -12,14 +12,15 @@
 #include "record/reader/history.h"
 #include "lib/window.h"
 
+/* A longer time without a request is idle. A shorter one is the resolution of the measurement. */
+#define IDLE_NS (250 * NS_PER_MS)
+
 /* The demand of a set of requests. */
 struct demand {
 	const struct history *h;
 	struct windows busy;  /* sorted and disjoint */
 	struct windows loads; /* if it has several workloads: when any of them ran */
-	/* From the last request that never got a response until the one that overtook it was due; sorted. */
-	struct windows unproven;
-	uint32_t *failed; /* the operations that failed, in the order in which they ended */
+	uint32_t *failed;     /* the operations that failed, in the order in which they ended */
 	size_t n_failed;
 	bool served, declined; /* some request succeeded; some was refused by a replica */
 	/* The last time in which a command reported nothing, although its requests may have hung. */
@@ -65,11 +66,6 @@ struct unserved {
 
 /* Of the parts of @w in which a workload ran, this takes the worst. */
 struct unserved demand__unserved(const struct demand *d, struct window w);
-/*
- * Returns for how long at the end of @w, which a success ends, the service may already have been back: no
- * request was waiting, or only those that it had dropped.
- */
-int64_t demand__last_unproven(const struct demand *d, struct window w);
 /* Returns @w up to its last demand. */
 struct window demand__observed(const struct demand *d, struct window w);
 /*

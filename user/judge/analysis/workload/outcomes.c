@@ -870,7 +870,7 @@ static int64_t shifted_age(const struct history *h, const struct timing *t,
 {
 	_cleanup_free_ struct hist *baseline = xcalloc(1, sizeof(*baseline));
 	struct error_count all = {0}, in_flight = {0};
-	int64_t median_ns = 0;
+	int64_t median_ns = 0, max_age_ns = 0;
 
 	for (size_t i = 0; t->faults.n && i < h->n_ops; i++) {
 		const struct history_op o = history__op(h, i);
@@ -886,13 +886,14 @@ static int64_t shifted_age(const struct history *h, const struct timing *t,
 		    !windows__overlap(&t->faults, (struct window){o.return_ns - 1, o.return_ns}))
 			continue;
 		median_ns = median_ns ?: hist__median_from(baseline, 0);
+		max_age_ns = median_ns + median_ns / 4;
 		all.n++;
 		all.failed += ns > median_ns;
 		if (!is_in_flight_at_start(t, &o))
 			continue;
 		age_ns = t->faults.v[windows__after(&t->faults, o.scheduled_ns)].start_ns -
 			 o.scheduled_ns;
-		if (age_ns > median_ns + median_ns / 4)
+		if (age_ns > max_age_ns)
 			continue;
 		in_flight.n++;
 		in_flight.failed += ns > hist__median_from(baseline, age_ns);
@@ -900,7 +901,7 @@ static int64_t shifted_age(const struct history *h, const struct timing *t,
 	if (all.n < SHIFTED_MIN || all.failed < 0.9 * all.n ||
 	    in_flight.failed <= 0.7 * in_flight.n)
 		return 0;
-	return median_ns + median_ns / 4;
+	return max_age_ns;
 }
 
 /* If a fault affects the requests in flight as it does the later ones, a choice by outcome would bias both phases. */

@@ -508,8 +508,8 @@ static bool has_recovered(const struct cusum *c, int64_t now)
 }
 
 /*
- * No read of @s was due in @idle, which ends with its first success. If the writes of its workload
- * were down with the reads and came back by then, returns their first success in it; else its end.
+ * No read of @s was due in @idle. If the writes of its workload were down with the reads and came back
+ * in that time, returns their first success in it; else its end.
  */
 static int64_t up_with_writes(const struct goodput_bins *b, const struct goodput_series *s,
 			      struct window idle)
@@ -518,9 +518,10 @@ static int64_t up_with_writes(const struct goodput_bins *b, const struct goodput
 	int64_t up_ns = idle.end_ns;
 	bool failed = false;
 
-	if (!writes || window__length(idle) > INTERVAL_MIN_NS)
+	if (!writes)
 		return up_ns;
-	for (int64_t at = MAX(idle.start_ns - HEALTHY_NS, 0); at < idle.end_ns; at += b->width_ns) {
+	for (int64_t at = MAX(idle.start_ns - INTERVAL_MIN_NS, 0); at < idle.end_ns;
+	     at += b->width_ns) {
 		const struct goodput_bin *x = &writes[at / b->width_ns];
 
 		failed |= x->failed > 0;
@@ -562,15 +563,36 @@ static int64_t waited_after(const struct goodput_bins *b, const struct goodput_s
 	return 0;
 }
 
-/* The service may have been back at any time in which nothing was asked of it. */
+/*
+ * Returns the earliest time at which the service may have been back, if @w is from a heal to the
+ * success that shows it. A failure proves only that it was down when the request was due, since that may
+ * have been dropped. A late success proves it until its response.
+ */
+static int64_t earliest_up(const struct goodput_bins *b, const struct goodput_series *s,
+			   struct window w)
+{
+	const int64_t asked_ns = w.end_ns - demand__last_idle(s->demand, w);
+	const struct goodput_bin *bin = &s->bins[w.end_ns / b->width_ns];
+	int64_t ns = w.end_ns;
+
+	if (bin->served > bin->due - bin->failed + 0.5F)
+		return asked_ns;
+	while (ns > w.start_ns && bin > s->bins && !bin[-1].due && !bin[-1].served) {
+		bin--;
+		ns -= b->width_ns;
+	}
+	return w.end_ns - ns > IDLE_NS ? CLAMP(ns, w.start_ns, asked_ns) : asked_ns;
+}
+
 static struct bounded_time time_until_up(const struct goodput_bins *b,
 					 const struct goodput_series *s, const struct cusum *c,
 					 int64_t heal_ns)
 {
-	const int64_t from_ns =
-		c->up_ns - demand__last_unproven(s->demand, (struct window){heal_ns, c->up_ns});
-	const int64_t up_ns = up_with_writes(b, s, (struct window){from_ns, c->up_ns});
-	struct bounded_time x = time__between(from_ns - heal_ns, up_ns - heal_ns);
+	const struct window idle = {earliest_up(b, s, (struct window){heal_ns, c->up_ns}),
+				    c->up_ns};
+	const int64_t up_ns =
+		window__length(idle) > INTERVAL_MIN_NS ? c->up_ns : up_with_writes(b, s, idle);
+	struct bounded_time x = time__between(idle.start_ns - heal_ns, up_ns - heal_ns);
 
 	x.over_ns = c->up_ns - up_ns + waited_after(b, s, c->up_ns);
 	return c->doubtful ? time__at_least(time__low(x)) : x;
@@ -617,7 +639,7 @@ static struct bounded_time after_heal(const struct goodput_bins *b, const struct
 			return time_until_up(b, s, &c, w.start_ns);
 		/* After idle time, only a success shows a recovery. Reads may just be rare. */
 		if (!c.due && !c.served && !s->reads &&
-		    demand__last_unproven(s->demand, (struct window){w.start_ns, at}))
+		    earliest_up(b, s, (struct window){w.start_ns, at}) < at)
 			c.up_ns = HISTORY_NONE;
 		if (!c.deficit)
 			c.outage_ns = at;
@@ -638,6 +660,9 @@ static struct bounded_time after_heal(const struct goodput_bins *b, const struct
 		    time_until_up(b, s, &c, w.start_ns).under_ns;
 	/* Rare successes may be too few to prove a recovery, but they rule out "never". */
 	may_be_up |= c.up_ns != HISTORY_NONE && w.end_ns - RECOVERY_NEVER_NS >= c.down_ns;
+	/* No read may have been due since the writes came back. */
+	may_be_up |= c.down_ns != HISTORY_NONE &&
+		     up_with_writes(b, s, (struct window){c.down_ns, w.end_ns}) < w.end_ns;
 	if (is_still_down(&c, demand__observed(s->demand, w)) && !may_be_up)
 		return TIME_NEVER;
 	if (c.up_ns != HISTORY_NONE)
@@ -807,7 +832,7 @@ static struct bounded_time review_sparse(const struct history *h, const struct t
 	s = sum_up(h, b, i, w, last);
 	ns = s.in_flight_ns - w.start_ns;
 	if (s.failed_ns - w.start_ns > window__length(w) / 2 ||
-	    (ns > window__length(w) / 2 &&
+	    (ns > window__length(w) / 2 && s.in_flight_ns + DOWN_MIN_NS > b->v[i].load_end_ns &&
 	     s.overdue_ns / SLOWEST_FACTOR > b->v[i].max_in_flight_ns))
 		return x;
 	/* A good start must not hide a relapse. */

@@ -587,7 +587,7 @@ static struct bounded_time staleness_of(const struct estimate *e)
 	/* A lower bound above the upper one shows that the writes did not arrive in order. */
 	return (struct bounded_time){
 		e->lower, .at_least = e->growing || llabs(e->upper - e->lower) > RESOLUTION_NS,
-		.over_ns = e->lower ? MAX(e->upper - e->lower, 0) : 0};
+		.over_ns = e->lower || e->upper > SILENCE_NS ? MAX(e->upper - e->lower, 0) : 0};
 }
 
 static struct bounded_time convergence_of(const struct estimate *e)

@@ -275,6 +275,8 @@ static void count_ops(const struct history *h, struct writes *w)
 			w->reads++;
 			w->reads_ok += ok;
 			w->reads_set += ok && is_set;
+			w->reads_unmatched |= is_set && (o->cause == CAUSE_WRONG_RESPONSE ||
+							 o->cause == CAUSE_INVALID_VALUE);
 		}
 	}
 }

@@ -48,9 +48,10 @@ struct writes {
 	int64_t *missing_by_side; /* the same, with those whose loss is not proved */
 	int64_t reads, reads_ok;
 	int64_t reads_set, reads_stale; /* successful reads of sets, and the stale ones of them */
-	int64_t requests, requests_ok;	/* HTTP requests */
-	bool *op_lost, *op_stale;	/* by operation; only if that is proved */
-	int64_t *staleness_ns;		/* by stale read: the age of the value that it missed */
+	bool reads_unmatched; /* the response to one matched no pattern, so it may have been stale */
+	int64_t requests, requests_ok; /* HTTP requests */
+	bool *op_lost, *op_stale;      /* by operation; only if that is proved */
+	int64_t *staleness_ns;	       /* by stale read: the age of the value that it missed */
 };
 
 void writes__compute(const struct history *h, const struct timing *t, const struct claims *claims,

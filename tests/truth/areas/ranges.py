@@ -1,0 +1,120 @@
+# SPDX-License-Identifier: GPL-2.0-only
+"""
+One scripted outage, seen by any kind of client. The workload, the latency of the server, the fault and the outage are drawn
+independently, so that no combination is left out because nobody thought of it. The times that chaos reports, with their
+bounds and ranges, must cover those of the script.
+"""
+import math
+import random
+from itertools import pairwise
+
+import chaos
+from compare import defect, limits, prop
+from scenario import FOREVER, add_episode, add_fault, add_nodes, add_workload, emptied, isolate, uniform
+
+TOLERANCE = 0.3  # the judge takes a pause of 0.25 s between two requests for demand
+RETRY = {'policy': 'fixed', 'delay': 0.5, 'attempts': 3}
+
+
+def draw_workload(rng, s):
+    rate, timeout, how = rng.choice([0.5, 1, 2, 5, 20]), rng.choice([1, 3, 12]), rng.choice(['open', 'open', 'closed', 'command'])
+    api, retry = ('http', None) if how == 'command' else rng.choice([('http', None), ('http', RETRY), ('kv', None)])
+    w = add_workload(s, api, ['c1'], 'n1', rate=rate, timeout=timeout, arrival=rng.choice(['even', 'poisson']),
+                     clients=math.ceil(4 * rate * timeout) + 4, retry=retry)
+    if how == 'closed' or how == 'command' and rng.random() < 0.5:
+        w.update(mode='closed', clients=rng.choice([1, 2, 6]), think=rng.choice([0.1, 0.4, 1.5]))
+    if how == 'command':
+        w['pauses'] = []
+    return w
+
+
+def draw(rng, s):
+    """Returns the workload, the time of the last heal, for how long the outage outlasts it, and the usual response time."""
+    add_nodes(s, 1, 1)
+    w, at = draw_workload(rng, s), uniform(rng, 5, 12)
+    if rng.random() < 0.2:
+        add_fault(s, 'delay', at, 1, source='c1', target='n1', latency=0.002)
+        at += uniform(rng, 2, 9)
+    length, kind = uniform(rng, 1, 5), rng.choice(['delay', 'partition', 'kill', 'pause'])
+    add_fault(s, kind, at, length, **({'sides': isolate(s, 'n1')} if kind == 'partition' else {'target': 'n1'}),
+              **({'source': 'c1', 'latency': 0.002} if kind == 'delay' else {}))
+    heal, after = at + length, rng.choice([0, uniform(rng, 0.5, 4), uniform(rng, 0.5, 9), uniform(rng, 11, 16), FOREVER])
+    s['duration'] = math.ceil(heal + (after if after < FOREVER else 0) + rng.choice([12, 20]))
+    usual, what = rng.choice([0, 0, 0.03, 0.1]), rng.choice(['errors', 'hang', 'stall', 'errors', 'hang', 'slow'])
+    more = {'seconds': 0.8 * w['timeout'] + 1} if what == 'slow' else {'ratio': rng.choice([1, 0.5])}
+    add_episode(s, what, ['n1'], at + 0.01, min(heal + after, FOREVER), **more)
+    if usual:
+        add_episode(s, 'slow', ['n1'], seconds=usual, sigma=rng.choice([0, 0.4, 1]) * (w['timeout'] > 3))
+    return w, heal, after, usual
+
+
+def reported(summary, path):
+    group, name = path.split('.')
+    value = summary[group][name]
+    return (0, math.inf) if value is None else (FOREVER, FOREVER) if value == 'never' else limits(summary, path, value)
+
+
+def disagreements(t, seed):
+    s = {**emptied(t), 'seed': seed}
+    w, heal, after, usual = draw(random.Random(seed), s)
+    truth, run = chaos.run_virtual(s)
+    summary, outage, slack = run.summary, s['script'][0], TOLERANCE + 3 * usual
+    # A request that was dropped, or is retried, keeps its client waiting. That delays the recovery of a closed loop.
+    back = max([after] + [a.ended - heal for a in truth.attempts if a.due < heal + after and
+                          (w['mode'] == 'closed' or 'pauses' in w or a.outcome == 'ok')])
+    served = [a for a in truth.attempts if a.outcome == 'ok']
+    low, high = reported(summary, 'recovery.time_s')
+    # A few responses from a heavy tail do lower the goodput of a closed loop for seconds.
+    by_chance = w['mode'] == 'closed' and s['script'][-1].get('sigma') == 1
+    if low > back + slack + 10 * usual and not by_chance and any(heal + back < a.due < s['duration'] - 3 and a.op != 'read' for a in served):
+        yield f'recovery.time is at least {low}, but the server was back after {after}'
+    if summary['verdict'] == 'fail' and back < 4:
+        yield f"fail for a server that was back after {after}: {summary['verdict_reasons']}"
+    if outage.get('ratio') != 1:
+        hit = [a.due for a in truth.attempts if a.due > heal and (a.outcome != 'ok' or a.ended - a.due > 1.5 + 20 * usual)]
+        if summary['verdict'] == 'pass' and after == FOREVER and len(hit) >= 5 and w['retry']['policy'] == 'none':
+            yield f'pass for a server that stays degraded, and has hit {len(hit)} requests since the heal'
+        return
+    if high < after - slack:
+        yield f'recovery.time is at most {high}, but the server was back after {after}'
+    # A response that the fault has held back may arrive in the outage.
+    due = [a.due for a in truth.attempts if a.op != 'read']
+    start, end = max(outage['from'], min(due)), min(heal + after, max(due))
+    times = [start, *sorted(a.ended for a in served if start < a.ended < end), end]
+    if (high := reported(summary, 'availability.gap_s')[1]) < (down := max(b - a for a, b in pairwise(times))) - slack:
+        yield f'the gap is at most {high}, but the server was down for {down}'
+    if (high := reported(summary, 'availability.outage_s')[1]) < (down := end - max(heal, times[-2])) - slack and down > 10:
+        yield f'the outage is at most {high}, but the server was down for {down} after the heal'
+    if summary['verdict'] == 'pass' and down > 10 + slack:
+        yield f'pass for a server that was down for {down} after the heal'
+
+
+@prop
+def a_scripted_outage_is_within_every_range(t, _):
+    if not t.real and t.s['family'] == 'sparse':
+        yield from disagreements(t.s, t.s['seed'])
+
+
+@prop
+def one_slowdown_is_not_repeated_outages(t, _):
+    """The clients of a closed loop all wait for slow responses at once, several times in a row. A hang of that length passes."""
+    if t.real or t.s['family'] != 'sparse' or t.s['seed'] % 4:
+        return
+    rng, s = random.Random(t.s['seed']), emptied(t.s, duration=30)
+    add_nodes(s, 1, 1)
+    add_workload(s, 'http', ['c1'], 'n1', mode='closed', clients=rng.choice([1, 4]), think=0.02, timeout=10)
+    add_episode(s, 'slow', ['n1'], 10, 17, seconds=uniform(rng, 1.2, 2))
+    if found := chaos.run_virtual(s)[1].summary['availability']['interrupted']:
+        yield f'availability.interrupted is {found}'
+
+
+WORKLOAD = 'user/judge/analysis/workload/'
+defect('ranges: a dropped request proves an outage until its timeout', 'user/judge/analysis/workload/recovery.c',
+       'return w.end_ns - ns > IDLE_NS ?', 'return w.end_ns - ns > 99 * IDLE_NS ?',
+       family='sparse', caught_by='a_scripted_outage_is_within_every_range')
+defect('ranges: a service is up while nobody asks it', WORKLOAD + 'availability.c',
+       'return from_ns < w.end_ns ?', 'return u->failures && from_ns < w.end_ns ?',
+       family='sparse', caught_by='a_scripted_outage_is_within_every_range')
+defect('ranges: a slow response separates two outages', WORKLOAD + 'clients.c',
+       'if (state[o->workload].took_ns < NS_PER_S)', 'if (state[o->workload].took_ns)',
+       family='sparse', caught_by='one_slowdown_is_not_repeated_outages')
