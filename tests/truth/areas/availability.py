@@ -1400,7 +1400,7 @@ defect('availability: an outage that lasts until the end is none', CLIENTS,
 defect('availability: the longest gap ends with the heal', 'user/judge/analysis/workload/availability.c',
        '{0, HISTORY_T_MAX}', '{0, t->heal_ns > 0 ? t->heal_ns : t->end_ns}',
        family='comeback', caught_by='availability.gap_s')
-DEMAND, AVAILABILITY, RECOVERY = (f'user/judge/analysis/workload/{name}.c' for name in ('demand', 'availability', 'recovery'))
+DEMAND, AVAILABILITY = (f'user/judge/analysis/workload/{name}.c' for name in ('demand', 'availability'))
 defect('idle: a pause of seconds is demand', DEMAND[:-1] + 'h', '(250 * NS_PER_MS)', '(2500 * NS_PER_MS)',
        family='sparse', caught_by='availability.gap_s')
 defect('idle: it ends an outage between two failures', DEMAND, 'part.end_ns < failing.start_ns ||', 'failing.end_ns >= 0 ||',
@@ -1418,7 +1418,8 @@ defect('idle: a side with only replicas has a gap', AVAILABILITY, '!v[i].demand-
 defect('idle: a tail that the next cut ends is exact', AVAILABILITY, 'time__at_least(demand__unserved_since(d, w))',
        '(last ? time__at_least : time__exact)(demand__unserved_since(d, w))',
        family='sparse', caught_by='availability.first_ack_everywhere_s')
-defect('idle: a service has recovered before it is asked', RECOVERY, '!c.served && !s->reads &&', '!c.served && s->reads &&',
+defect('idle: a service has recovered before it is asked', 'user/judge/analysis/recovery/cusum.c',
+       '!c.served && !s->reads &&', '!c.served && s->reads &&',
        family='sparse', caught_by='recovery.time_s')
 defect('idle: an upper bound becomes a lower bound', 'user/judge/analysis/bounded_time.c',
        'time__open(low_ns) : time__at_least(low_ns)', 'time__open(longer.ns) : time__at_least(longer.ns)',

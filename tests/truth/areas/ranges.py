@@ -109,7 +109,7 @@ def one_slowdown_is_not_repeated_outages(t, _):
 
 
 WORKLOAD = 'user/judge/analysis/workload/'
-defect('ranges: a dropped request proves an outage until its timeout', 'user/judge/analysis/workload/recovery.c',
+defect('ranges: a dropped request proves an outage until its timeout', 'user/judge/analysis/recovery/cusum.c',
        'return w.end_ns - ns > IDLE_NS ?', 'return w.end_ns - ns > 99 * IDLE_NS ?',
        family='sparse', caught_by='a_scripted_outage_is_within_every_range')
 defect('ranges: a service is up while nobody asks it', WORKLOAD + 'availability.c',

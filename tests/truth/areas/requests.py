@@ -873,7 +873,7 @@ defect('recovery: the next fault ends an outage', WORKLOAD + 'recovery.c', 'b.v[
        family='repeated', caught_by='a_service_that_is_down_between_faults_never_recovered')
 defect('requests: a wrong response during a fault passes', 'user/judge/verdict/evidence.c', 'return at->a->requests.wrong &&',
        'return !at &&', family='wrong_bodies', caught_by='a_wrong_response_fails_the_run')
-defect('requests: clients that hang count only at their timeout', 'user/judge/analysis/workload/recovery.c',
+defect('requests: clients that hang count only at their timeout', 'user/judge/analysis/recovery/bins.c',
        'o->scheduled_ns > FINAL_NS / 2', 'o->scheduled_ns > FINAL_NS * 9', family='comeback',
        caught_by='clients_that_hang_beyond_the_run_have_not_recovered')
 defect('requests: a run may end while they fail', 'user/judge/analysis/workload/requests.c',

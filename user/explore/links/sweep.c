@@ -5,7 +5,7 @@
 #include "explore/links/probe.h"
 #include "explore/runner/pool.h"
 #include "explore/variant.h"
-#include "judge/analysis/workload/recovery.h"
+#include "judge/analysis/recovery/recovery.h"
 #include "judge/analysis/workload/slowdown.h"
 #include "judge/verdict/verdict.h"
 #include "lib/array.h"

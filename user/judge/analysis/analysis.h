@@ -22,7 +22,7 @@
 #include "judge/analysis/workload/goodput.h"
 #include "judge/analysis/workload/latency.h"
 #include "judge/analysis/workload/outcomes.h"
-#include "judge/analysis/workload/recovery.h"
+#include "judge/analysis/recovery/recovery.h"
 #include "judge/analysis/workload/replication.h"
 #include "judge/analysis/workload/requests.h"
 #include "judge/analysis/workload/slowdown.h"

@@ -9,7 +9,7 @@
 #include "judge/analysis/herd/service.h"
 #include "judge/analysis/herd/synchrony.h"
 #include "judge/analysis/timing.h"
-#include "judge/analysis/workload/recovery.h"
+#include "judge/analysis/recovery/recovery.h"
 #include "record/reader/history.h"
 #include "lib/window.h"
 

@@ -18,7 +18,7 @@
 #include "judge/analysis/workload/availability.h"
 #include "judge/analysis/connectivity.h"
 #include "judge/analysis/intervals.h"
-#include "judge/analysis/workload/recovery.h"
+#include "judge/analysis/recovery/recovery.h"
 #include "judge/analysis/workload/writes.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"

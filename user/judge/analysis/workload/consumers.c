@@ -34,7 +34,7 @@
 #include "judge/analysis/workload/consumers.h"
 #include "judge/analysis/format.h"
 #include "judge/analysis/intervals.h"
-#include "judge/analysis/workload/recovery.h"
+#include "judge/analysis/recovery/recovery.h"
 #include "lib/array.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"

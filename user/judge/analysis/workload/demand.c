@@ -297,6 +297,14 @@ int64_t demand__unserved_since(const struct demand *d, struct window w)
 	return window__length(w) - demand__last_idle(d, w);
 }
 
+struct bounded_time demand__until_next(const struct demand *d, int64_t heal_ns, int64_t from_ns)
+{
+	const size_t k = windows__after(&d->busy, from_ns);
+	const int64_t asked_ns = k < d->busy.n ? MAX(d->busy.v[k].start_ns, from_ns) : from_ns;
+
+	return time__between(from_ns - heal_ns, asked_ns - heal_ns);
+}
+
 /* A shorter backoff is part of any recovery. */
 #define BACKOFF_MIN_NS (5 * NS_PER_S)
 

@@ -75,6 +75,8 @@ struct window demand__observed(const struct demand *d, struct window w);
 int64_t demand__last_idle(const struct demand *d, struct window w);
 /* Returns for how long from the start of @w on requests that stay unserved in it prove an outage. */
 int64_t demand__unserved_since(const struct demand *d, struct window w);
+/* Returns the time from @heal_ns until a service was back: after @from_ns, and by the next request. */
+struct bounded_time demand__until_next(const struct demand *d, int64_t heal_ns, int64_t from_ns);
 /*
  * Returns whether all clients of @workload may only have waited to retransmit during @w, which begins
  * at a heal. Nothing has reached the service then, so it may have been up.

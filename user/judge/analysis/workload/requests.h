@@ -5,7 +5,7 @@
 
 #include "judge/analysis/timing.h"
 #include "judge/analysis/workload/outcomes.h"
-#include "judge/analysis/workload/recovery.h"
+#include "judge/analysis/recovery/recovery.h"
 #include "record/reader/history.h"
 
 #include <jansson.h>

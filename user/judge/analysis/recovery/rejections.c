@@ -5,9 +5,9 @@
  * limiter's window, and is beyond chance. A client of a closed loop asks again as soon as it is
  * rejected, so there the goodput per second must be low too.
  */
-#include "judge/analysis/workload/rejections.h"
+#include "judge/analysis/recovery/rejections.h"
 #include "judge/analysis/intervals.h"
-#include "judge/analysis/workload/recovery.h"
+#include "judge/analysis/recovery/recovery.h"
 #include "lib/algo/fisher.h"
 #include "lib/memory.h"
 

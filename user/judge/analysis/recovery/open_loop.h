@@ -1,0 +1,12 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* open_loop.h: the recovery of an open loop, from its response times. */
+#ifndef CHAOS_ANALYSIS_RECOVERY_OPEN_LOOP_H
+#define CHAOS_ANALYSIS_RECOVERY_OPEN_LOOP_H
+
+#include "judge/analysis/recovery/bins.h"
+
+/* Rechecks @x, which cusum__recovery() has returned for the same arguments. */
+struct bounded_time open_loop__review(const struct history *h, const struct goodput_bins *b,
+				      size_t i, struct window w, bool last, struct bounded_time x);
+
+#endif
