@@ -801,6 +801,33 @@ static void a_leader_may_stay_through_a_fault(void **state)
 	}
 }
 
+/* n1 steps down at once when it is cut off. That says nothing about n2, which leads on after a pause. */
+static void a_paused_leader_that_returns_bounds_the_stepdown(void **state)
+{
+	_cleanup_json_ json_t *s = NULL;
+	struct ev_record e;
+
+	(void)state;
+	ev__run(&e,
+		(struct ev_run){
+			.faults = CUT
+			",{\"name\":\"stop\",\"windows\":[],\"parts\":[\"pause\"],\"processes_of\":[\"n2\"]}",
+			.workloads = "",
+			.expect = "\"availability.t_stepdown <= 1s\""});
+	ev__armed(&e, "cut", 1000);
+	ev__cleared(&e, "cut", 3000, 5);
+	ev__armed(&e, "stop", 5000);
+	ev__cleared(&e, "stop", 9000, 5);
+	for (int ms = 0; ms < 11000; ms += 20) {
+		const bool silent = ms >= 5000 && ms < 9000;
+
+		ev__role(&e, "n1", ms, ms < 1200, ms < 1200 ? 1 : 2);
+		ev__role(&e, "n2", ms, silent ? -1 : ms >= 1400, silent ? -1 : ms < 1400 ? 1 : 2);
+	}
+	s = ev__complete(&e, 11000);
+	assert_string_at(s, "expectations.0.verdict", "unknown");
+}
+
 /* n2 takes over from n1, and stays with the witness n3 when n1 is cut off again. */
 static void an_isolated_standby_needs_no_failover(void **state)
 {
@@ -1078,6 +1105,7 @@ int main(void)
 		cmocka_unit_test(a_resource_without_a_failover_bounds_the_others),
 		cmocka_unit_test(an_election_that_the_end_cuts_short),
 		cmocka_unit_test(a_leader_may_stay_through_a_fault),
+		cmocka_unit_test(a_paused_leader_that_returns_bounds_the_stepdown),
 		cmocka_unit_test(an_isolated_standby_needs_no_failover),
 		cmocka_unit_test(a_leader_that_outlasts_its_lease_bounds_the_stepdown),
 		cmocka_unit_test(a_leader_that_outlasts_its_followers_bounds_the_stepdown),

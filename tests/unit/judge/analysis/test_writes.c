@@ -560,6 +560,26 @@ static void stale_reads(void **state)
 	assert_string_equal(bound_of(s, "reads.max_staleness_s"), "at least");
 }
 
+/* The response may have said "not found" in a way that the user did not expect. */
+static void an_unmatched_read_may_be_stale(void **state)
+{
+	struct ev_record e;
+	_cleanup_json_ json_t *s = NULL;
+
+	(void)state;
+	start(&e);
+	ev__add(&e, "n1", 1, 1000, 1010, "ok");
+	ev__read(&e, "n1", 1, 1100, 1110, "ok", true);
+	ev__line(&e, "{\"t_ns\":1210" MS_JSON
+		     ",\"type\":\"op\",\"workload\":\"set\",\"client\":0,\"node\":\"n2\","
+		     "\"op\":\"read\",\"value\":1,\"intended_ns\":1200" MS_JSON
+		     ",\"invoke_ns\":1200" MS_JSON ",\"return_ns\":1210" MS_JSON
+		     ",\"outcome\":\"unknown\",\"cause\":\"wrong_response\",\"error\":\"nil\"}");
+	s = ev__summary(&e);
+	assert_number(s, "reads.stale", 0);
+	assert_string_equal(bound_of(s, "reads.stale"), "at least");
+}
+
 /* Compares random histories with the definition of each set, computed on arrays of flags. */
 static void as_brute_force(void **state)
 {
@@ -690,6 +710,7 @@ int main(void)
 		cmocka_unit_test(a_set_without_a_final_read_hides_no_loss),
 		cmocka_unit_test(one_node_did_not_respond),
 		cmocka_unit_test(stale_reads),
+		cmocka_unit_test(an_unmatched_read_may_be_stale),
 		cmocka_unit_test(as_brute_force),
 	};
 

@@ -323,8 +323,9 @@ static void few_responses_that_are_slow(void **state)
 
 	(void)state;
 	assert_default(four, "availability.slow <= 10s", "fail");
-	/* a single client has repeated outages */
-	assert_default(one, "availability.interrupted <= 10%", "fail");
+	/* A single client has one slowdown too, and no repeated outages. */
+	assert_default(one, "availability.slow <= 10s", "fail");
+	assert_default(one, "availability.interrupted <= 10%", "pass");
 	/* the slowdowns before and after a fault are separate */
 	assert_default(cut, "availability.slow <= 10s", "pass");
 }

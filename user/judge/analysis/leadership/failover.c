@@ -660,6 +660,9 @@ static void find_failovers(const struct history *h, const struct timing *t, cons
 			    (!elected || (old && last_part(c, old)->inner.end_ns >= end_ns)))
 				pending_time__add(&stepdown, &d[i], end_ns,
 						  old ? last_before_gap(old)->inner.end_ns : 0);
+			/* A leader that was stopped and came back has not stepped down either. */
+			else if (v.stepdown.ns == HISTORY_NONE && !elected)
+				pending_time__add(&stepdown, &d[i], end_ns, d[i].start_ns);
 		}
 		if (v.stepdown.ns == HISTORY_NONE)
 			stepdown.ns = max_ns(stepdown.ns, d[i].no_quorum_ns);

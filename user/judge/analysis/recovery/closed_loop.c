@@ -148,7 +148,8 @@ static struct bounded_time review_sparse(const struct history *h, const struct t
 	s = sum_up(h, b, i, w, last);
 	ns = s.in_flight_ns - w.start_ns;
 	if (s.failed_ns - w.start_ns > window__length(w) / 2 ||
-	    (ns > window__length(w) / 2 && s.in_flight_ns + DOWN_MIN_NS > b->v[i].load_end_ns &&
+	    (ns > window__length(w) / 2 &&
+	     s.in_flight_ns + DOWN_MIN_NS > MIN(w.end_ns, b->v[i].load_end_ns) &&
 	     s.overdue_ns / SLOWEST_FACTOR > b->v[i].max_in_flight_ns))
 		return x;
 	/* A good start must not hide a relapse. */
