@@ -699,6 +699,16 @@ def _(t):
     return {n: between(x - ROLE_TIMEOUT - 2 * sampling_error(t), x + t.slack) for n, x in lengths.items()}
 
 
+@prop
+def the_range_of_an_unresponsive_node_covers_its_stop(t, run):
+    for resource in run.summary['split_brain']['resources'] if t.s['roles'] and not t.real else ():
+        for x in resource.get('unresponsive', ()):
+            path = f"split_brain.resources[{resource['resource']}].unresponsive[{x['node']}].longest_s"
+            length = max((min(end, t.end) - start for node, start, end in stops(t) if node == x['node']), default=0)
+            if (high := limits(run.summary, path, x['longest_s'])[1]) < length - 0.01:
+                yield f'{path} is at most {high}, but the node was stopped for {length}'
+
+
 role_finding('leader.unresponsive')(lambda t: bool(stops(t)))
 
 

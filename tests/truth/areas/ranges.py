@@ -108,6 +108,21 @@ def one_slowdown_is_not_repeated_outages(t, _):
         yield f'availability.interrupted is {found}'
 
 
+@prop
+def a_backlog_makes_up_for_no_failure(t, _):
+    """The requests of a pause succeed one by one after it, while half of the new ones fail."""
+    if t.real or t.s['family'] != 'sparse' or t.s['seed'] % 4 != 1:
+        return
+    s = emptied(t.s, duration=25)
+    add_nodes(s, 1, 1)
+    add_workload(s, 'http', ['c1'], 'n1', rate=20, clients=150, timeout=10)
+    add_fault(s, 'delay', 5, 4, source='c1', target='n1', latency=0.002)
+    add_episode(s, 'slow', ['n1'], 5, 8.9, seconds=3.9)
+    add_episode(s, 'errors', ['n1'], 9, 12, ratio=0.5)
+    if (high := reported(chaos.run_virtual(s)[1].summary, 'recovery.time_s')[1]) < 2:
+        yield f'recovery.time is at most {high}, but requests failed for 3 s after the heal'
+
+
 WORKLOAD = 'user/judge/analysis/workload/'
 defect('ranges: a dropped request proves an outage until its timeout', 'user/judge/analysis/recovery/cusum.c',
        'return w.end_ns - ns > IDLE_NS ?', 'return w.end_ns - ns > 99 * IDLE_NS ?',
@@ -118,3 +133,5 @@ defect('ranges: a service is up while nobody asks it', WORKLOAD + 'availability.
 defect('ranges: a slow response separates two outages', WORKLOAD + 'clients.c',
        'if (state[o->workload].took_ns < NS_PER_S)', 'if (state[o->workload].took_ns)',
        family='sparse', caught_by='one_slowdown_is_not_repeated_outages')
+defect('ranges: late successes make up for failures', 'user/judge/analysis/recovery/cusum.c',
+       ' && c->of_failures <= c->limit)', ')', family='sparse', caught_by='a_backlog_makes_up_for_no_failure')

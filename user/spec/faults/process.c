@@ -66,4 +66,4 @@ TYPE(kill, kill_options, "a kill",
      .forms = {{NULL, NULL, "", {NULL}}}, .examples = {{"kill processes", "kill --to unit:redis"}});
 /* It has no command-line form, because `chaos inject` has no lab. */
 TYPE(restart, options, "a restart",
-     "Stops a lab node with SIGTERM and restarts it when the fault ends. `for` defaults to 1s.");
+     "Stops a lab node with SIGTERM, and with SIGKILL 1s later, and restarts it when the fault ends. `for` defaults to 1s.");

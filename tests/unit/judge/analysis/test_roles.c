@@ -828,6 +828,27 @@ static void a_paused_leader_that_returns_bounds_the_stepdown(void **state)
 	assert_string_at(s, "expectations.0.verdict", "unknown");
 }
 
+/* n1 wins twice more and loses each time, before n2 takes over 7 s after the start of the fault. */
+static void a_brief_reelection_is_no_failover(void **state)
+{
+	_cleanup_json_ json_t *s = NULL;
+	struct ev_record e;
+
+	(void)state;
+	ev__run(&e, (struct ev_run){.workloads = "", .expect = "\"availability.t_elect <= 5s\""});
+	ev__armed(&e, "cut", 1000);
+	ev__cleared(&e, "cut", 10000, 5);
+	for (int ms = 0; ms < 12000; ms += 20) {
+		const int term = ms < 8000 ? 1 + ms / 3000 : 4;
+
+		ev__role(&e, "n1", ms, ms < 1500 || (ms < 8000 && ms % 3000 < 500), term);
+		ev__role(&e, "n2", ms, ms >= 8000, term);
+	}
+	s = ev__complete(&e, 12000);
+	assert_string_at(s, "expectations.0.verdict", "unknown");
+	assert_true(ev__has_finding(s, "n2 took over"));
+}
+
 /* n2 takes over from n1, and stays with the witness n3 when n1 is cut off again. */
 static void an_isolated_standby_needs_no_failover(void **state)
 {
@@ -1106,6 +1127,7 @@ int main(void)
 		cmocka_unit_test(an_election_that_the_end_cuts_short),
 		cmocka_unit_test(a_leader_may_stay_through_a_fault),
 		cmocka_unit_test(a_paused_leader_that_returns_bounds_the_stepdown),
+		cmocka_unit_test(a_brief_reelection_is_no_failover),
 		cmocka_unit_test(an_isolated_standby_needs_no_failover),
 		cmocka_unit_test(a_leader_that_outlasts_its_lease_bounds_the_stepdown),
 		cmocka_unit_test(a_leader_that_outlasts_its_followers_bounds_the_stepdown),

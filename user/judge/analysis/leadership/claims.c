@@ -370,6 +370,7 @@ static bool add_unresponsive(struct claim_builder *b, const struct history_role 
 
 	for (const struct history_role *first = last + 1, *end; first < next; first = end) {
 		struct window w;
+		size_t n_before;
 		bool whole;
 
 		for (end = first; end < next && got_no_response(b->h, end, last->recv_ns) &&
@@ -392,7 +393,13 @@ static bool add_unresponsive(struct claim_builder *b, const struct history_role 
 		/* A node that does not respond until the record ends is unresponsive until then. */
 		if (end == next && gap.end_ns == until_ns && until_ns - w.end_ns <= limit)
 			w.end_ns = until_ns;
+		n_before = b->c->n_gaps;
 		add_gap(b, last->node, w.start_ns, w.end_ns, true);
+		if (b->c->n_gaps > n_before)
+			b->c->gaps[b->c->n_gaps - 1].over_ns =
+				MAX((end == next ? gap.end_ns : end->recv_ns) - first[-1].send_ns -
+					    window__length(w),
+				    0);
 		*ret = (struct window){found ? ret->start_ns : w.start_ns, w.end_ns};
 		probed_ns = gap.start_ns = w.end_ns;
 		found = true;

@@ -48,6 +48,7 @@ struct sampling_gap {
 	int node;
 	struct window w;
 	bool unresponsive; /* it responded to no probe or client, so it did not act as a leader */
+	int64_t over_ns;   /* it may have been for that much longer, between the probes around @w */
 };
 
 /* The claims on one resource. */

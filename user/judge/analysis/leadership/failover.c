@@ -547,6 +547,19 @@ static const struct claim *skip_interruptions(const struct claims *c, const stru
 	return old;
 }
 
+/* The old leader may win elections that it cannot hold while the fault is on. Returns the claim after those. */
+static const struct claim *skip_reelections(const struct claims *c, const struct claim *next,
+					    const struct failover *v, int64_t until_ns)
+{
+	for (const struct claim *x;
+	     next->node == v->old &&
+	     (v->heal_ns == HISTORY_NONE || last_part(c, next)->outer.end_ns < v->heal_ns) &&
+	     (x = successor(c, next, (struct window){next->inner.start_ns, until_ns})) &&
+	     end_of(c, next) != HISTORY_NONE;)
+		next = x;
+	return next;
+}
+
 /* Follows @old, which may be NULL, until @until_ns. @had_leader says that there has been a leader. */
 static void measure_failover(const struct claims *c, const struct timing *t,
 			     const struct claim *old, bool had_leader, int64_t until_ns,
@@ -575,9 +588,13 @@ static void measure_failover(const struct claims *c, const struct timing *t,
 		v->old_end = time__exact(after_heal(v, HISTORY_NEVER));
 	}
 	if (next) {
+		const int64_t earliest_ns = next->outer.start_ns;
+
+		next = skip_reelections(c, next, v, until_ns);
 		end = end_of(c, next);
-		v->elect = not_negative(
-			sampled_time(next->inner.start_ns - v->at_ns, blind_at_start(next)));
+		v->elected = next->node;
+		v->elect = not_negative(sampled_time(next->inner.start_ns - v->at_ns,
+						     next->inner.start_ns - earliest_ns));
 		if (end >= v->heal_ns && end <= until_ns)
 			v->elected_end = not_negative(
 				sampled_time(after_heal(v, end), blind_at_end(last_part(c, next))));
@@ -845,11 +862,13 @@ static void find_gaps(const struct claims *c, struct failovers *ret)
 
 		if (!u->unresponsive || window__length(u->w) < c->tolerated_ns)
 			continue;
-		if (!x || x->node != u->node)
+		if (!x || x->node != u->node) {
 			x = ARRAY_ADD(ret->unresponsive, ret->n_unresponsive);
-		if (window__length(u->w) > x->longest_ns)
-			*x = (struct unresponsive_node){u->node, u->w.start_ns,
-							window__length(u->w)};
+			*x = (struct unresponsive_node){u->node, .longest = TIME_NONE};
+		}
+		if (time__raise(&x->longest,
+				(struct bounded_time){window__length(u->w), .over_ns = u->over_ns}))
+			x->from_ns = u->w.start_ns;
 	}
 }
 

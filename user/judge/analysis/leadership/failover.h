@@ -25,7 +25,8 @@ struct failover {
 
 struct unresponsive_node {
 	int node;
-	int64_t from_ns, longest_ns;
+	int64_t from_ns;
+	struct bounded_time longest;
 };
 
 /* The leaders of one resource. */

@@ -103,7 +103,8 @@ static void cusum__add(struct cusum *c, const struct goodput_bin *b, int64_t at)
 	}
 	if (at - c->within_ns <= CATCH_UP_NS)
 		c->peak = fmax(c->peak, c->deficit + change);
-	if (c->deficit + change <= c->limit ||
+	/* The late successes of earlier requests, such as retries, do not make up for new failures. */
+	if ((c->deficit + change <= c->limit && c->of_failures <= c->limit) ||
 	    (c->may_pause && c->deficit + change <= c->limit + c->pause &&
 	     c->deficit + change <= c->peak)) {
 		c->deficit = fmax(0, c->deficit + change);
@@ -207,7 +208,9 @@ static int64_t waited_after(const struct goodput_bins *b, const struct goodput_s
 
 		if (&b->v[request__series(&o)] != s)
 			continue;
-		if (o.return_ns - o.scheduled_ns > usual_ns)
+		/* One that was due much later was not waiting then, so a little jitter must not count. */
+		if (o.return_ns - o.scheduled_ns >
+		    usual_ns + (o.scheduled_ns - up_ns > IDLE_NS ? IN_FLIGHT_MARGIN_NS : 0))
 			ns = o.return_ns - s->fastest_ns - JITTER_NS - up_ns;
 		if (b->outcomes->result[i] == REQUEST_SUCCEEDED)
 			return ns > BIN_NS ? ns : 0;
