@@ -267,17 +267,21 @@ void injector__renew_lease(struct injector *inj, int64_t now)
 static int64_t last_heal(const struct injector *inj)
 {
 	int64_t started_ns = -1, cleared_ns = -1;
+	bool in_outage = false, ended_outage = false;
 
 	for (const struct fault_state *fs = timeline__faults(inj->timeline); fs->f; fs++) {
-		if (fs->active &&
-		    (fault__is_process(fs->f) || fs->f->types >> CHAOS_FAULT_PARTITION & 1))
-			return -1;
+		const bool outage =
+			fault__is_process(fs->f) || fs->f->types >> CHAOS_FAULT_PARTITION & 1;
+
+		in_outage |= fs->active && outage;
 		if (fs->active && fs->started_ns > started_ns)
 			started_ns = fs->started_ns;
-		if (fs->cleared_ns > cleared_ns)
+		if (fs->cleared_ns > cleared_ns) {
 			cleared_ns = fs->cleared_ns;
+			ended_outage = outage;
+		}
 	}
-	return cleared_ns > started_ns ? cleared_ns : -1;
+	return cleared_ns > started_ns && (ended_outage || !in_outage) ? cleared_ns : -1;
 }
 
 static void update_phase(struct injector *inj)

@@ -371,9 +371,11 @@ def workloads_by_side(t):
             if (own := [o for o in ops if o[0].workload == w['name']]) and own != ops]
 
 
-def last_resumed(t, heal, until):
-    """A server that chaos has kept down after the heal may have been ready at any time before."""
-    return max([heal] + [end for f in t.faults.values() if f.spec['kind'] in ('kill', 'pause') for _, end in f.windows if end <= until])
+def between_stops(t, heal, until):
+    """A server that chaos has kept down after the heal may have been ready at any time before, and one that it stops may have been needed."""
+    stops = [w for f in t.faults.values() if f.spec['kind'] in ('kill', 'pause') for w in f.windows]
+    start = max([heal] + [b for _, b in stops if b <= until])
+    return start, max(start, min([until] + [a for a, b in stops if b > until]))
 
 
 @fact
@@ -400,7 +402,7 @@ def tails(t, most, shift):
             elif not back and until - heal >= 1 and (unserved := clients.unserved(heal, until)) and unserved[1]:
                 end = clients.waiting(heal, until)[-1][1]
                 found.append(NEVER if until == math.inf and unserved[0] >= 5 else (clients.earliest_return(heal, end), None))
-            found += [(low := clients.earliest_return(last_resumed(t, heal, x), x), x - heal if pooled or start <= heal else low) for x in back]
+            found += [(low := clients.earliest_return(*between_stops(t, heal, x)), x - heal if pooled or start <= heal else low) for x in back]
     return found
 
 

@@ -44,10 +44,10 @@ def is_violated(r, at):
 
 
 def is_healed(s, at):
-    """A fault has ended and none has begun since, and no partition is active."""
+    """A fault has ended and none has begun since. While a partition is active, that must have been another partition."""
     begun = [f for f in s['faults'] if f['at'] <= at]
-    ended = max((f['at'] + f['for'] for f in begun if f['at'] + f['for'] <= at), default=0)
-    return all(f['at'] < ended and (f['at'] + f['for'] <= at or f['kind'] != 'partition') for f in begun)
+    ended, kind = max(((f['at'] + f['for'], f['kind']) for f in begun if f['at'] + f['for'] <= at), default=(0, None))
+    return all(f['at'] < ended and (f['at'] + f['for'] <= at or f['kind'] != 'partition' or kind == 'partition') for f in begun)
 
 
 @extension
@@ -189,13 +189,17 @@ def a_right_server_does_not_hide_a_wrong_one(t, run):
 
 @prop
 def a_background_fault_does_not_extend_within(t, run):
-    """A delay begins before the partition, and ends long after its heal at 4 s."""
+    """A delay, or a partition elsewhere, begins before the partition, and ends long after its heal at 4 s."""
     if t.s['family'] != 'rules' or t.s['seed'] % 2 or not t.s['faults'] or not t.s['invariants']:
         return
     true_from, s = random.Random(t.s['seed']).choice([5, 8]), copy.deepcopy(t.s)
     s.update(duration=12, expect=[], allow=[], impairments=[], busy_host=None)
     s['invariants'] = [{'name': 'within', 'within': 2, 'state': 'false', 'from': 2, 'to': true_from, 'since': 4}]
-    add_fault(s, 'delay', 1, 9, source='c1', target='n1', latency=0.005)
+    if t.s['seed'] % 4:
+        add_fault(s, 'delay', 1, 9, source='c1', target='n1', latency=0.005)
+    else:
+        s['clients'] += ['c8', 'c9']
+        add_fault(s, 'partition', 1, 9, sides=[['c8'], ['c9']])
     found = chaos.run_virtual(s)[1].summary['invariants'][0]
     if found['verdict'] != ('pass' if true_from == 5 else UNKNOWN) or not agrees(near(true_from - 4, EVERY), found['time_s']):
         yield f'true from {true_from} s on: {found}'

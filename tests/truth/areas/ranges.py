@@ -4,6 +4,7 @@ One scripted outage, seen by any kind of client. The workload, the latency of th
 independently, so that no combination is left out because nobody thought of it. The times that chaos reports, with their
 bounds and ranges, must cover those of the script.
 """
+import copy
 import math
 import random
 from itertools import pairwise
@@ -14,6 +15,9 @@ from scenario import FOREVER, add_episode, add_fault, add_nodes, add_workload, e
 
 TOLERANCE = 0.3  # the judge takes a pause of 0.25 s between two requests for demand
 RETRY = {'policy': 'fixed', 'delay': 0.5, 'attempts': 3}
+AFTER_A_HEAL = ['recovery.time_s'] + [f'availability.{name}_s' for name in (
+    'heal_tail', 'first_ack_everywhere', 'replicas_equal', 'old_claim_end_after_heal', 't_elect', 't_stepdown')]
+AFTER_A_HEAL += ['split_brain.resources[service].outlived_heal_s']
 
 
 def draw_workload(rng, s):
@@ -49,9 +53,9 @@ def draw(rng, s):
 
 
 def reported(summary, path):
-    group, name = path.split('.')
-    value = summary[group][name]
-    return (0, math.inf) if value is None else (FOREVER, FOREVER) if value == 'never' else limits(summary, path, value)
+    group, *element, name = path.split('.')
+    value = ((summary[group]['resources'] or [{}])[0] if element else summary[group]).get(name)
+    return (-math.inf, math.inf) if value is None else (FOREVER, FOREVER) if value == 'never' else limits(summary, path, value)
 
 
 def disagreements(t, seed):
@@ -123,6 +127,40 @@ def a_backlog_makes_up_for_no_failure(t, _):
         yield f'recovery.time is at most {high}, but requests failed for 3 s after the heal'
 
 
+def draw_unrelated(rng, s):
+    """Adds a partition between two idle nodes. It ends before the other faults do, or lasts to the end."""
+    first, heal = min(f['at'] for f in s['faults']), max(f['at'] + f['for'] for f in s['faults'])
+    at = rng.choice([uniform(rng, 0.5, first), uniform(rng, first, heal), heal + uniform(rng, 0, 0.9)])
+    end = uniform(rng, at + 0.2, heal) if at + 0.2 < heal and rng.random() < 0.3 else s['duration']
+    add_fault(s, 'partition', round(at, 3), round(max(end - at, 0.1), 3), sides=[['c8'], ['c9']])
+
+
+def changed_by_unrelated(s):
+    s, rng = copy.deepcopy({**s, 'impairments': [], 'busy_host': None}), random.Random(s['seed'])
+    s['clients'] += ['c8', 'c9']
+    before = chaos.run_virtual(s)[1].summary
+    draw_unrelated(rng, s)
+    after = chaos.run_virtual(s)[1].summary
+    for path in AFTER_A_HEAL:
+        # "never" says that 5 s were not enough.
+        a, b = ([min(x, 5) for x in reported(summary, path)] for summary in (before, after))
+        # In a run with a partition, the times until the first acknowledgement count only from those.
+        if s['faults'][0]['kind'] != 'partition' and ('heal_tail' in path or 'first_ack' in path):
+            continue
+        # A write that was lost between the two heals keeps the replicas from converging after the second.
+        if 'replicas_equal' in path and before['writes']['lost']:
+            continue
+        # A recovery under another fault counts from 1 s on.
+        if b[1] < a[0] - (1 if path == 'recovery.time_s' else TOLERANCE) or a[1] + TOLERANCE < b[0]:
+            yield f"{path} was {a[0]} to {a[1]}, and is {b[0]} to {b[1]} with {s['faults']}"
+
+
+@prop
+def an_unrelated_partition_changes_no_time(t, _):
+    if not t.real and t.s['family'] in ('failover', 'returning_leader', 'comeback') and [f['every'] for f in t.s['faults']] == [None]:
+        yield from changed_by_unrelated(t.s)
+
+
 WORKLOAD = 'user/judge/analysis/workload/'
 defect('ranges: a dropped request proves an outage until its timeout', 'user/judge/analysis/recovery/cusum.c',
        'return w.end_ns - ns > IDLE_NS ?', 'return w.end_ns - ns > 99 * IDLE_NS ?',
@@ -135,3 +173,5 @@ defect('ranges: a slow response separates two outages', WORKLOAD + 'clients.c',
        family='sparse', caught_by='one_slowdown_is_not_repeated_outages')
 defect('ranges: late successes make up for failures', 'user/judge/analysis/recovery/cusum.c',
        ' && c->of_failures <= c->limit)', ')', family='sparse', caught_by='a_backlog_makes_up_for_no_failure')
+defect('ranges: a partition elsewhere hides the heal', 'user/judge/analysis/timing.c', 'list->n = n;', 'list->n = 0 * n;',
+       family='failover', caught_by='an_unrelated_partition_changes_no_time')

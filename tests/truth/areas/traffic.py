@@ -40,7 +40,7 @@ def _(t, name):
         if not samples:
             return UNKNOWN
         value = near(1000 * sum(samples) / len(samples), 1e-3)
-        hit = any((flow[1], flow[0]) in pairs and kind != 'partition' for flow in flows for kind, pairs in faults)
+        hit = any((flow[1], flow[0]) in pairs and (kind != 'partition' or name == 'first_byte') for flow in flows for kind, pairs in faults)
         return one_of(value, at_least(value)) if hit else value
 
     return by_service(t, mean)

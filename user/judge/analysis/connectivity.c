@@ -127,6 +127,26 @@ bool connectivity__separated(const struct history *h, int a, int b, struct windo
 	return false;
 }
 
+int64_t connectivity__restored(const struct history *h, int a, int b, int64_t t_ns)
+{
+	/* A fault that is planned for the end of another is armed this soon after it. */
+	const int64_t break_ns = 50 * NS_PER_MS;
+	int64_t before_ns;
+
+	do {
+		before_ns = t_ns;
+		for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++) {
+			const size_t k = windows__after(&f->actual, t_ns);
+
+			if ((f->partition || f->severe) && k < f->actual.n &&
+			    f->actual.v[k].start_ns - break_ns <= t_ns &&
+			    (cuts_off(h, f, a, b) || cuts_off(h, f, b, a)))
+				t_ns = f->actual.v[k].end_ns;
+		}
+	} while (t_ns > before_ns);
+	return t_ns;
+}
+
 /* A pod is partitioned together with its endpoint. */
 static bool are_apart(const struct history *h, const bool *apart, size_t a, size_t b)
 {

@@ -418,6 +418,9 @@ static void judge_within(const struct history *h, const struct timing *t, struct
 		judge_inner_heal(h, t, inv, e, x->after);
 		*ARRAY_ADD(heals.v, heals.n) = x->after;
 	}
+	for (size_t i = 0; i < t->partial_heals.n; i++)
+		if (held_at_end(e, t->partial_heals.v[i]))
+			judge_inner_heal(h, t, inv, e, t->partial_heals.v[i]);
 	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++)
 		if (history_fault__is_outage(f))
 			judge_outlasted_heals(h, t, inv, e, f);

@@ -135,6 +135,41 @@ static void find_inner_heals(const struct history *h, struct timing *t, bool out
 	}
 }
 
+/* A shorter time between two faults is too short to show a recovery, so it is as if they overlapped. */
+#define ADJACENT_NS NS_PER_S
+
+static bool stops_service(const struct history_fault *f)
+{
+	return history_fault__is_outage(f) && !f->clock;
+}
+
+ORDER_BY(by_start, struct window, start_ns);
+
+static void find_partial_heals(const struct history *h, struct timing *t)
+{
+	struct windows *list = &t->partial_heals;
+	size_t n = 0;
+
+	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++)
+		for (size_t k = 0; k < f->actual.n && (stops_service(f) || f->severe); k++)
+			*ARRAY_ADD(list->v, list->n) = (struct window){f->actual.v[k].end_ns};
+	if (list->n)
+		qsort(list->v, list->n, sizeof(*list->v), by_start);
+	for (size_t i = 0; i < list->n; i++) {
+		const int64_t heal_ns = list->v[i].start_ns;
+		const size_t k =
+			windows__after(&t->faults, heal_ns + SIMULTANEOUS_NS + clock_skew(h));
+
+		if (k == t->faults.n || t->faults.v[k].start_ns - ADJACENT_NS >= heal_ns)
+			continue;
+		list->v[n].start_ns = heal_ns;
+		list->v[n].end_ns = MIN(MIN(t->faults.v[k].end_ns, t->end_ns),
+					i + 1 < list->n ? list->v[i + 1].start_ns : INT64_MAX);
+		n += window__length(list->v[n]) > SIMULTANEOUS_NS;
+	}
+	list->n = n;
+}
+
 struct node_side {
 	int side, part, node;
 };
@@ -269,6 +304,7 @@ void timing__compute(const struct history *h, struct timing *ret)
 	windows__merge(&ret->injected);
 	find_inner_heals(h, ret, false);
 	find_inner_heals(h, ret, true);
+	find_partial_heals(h, ret);
 	find_sides(h, ret);
 	find_recorded(h, ret);
 }
@@ -358,14 +394,6 @@ struct window timing__last_healed(const struct timing *t, int64_t until_ns)
 	return window__intersect(last, (struct window){last.end_ns - length_ns, last.end_ns});
 }
 
-/* A shorter time between two faults is too short to show a recovery, so it is as if they overlapped. */
-#define ADJACENT_NS NS_PER_S
-
-static bool stops_service(const struct history_fault *f)
-{
-	return history_fault__is_outage(f) && !f->clock;
-}
-
 /* Returns when the first outage begins that lasts beyond @at_ns, or the end of the timeline. */
 static int64_t next_outage(const struct history *h, const struct timing *t, int64_t at_ns)
 {
@@ -420,5 +448,6 @@ void timing__free(struct timing *t)
 	free(t->injected.v);
 	free(t->foreground.v);
 	free(t->inner_heals);
+	free(t->partial_heals.v);
 	free(t->cut.v);
 }

@@ -32,6 +32,12 @@ struct timing {
 	struct inner_heal *inner_heals;
 	size_t n_inner_heals;
 	/*
+	 * From each end of a fault that may stop the service, if another is active then or follows within a second,
+	 * until the next such end. What comes back in that time was not blocked by the other faults, but may have been
+	 * delayed by them. So each time that is measured from a heal has an upper bound from these.
+	 */
+	struct windows partial_heals;
+	/*
 	 * The cut is the time in which a partition was active, or any fault if the run had no
 	 * partition. cut_ns is the start of its first window, and heal_ns is the end of its last
 	 * one (HISTORY_NONE if it never ended).

@@ -93,19 +93,20 @@ static bool acts_on(const struct history *h, const struct history_fault *f, int 
 	       history_fault__has_edge(f, endpoint_of(h, from), endpoint_of(h, to));
 }
 
-static bool has_faulted_responses(const struct history *h, const struct history_bins *b)
+static bool has_faulted_responses(const struct history *h, const struct history_bins *b,
+				  bool handshake)
 {
 	const struct window w = {b->start_ns, b->start_ns + (int64_t)b->n * b->bin_ns};
 
-	/* A partition in both directions drops the SYN, so there is no response to time. */
+	/* A partition in both directions drops the SYN, so there is no SYN-ACK to time. */
 	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++)
 		if (windows__overlap(&f->actual, w) && acts_on(h, f, b->server, b->client) &&
-		    !(f->partition && acts_on(h, f, b->client, b->server)))
+		    !(handshake && f->partition && acts_on(h, f, b->client, b->server)))
 			return true;
 	return false;
 }
 
-bool service__has_faulted_responses(const struct history *h, const char *name)
+bool service__has_faulted_responses(const struct history *h, const char *name, bool handshake)
 {
 	for (const struct history_bins *b = h->bins; b && b < h->bins + h->n_bins; b++) {
 		_cleanup_free_ char *own = NULL;
@@ -113,7 +114,7 @@ bool service__has_faulted_responses(const struct history *h, const char *name)
 		if (!b->counts[BINS_CONNECT_N] && !b->counts[BINS_FIRST_BYTE_N])
 			continue;
 		own = bins__service_name(h, b);
-		if (!strcmp(own, name) && has_faulted_responses(h, b))
+		if (!strcmp(own, name) && has_faulted_responses(h, b, handshake))
 			return true;
 	}
 	return false;

@@ -39,9 +39,9 @@ void bins__add(const struct history_bins *b, enum bins_count c, int64_t width_ns
 
 /*
  * Returns whether a fault may have delayed or dropped the responses to new connections of the service with this
- * @name. The hooks time a packet before they apply the faults.
+ * @name; with @handshake, only their SYN-ACKs. The hooks time a packet before they apply the faults.
  */
-bool service__has_faulted_responses(const struct history *h, const char *name);
+bool service__has_faulted_responses(const struct history *h, const char *name, bool handshake);
 
 /* Returns the member "traffic" of summary.json (new reference). */
 json_t *traffic__json(const struct history *h);

@@ -322,25 +322,26 @@ static struct metric_value longest_gap(const struct metric_at *at)
 	return gap_of_clients(a, longest);
 }
 
-static struct metric_value time_after_syn(const struct metric_at *at, const char *member)
+static struct metric_value time_after_syn(const struct metric_at *at, const char *member,
+					  bool handshake)
 {
 	struct metric_value v = metric_value__from_json(json_object_get(at->json, member), UNIT_MS);
 
 	if (v.kind == VALUE_EXACT &&
-	    service__has_faulted_responses(at->a->h,
-					   json_string_value(json_object_get(at->json, "service"))))
+	    service__has_faulted_responses(
+		    at->a->h, json_string_value(json_object_get(at->json, "service")), handshake))
 		v.kind = VALUE_AT_LEAST;
 	return v;
 }
 
 static struct metric_value connect_time(const struct metric_at *at)
 {
-	return time_after_syn(at, "connect_ms");
+	return time_after_syn(at, "connect_ms", true);
 }
 
 static struct metric_value first_byte_time(const struct metric_at *at)
 {
-	return time_after_syn(at, "first_byte_ms");
+	return time_after_syn(at, "first_byte_ms", false);
 }
 
 static struct metric_value longest_outage(const struct metric_at *at)

@@ -849,6 +849,31 @@ static void a_brief_reelection_is_no_failover(void **state)
 	assert_true(ev__has_finding(s, "n2 took over"));
 }
 
+/* A delay of seconds keeps n1 from n2 for 4 s after the partition. It steps down as soon as that ends. */
+static void a_severe_fault_postpones_the_heal(void **state)
+{
+	_cleanup_json_ json_t *s = NULL;
+	struct ev_record e;
+
+	(void)state;
+	ev__run(&e,
+		(struct ev_run){
+			.faults = CUT
+			",{\"name\":\"slow\",\"windows\":[],\"parts\":[\"delay\"],\"severe\":true,\"edges\":[[\"n1\",\"n2\"],[\"n2\",\"n1\"]]}",
+			.workloads = ""});
+	ev__armed(&e, "cut", 2000);
+	ev__armed(&e, "slow", 5000);
+	ev__cleared(&e, "cut", 6000, 5);
+	ev__cleared(&e, "slow", 10000, 5);
+	ev__roles(&e, "n1", 0, 10100, 1, 1);
+	ev__roles(&e, "n1", 10100, 13000, 0, 2);
+	ev__roles(&e, "n2", 0, 3000, 0, 1);
+	ev__roles(&e, "n2", 3000, 13000, 1, 2);
+	s = ev__complete(&e, 13000);
+	assert_true(json_number_value(at(s, "availability.old_claim_end_after_heal_s")) < 0.2);
+	assert_true(json_number_value(at(s, "split_brain.resources.0.outlived_heal_s")) < 0.2);
+}
+
 /* n2 takes over from n1, and stays with the witness n3 when n1 is cut off again. */
 static void an_isolated_standby_needs_no_failover(void **state)
 {
@@ -1128,6 +1153,7 @@ int main(void)
 		cmocka_unit_test(a_leader_may_stay_through_a_fault),
 		cmocka_unit_test(a_paused_leader_that_returns_bounds_the_stepdown),
 		cmocka_unit_test(a_brief_reelection_is_no_failover),
+		cmocka_unit_test(a_severe_fault_postpones_the_heal),
 		cmocka_unit_test(an_isolated_standby_needs_no_failover),
 		cmocka_unit_test(a_leader_that_outlasts_its_lease_bounds_the_stepdown),
 		cmocka_unit_test(a_leader_that_outlasts_its_followers_bounds_the_stepdown),

@@ -157,7 +157,8 @@ struct disruption {
 	bool risks_lease;     /* that, or may_cost_lease() */
 	int64_t no_quorum_ns; /* time_without_quorum() */
 	int64_t deposed_ns;   /* successor_deposed() */
-	bool doubtful;	      /* that was after it, or after a heal, so it may have another cause */
+	int64_t disabled_until_ns; /* the end of those of its faults that disable the leader, or 0 */
+	bool doubtful; /* that was after it, or after a heal, so it may have another cause */
 };
 
 ORDER_BY(by_start, struct disruption, start_ns, end_ns);
@@ -325,6 +326,16 @@ static bool may_hit_sidecar(const struct claim *leader, const struct history_fau
 	return f->process && leader->inner.end_ns > at_ns + RESOLUTION_NS;
 }
 
+/* A partition elsewhere also seems to hit a leader that another has already cut off. */
+static bool acts_on(const struct history *h, const struct history_fault *f, int leader)
+{
+	for (const struct history_edge *e = f->edges; e < f->edges + f->n_edges; e++)
+		if (e->from == leader || e->to == leader || e->from == h->endpoint_of[leader] ||
+		    e->to == h->endpoint_of[leader])
+			return true;
+	return !f->partition;
+}
+
 static bool disables(const struct disruption *d)
 {
 	return d->need != NEED_NONE;
@@ -345,6 +356,7 @@ static bool merge_disruption(struct disruption *to, const struct disruption *d)
 	if (!to->joined_ns && d->start_ns > to->start_ns + RESOLUTION_NS)
 		to->joined_ns = d->start_ns;
 	to->end_ns = max_ns(to->end_ns, d->end_ns);
+	to->disabled_until_ns = max_ns(to->disabled_until_ns, d->disabled_until_ns);
 	to->no_quorum_ns = max_ns(to->no_quorum_ns, d->no_quorum_ns);
 	to->partition |= d->partition;
 	to->action |= d->action;
@@ -430,6 +442,8 @@ static struct disruption *find_disruptions(const struct history *h, const struct
 				v[all - 1].need = NEED_POSSIBLE;
 			if (disables(&v[all - 1]))
 				*ARRAY_ADD(hits.v, hits.n) = f->actual.v[k];
+			if (leader && disables(&v[all - 1]) && acts_on(h, f, leader->node))
+				v[all - 1].disabled_until_ns = f->actual.v[k].end_ns;
 			if (f->partition)
 				*ARRAY_ADD(partitions.v, partitions.n) = f->actual.v[k];
 		}
@@ -603,6 +617,42 @@ static void measure_failover(const struct claims *c, const struct timing *t,
 	}
 }
 
+/*
+ * Corrects when the old claim of @v ended after the heal, if faults overlap. Those that disabled the leader
+ * ended at @own_ns, or that is 0. It cannot learn of the new one while others keep the two apart.
+ */
+static void allow_for_other_faults(const struct history *h, struct failover *v, int64_t own_ns)
+{
+	const int64_t end_ns = v->at_ns + v->stepdown.ns, blind_ns = v->old_end.under_ns;
+	int64_t first_ns, last_ns;
+
+	if (!time__is_finite(v->old_end))
+		return;
+	own_ns = own_ns ?: v->heal_ns;
+	first_ns = v->elected < 0 ? own_ns : connectivity__restored(h, v->old, v->elected, own_ns);
+	last_ns = v->elected < 0 ? v->heal_ns
+				 : connectivity__restored(h, v->old, v->elected, v->heal_ns);
+	if (end_ns <= own_ns)
+		v->old_end = sampled_time(end_ns - own_ns, blind_ns);
+	else if (end_ns < first_ns)
+		v->old_end = time__between(0, end_ns - own_ns);
+	else
+		v->old_end = sampled_time(end_ns - first_ns,
+					  blind_ns + max_ns(MIN(last_ns, end_ns) - first_ns, 0));
+}
+
+/* The fault of @v has spared the leader, so one that it survived until @heal_ns may be why it stepped down. */
+static void allow_for_late_effect(struct failover *v, int64_t heal_ns)
+{
+	int64_t ns;
+
+	if (!heal_ns || !time__is_finite(v->old_end))
+		return;
+	ns = v->at_ns + v->stepdown.ns - heal_ns;
+	if (ns <= LATE_EFFECT_NS)
+		v->old_end = time__between(time__low(v->old_end), ns);
+}
+
 /* The longest fault on the leader in which a time did not end; the same without a `match`. */
 struct pending_time {
 	int64_t ns, certain_ns;
@@ -651,15 +701,18 @@ static void find_failovers(const struct history *h, const struct timing *t, cons
 			   size_t r, struct failovers *ret)
 {
 	struct pending_time stepdown = {0}, elect = {0};
+	int64_t survived_ns =
+		0; /* the end of the last fault that disabled the leader, if it stayed */
 	size_t n;
 	_cleanup_free_ struct disruption *d = find_disruptions(h, c, r, &n);
 
 	for (size_t i = 0, next; i < n; i = next) {
 		struct failover v = {.at_ns = d[i].start_ns, .partition = d[i].partition};
 		const struct claim *old = claim_at(c, v.at_ns);
+		int64_t disabled_until_ns = d[i].disabled_until_ns;
 
-		for (next = i + 1; next < n && prolongs(h, c, d[next - 1], d[next]);)
-			next++;
+		for (next = i + 1; next < n && prolongs(h, c, d[next - 1], d[next]); next++)
+			disabled_until_ns = max_ns(disabled_until_ns, d[next].disabled_until_ns);
 		v.heal_ns = d[next - 1].end_ns;
 		if (next == n && (v.partition ? t->heal_ns : t->last_clear_ns) == HISTORY_NONE)
 			v.heal_ns = HISTORY_NONE;
@@ -667,6 +720,12 @@ static void find_failovers(const struct history *h, const struct timing *t, cons
 			old = first_sampled_claim(h, c, r, v.at_ns);
 		measure_failover(c, t, old, old || i,
 				 next < n ? failover_end(c, &d[next]) : INT64_MAX, &v);
+		allow_for_other_faults(h, &v, disabled_until_ns);
+		if (!disabled_until_ns)
+			allow_for_late_effect(&v, survived_ns);
+		survived_ns = v.stepdown.ns == HISTORY_NONE && v.elected < 0
+				      ? disabled_until_ns ?: survived_ns
+				      : 0;
 		if (disables(&d[i]) || d[i].risks_lease) {
 			const int64_t end_ns = d[i].end_ns < t->end_ns ? d[i].end_ns : t->end_ns;
 			const bool elected = v.elect.ns != HISTORY_NONE;

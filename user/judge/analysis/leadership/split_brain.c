@@ -218,33 +218,53 @@ struct split_builder {
 	struct served served;
 };
 
+/* Returns from when on, at or after @t_ns, no fault kept two claimants from each other. */
+static int64_t reconnected(const struct split_builder *g, int64_t t_ns)
+{
+	const int n = (int)g->h->nodes.n;
+	int64_t first_ns = INT64_MAX;
+
+	for (int a = 0; a < n; a++)
+		for (int b = a + 1; g->in[a] && b < n; b++)
+			if (g->in[b])
+				first_ns = MIN(first_ns, connectivity__restored(g->h, a, b, t_ns));
+	return first_ns == INT64_MAX ? t_ns : first_ns;
+}
+
 /*
  * Adds to @ret the time from the end of each of @faults until the next one, but only if that fault
  * had an overlap, since a later overlap has not outlived it. A fault that overlaps one of @except
  * is left out. @error_ns is that of the heal.
  */
-static void add_healed(const struct windows *faults, const struct windows *except,
-		       const struct windows *must, int64_t error_ns, struct windows *ret)
+static void add_healed(const struct split_builder *g, const struct windows *faults,
+		       const struct windows *except, const struct windows *must, int64_t error_ns,
+		       struct windows *ret)
 {
-	for (size_t i = 0; i < faults->n; i++)
-		if (windows__overlap(must, faults->v[i]) && !windows__overlap(except, faults->v[i]))
-			*ARRAY_ADD(ret->v, ret->n) = (struct window){
-				faults->v[i].end_ns + error_ns,
-				i + 1 < faults->n ? faults->v[i + 1].start_ns : INT64_MAX};
+	for (size_t i = 0; i < faults->n; i++) {
+		struct window w;
+
+		if (!windows__overlap(must, faults->v[i]) || windows__overlap(except, faults->v[i]))
+			continue;
+		w = (struct window){reconnected(g, faults->v[i].end_ns) + error_ns,
+				    i + 1 < faults->n ? faults->v[i + 1].start_ns : INT64_MAX};
+		if (window__exists(w))
+			*ARRAY_ADD(ret->v, ret->n) = w;
+	}
 }
 
 /*
- * Returns the times after the heals, which may overlap. The end of a partition is a heal whatever
- * else is active, and so is that of another fault if only a background remains.
+ * Returns the times after the heals, which may overlap. The end of a partition is a heal unless the
+ * leaders still cannot reach each other, and so is that of another fault if only a background remains.
  */
-static struct windows find_healed(const struct timing *t, const struct windows *must,
+static struct windows find_healed(const struct split_builder *g, const struct windows *must,
 				  int64_t error_ns)
 {
+	const struct timing *t = g->t;
 	const struct windows none = {0};
 	struct windows healed = {0};
 
-	add_healed(&t->cut, &none, must, error_ns, &healed);
-	add_healed(&t->foreground, t->partitioned ? &t->cut : &none, must, error_ns, &healed);
+	add_healed(g, &t->cut, &none, must, error_ns, &healed);
+	add_healed(g, &t->foreground, t->partitioned ? &t->cut : &none, must, error_ns, &healed);
 	return healed;
 }
 
@@ -1082,10 +1102,22 @@ static void add_possible(const struct split_builder *g, struct split_resource *s
 		if (windows__overlap(&s->must, may.v[i]))
 			may.v[n++] = may.v[i];
 	may.n = n;
-	healed = find_healed(g->t, &may, 0);
+	healed = find_healed(g, &may, 0);
 	if (s->outlived.ns != HISTORY_NONE)
 		s->outlived.over_ns =
 			MAX(time_after_heals(g, &may, &healed), s->outlived.ns) - s->outlived.ns;
+}
+
+/* Returns the longest time for which an overlap outlived a partial heal (timing.h), if its leaders could reach each other. */
+static int64_t time_after_partial_heals(const struct split_builder *g, const struct windows *must)
+{
+	const struct windows *heals = &g->t->partial_heals;
+	int64_t longest = 0;
+
+	for (const struct window *w = heals->v; w && w < heals->v + heals->n; w++)
+		if (reconnected(g, w->start_ns) == w->start_ns)
+			longest = MAX(longest, length_from_heal(g->c, must, *w));
+	return longest;
 }
 
 /* Adds the overlaps that are certain on the clock of @view. */
@@ -1113,7 +1145,7 @@ static void add_certain(struct split_builder *g, const struct clock_view *view,
 
 		error = e > error ? e : error;
 	}
-	healed = find_healed(g->t, &w, error);
+	healed = find_healed(g, &w, error);
 	s->outlived.ns = MAX(s->outlived.ns, time_after_heals(g, &w, &healed));
 	add_late_overlaps(&g->t->foreground, &w, error, &healed);
 	skip_grace(&healed);
@@ -1165,6 +1197,7 @@ static void analyze_resource(const struct history *h, const struct timing *t,
 {
 	_cleanup_free_ bool *in = xcalloc(h->nodes.n + 1, sizeof(*in));
 	struct split_builder g = {h, t, c, w, resource, worst_case, in, {0}};
+	int64_t partial_ns;
 
 	s->level = -1;
 	s->must_ns = s->may_ns = HISTORY_NONE;
@@ -1175,6 +1208,9 @@ static void analyze_resource(const struct history *h, const struct timing *t,
 		return;
 	add_all_certain(&g, s);
 	add_possible(&g, s);
+	partial_ns = time_after_partial_heals(&g, &s->must);
+	if (partial_ns > MAX(time__high(s->outlived), 0))
+		time__raise(&s->outlived, time__between(0, partial_ns));
 	check_epochs(h, resource, c, s);
 	s->must_ns = windows__length(&s->must);
 	s->ongoing = s->must.n && t->end_ns - s->must.v[s->must.n - 1].end_ns <=
@@ -1188,7 +1224,8 @@ static void analyze_resource(const struct history *h, const struct timing *t,
 	s->older_acked = g.served.by_older;
 	s->doubt = s->level < 3 ? find_doubt(&g) : DOUBT_NONE;
 	s->level_at_least = s->doubt || (s->level < 3 && g.served.maybe_harmful) ||
-			    ((s->level == 3 || s->level == 4) && g.served.maybe_after_heal) ||
+			    ((s->level == 3 || s->level == 4) &&
+			     (g.served.maybe_after_heal || partial_ns > HEAL_GRACE_NS)) ||
 			    ((s->level == 3 || (s->level < 3 && s->unattributed)) &&
 			     lost_data(&g, &s->must, false));
 }

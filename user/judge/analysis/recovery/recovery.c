@@ -276,8 +276,13 @@ static void analyze_inner_heal(const struct history *h, const struct timing *t,
 		if (!recovery__is_complete(x) ||
 		    w.start_ns + x.ns + INTERVAL_MIN_NS > heal->clear_ns)
 			x = cusum__recovery_under(h, t, b, i, before, w);
+		/* An outage may have needed a failover of its own, which a short time alone does not show. */
 		if (recovery__is_complete(x) && w.start_ns + x.ns < heal->clear_ns)
-			record_recovery(r, i, x, w.start_ns, RECOVERY_OBSERVED);
+			record_recovery(r, i,
+					heal->outage && window__length(before) < INTERVAL_MIN_NS
+						? time__between(0, x.ns)
+						: x,
+					w.start_ns, RECOVERY_OBSERVED);
 		if (x.ns == HISTORY_NONE ||
 		    (recovery__is_complete(x) &&
 		     w.start_ns + time__low(x) - AT_ONCE_NS < heal->clear_ns))
@@ -329,6 +334,27 @@ static void check_outlasted_heal(const struct history *h, const struct timing *t
 		    (x.ns + b->v[i].usual_ns <= window__length(w) || mild) &&
 		    goodput_bins__has_failures(b, i, (struct window){heal_ns, heal_ns + x.ns}))
 			record_recovery(r, i, time__between(0, x.ns), heal_ns, RECOVERY_OBSERVED);
+	}
+}
+
+/* @w is one of timing.partial_heals. Only an outage that goes on from its start counts. */
+static void check_partial_heal(const struct history *h, const struct timing *t,
+			       const struct goodput_bins *b, struct window w, struct recovery *r)
+{
+	for (size_t i = 0; i < b->n && window__length(w) >= INTERVAL_MIN_NS; i++) {
+		const struct window active = timing__active(h, t, i / 2);
+		struct bounded_time x;
+
+		if (!b->v[i].bins || active.start_ns > w.start_ns ||
+		    active.end_ns < w.start_ns + DOWN_MIN_NS)
+			continue;
+		x = cusum__recovery(h, t, b, i, window__intersect(w, active), false);
+		if (recovery__is_complete(x) && time__low(x) >= DOWN_MIN_NS &&
+		    x.ns + DOWN_MIN_NS < window__length(w) &&
+		    goodput_bins__has_failures(
+			    b, i, (struct window){w.start_ns, w.start_ns + DOWN_MIN_NS}))
+			record_recovery(r, i, time__between(0, x.ns), w.start_ns,
+					RECOVERY_OBSERVED);
 	}
 }
 
@@ -778,6 +804,8 @@ void recovery__compute(const struct history *h, const struct timing *t, const st
 	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++)
 		for (size_t k = 0; history_fault__is_outage(f) && k < f->actual.n; k++)
 			check_outlasted_heal(h, t, &b, f->actual.v[k], ret);
+	for (size_t k = 0; k < t->partial_heals.n; k++)
+		check_partial_heal(h, t, &b, t->partial_heals.v[k], ret);
 	check_masked_heal(h, t, &b, ret);
 	for (size_t i = 0; i < b.n; i++) {
 		if (b.v[i].bins && recovery__stops_early(h, t, i / 2))

@@ -299,21 +299,34 @@ static void side_tail__add(struct side_tail *s, const struct history_op *o,
 	s->failing = request__has_failed(result);
 }
 
-/* Returns @tail from the last time on at which a fault stopped keeping a server down. */
+/*
+ * Returns the part of @tail that no other fault explains: from when the last one stopped keeping a server down
+ * or out of reach, until one began that still does at its end.
+ */
 static struct window after_outages(const struct history *h, struct window tail)
 {
+	struct window own = tail;
+
 	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++) {
 		const size_t n = windows__after(&f->actual, tail.end_ns);
 
-		if (n && !f->command && history_fault__is_outage(f))
-			tail.start_ns = max_ns(tail.start_ns, f->actual.v[n - 1].end_ns);
+		if (f->command || (!history_fault__is_outage(f) && !f->severe))
+			continue;
+		if (n)
+			own.start_ns = max_ns(own.start_ns, f->actual.v[n - 1].end_ns);
+		if (n < f->actual.n && !f->clock)
+			own.end_ns = MIN(own.end_ns, f->actual.v[n].start_ns);
 	}
-	return tail;
+	own.end_ns = max_ns(own.end_ns, own.start_ns);
+	return own;
 }
 
-/* Follows the operations from *@at on through @w. The series are those of add_gaps(). */
+/*
+ * Follows the operations from *@at on through @w. The series are those of add_gaps(). After a @partial heal
+ * (timing.h), only the sides count that came back.
+ */
 static void add_tails(const struct history *h, const struct timing *t, const struct outcomes *x,
-		      const struct demands *demands, struct window w, size_t *at,
+		      const struct demands *demands, struct window w, bool partial, size_t *at,
 		      struct bounded_time *longest)
 {
 	const size_t n = h->n_workloads + 1;
@@ -336,7 +349,17 @@ static void add_tails(const struct history *h, const struct timing *t, const str
 		const struct window tail = {w.start_ns, v[i].back_ns};
 		int64_t min_ns;
 
-		if (!v[i].served && !v[i].refusing) {
+		/* No later heal can show when a side came back that fails until the end. */
+		if (!v[i].served && !v[i].refusing && partial &&
+		    w.end_ns + NS_PER_S > timing__last_due(h, t) &&
+		    window__length(demand__unserved(d, w).certain) >= NS_PER_S)
+			time__raise(longest, time__at_least(0));
+		if (partial) {
+			/* An idle side has not waited. */
+			if (window__length(tail) > IDLE_NS &&
+			    demand__last_idle(d, tail) < window__length(tail) / 2)
+				time__raise(longest, time__between(0, window__length(tail)));
+		} else if (!v[i].served && !v[i].refusing) {
 			add_unfinished(d, w, w.end_ns == HISTORY_T_MAX, longest);
 		} else if (tail.end_ns) {
 			const struct window own = after_outages(h, tail);
@@ -362,17 +385,22 @@ static void add_heals(const struct history *h, const struct timing *t, const str
 		const int64_t next_ns =
 			k + 1 < faults->n ? faults->v[k + 1].start_ns : HISTORY_T_MAX;
 
-		add_tails(h, t, x, d, (struct window){faults->v[k].end_ns, next_ns}, &at, longest);
+		add_tails(h, t, x, d, (struct window){faults->v[k].end_ns, next_ns}, false, &at,
+			  longest);
 	}
 }
 
 static void after_heal(const struct history *h, const struct timing *t, const struct outcomes *x,
 		       const struct demands *d, struct availability *a)
 {
+	size_t at = 0;
+
 	add_heals(h, t, x, d, &t->cut, &a->first_ack);
 	/* A background fault does not hide the end of another. */
 	if (!t->partitioned && t->n_inner_heals)
 		add_heals(h, t, x, d, &t->foreground, &a->first_ack);
+	for (size_t k = 0; k < t->partial_heals.n; k++)
+		add_tails(h, t, x, d, t->partial_heals.v[k], true, &at, &a->first_ack);
 	a->heal_tail = time__max(a->first_ack, a->old_end);
 	/* The old claim may have been seen to end before the heal. */
 	if (a->heal_tail.ns != HISTORY_NONE)

@@ -327,7 +327,7 @@ static bool may_block_replication(const struct history_fault *f)
 		for (size_t k = 0; k < ARRAY_SIZE(types); k++)
 			if (!strcmp(f->types.v[i], types[k]))
 				return true;
-	return history_fault__is_outage(f) && !f->command;
+	return f->severe || (history_fault__is_outage(f) && !f->command);
 }
 
 /*
@@ -408,6 +408,21 @@ static void replica_convergence(const struct history *h, const struct observatio
 			raise_to(&e->by_final_ns, v[has].t_ns - heal);
 		if (n && after == n && v[n - 1].source == SEEN_BY_FINAL_READ && settled)
 			e->lower = HISTORY_NEVER;
+	}
+}
+
+/* Raises the upper bound by the partial heals (timing.h) after which the replica was seen to lag and to converge. */
+static void add_partial_heals(const struct observation *v, size_t n, const struct windows *heals,
+			      struct estimate *e)
+{
+	for (const struct window *w = heals->v; w && w < heals->v + heals->n; w++) {
+		bool lagged = false;
+		size_t i = LOWER_BOUND(n, k, v[k].t_ns < w->start_ns);
+
+		for (; i < n && v[i].has_until_ns < w->start_ns && v[i].t_ns < w->end_ns; i++)
+			lagged |= v[i].lacks_from_ns < w->start_ns;
+		if (lagged && i < n && v[i].t_ns < w->end_ns)
+			add_convergence(e, w->start_ns, HISTORY_NONE, v[i].t_ns);
 	}
 }
 
@@ -519,7 +534,7 @@ static bool contradicts_samples(const struct observation *v, size_t n, const str
 
 struct estimates {
 	struct heals heals;
-	const struct windows *windows;
+	const struct windows *partial_heals, *windows;
 	struct estimate staleness, convergence;
 	int stalest;
 	int64_t final_staleness_ns;
@@ -556,9 +571,11 @@ static void analyze_set(const struct history *h, const struct writes *w, int wor
 					     h->workloads[workload].target >= 0 ||
 						     h->workloads[workload].nodes.n == 1))
 			e->staleness.upper = HISTORY_T_MAX;
-		if (all.n && x->is_replica[node])
-			replica_convergence(h, all.v + i, n, &e->heals,
-					    x->last[node] && !x->unsettled, &e->convergence);
+		if (!all.n || !x->is_replica[node])
+			continue;
+		replica_convergence(h, all.v + i, n, &e->heals, x->last[node] && !x->unsettled,
+				    &e->convergence);
+		add_partial_heals(all.v + i, n, e->partial_heals, &e->convergence);
 	}
 }
 
@@ -617,6 +634,7 @@ void replication__compute(const struct history *h, const struct timing *t, const
 
 	find_heals(t, &heals);
 	e.heals = heals;
+	e.partial_heals = &t->partial_heals;
 	for (size_t i = 0; i < h->n_workloads; i++) {
 		const struct estimate before = e.convergence;
 
