@@ -3518,7 +3518,7 @@ spec:
                         minLength: 1
                         maxLength: 255
                         x-kubernetes-preserve-unknown-fields: true
-                        description: "Stops a lab node with SIGTERM and restarts it when the fault ends. `for` defaults to 1s."
+                        description: "Stops a lab node with SIGTERM, and with SIGKILL 1s later, and restarts it when the fault ends. `for` defaults to 1s."
                       clock:
                         properties:
                           ahead:

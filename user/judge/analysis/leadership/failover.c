@@ -307,9 +307,13 @@ static int64_t time_without_quorum(const struct history *h, const struct history
 static bool may_keep_witness(const struct history *h, const struct history_nodes *servers,
 			     int leader, const struct history_fault *f)
 {
-	for (int node = 0; f->n_sides && (size_t)node < h->nodes.n; node++) {
+	for (int node = 0; f->partition && (size_t)node < h->nodes.n; node++) {
 		size_t s = 0;
 
+		/* A total loss has no sides. */
+		if (!f->n_sides && (history_fault__has_edge(f, leader, node) ||
+				    history_fault__has_edge(f, node, leader)))
+			continue;
 		while (s < f->n_sides && !has_node(&f->sides[s], node))
 			s++;
 		if (!has_node(servers, node) && (s < f->n_sides ? has_node(&f->sides[s], leader)
@@ -623,11 +627,12 @@ static void measure_failover(const struct claims *c, const struct timing *t,
  */
 static void allow_for_other_faults(const struct history *h, struct failover *v, int64_t own_ns)
 {
-	const int64_t end_ns = v->at_ns + v->stepdown.ns, blind_ns = v->old_end.under_ns;
-	int64_t first_ns, last_ns;
+	const int64_t blind_ns = v->old_end.under_ns;
+	int64_t end_ns, first_ns, last_ns;
 
 	if (!time__is_finite(v->old_end))
 		return;
+	end_ns = v->at_ns + v->stepdown.ns;
 	own_ns = own_ns ?: v->heal_ns;
 	first_ns = v->elected < 0 ? own_ns : connectivity__restored(h, v->old, v->elected, own_ns);
 	last_ns = v->elected < 0 ? v->heal_ns

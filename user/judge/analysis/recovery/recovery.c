@@ -348,7 +348,8 @@ static void check_partial_heal(const struct history *h, const struct timing *t,
 		if (!b->v[i].bins || active.start_ns > w.start_ns ||
 		    active.end_ns < w.start_ns + DOWN_MIN_NS)
 			continue;
-		x = cusum__recovery(h, t, b, i, window__intersect(w, active), false);
+		x = cusum__recovery(h, t, b, i, window__intersect(w, active),
+				    w.end_ns >= b->v[i].load_end_ns);
 		if (recovery__is_complete(x) && time__low(x) >= DOWN_MIN_NS &&
 		    x.ns + DOWN_MIN_NS < window__length(w) &&
 		    goodput_bins__has_failures(
