@@ -851,11 +851,12 @@ def phases_say_what_their_requests_saw(t, run):
 
 
 WORKLOAD = 'user/judge/analysis/workload/'
+RECOVERY = 'user/judge/analysis/recovery/'
 defect('requests: those never sent are no errors', WORKLOAD + 'requests.c', 'c->failed++;', 'c->failed += sent;',
        family='comeback', caught_by='requests.error_rate')
 defect('latency: a timeout is an exact duration', WORKLOAD + 'latency.c', 'censored ? &d->censored : &d->complete',
        'censored ? &d->complete : &d->complete', family='web', caught_by='latency.intended_ms')
-defect('recovery: two thirds of the goodput are enough', WORKLOAD + 'recovery.h', '#define RECOVERED 0.9',
+defect('recovery: two thirds of the goodput are enough', RECOVERY + 'recovery.h', '#define RECOVERED 0.9',
        '#define RECOVERED 0.5', family='comeback', caught_by='recovery.time_s')
 defect('requests: a leader that refuses all writes is a replica', WORKLOAD + 'outcomes.c',
        '(o->cause == CAUSE_READ_ONLY || may_be_replica(c, o))', '(true || may_be_replica(c, o))',
@@ -867,13 +868,13 @@ defect('requests: errors during a fault count against the service', WORKLOAD + '
        family='web', caught_by='requests.failed_excess')
 defect('requests: a run does not say how many failed', 'user/judge/findings/requests.c', 'if (!failed)\n', 'if (!failed || f->a->requests.all.timed_out)\n',
        family='web', caught_by='finding requests.failed')
-defect('recovery: a service that never came back has a recovery time', WORKLOAD + 'recovery.c', 'if (is_still_down(&c, ',
+defect('recovery: a service that never came back has a recovery time', RECOVERY + 'cusum.c', 'if (is_still_down(&c, ',
        'if (!last && is_still_down(&c, ', family='comeback', caught_by='recovery.time_s')
-defect('recovery: the next fault ends an outage', WORKLOAD + 'recovery.c', 'b.v[i].down_ns >= TAIL_MIN_NS', 'b.v[i].down_ns < 0',
+defect('recovery: the next fault ends an outage', RECOVERY + 'recovery.c', 'b.v[i].down_ns >= TAIL_MIN_NS', 'b.v[i].down_ns < 0',
        family='repeated', caught_by='a_service_that_is_down_between_faults_never_recovered')
 defect('requests: a wrong response during a fault passes', 'user/judge/verdict/evidence.c', 'return at->a->requests.wrong &&',
        'return !at &&', family='wrong_bodies', caught_by='a_wrong_response_fails_the_run')
-defect('requests: clients that hang count only at their timeout', 'user/judge/analysis/recovery/bins.c',
+defect('requests: clients that hang count only at their timeout', RECOVERY + 'bins.c',
        'o->scheduled_ns > FINAL_NS / 2', 'o->scheduled_ns > FINAL_NS * 9', family='comeback',
        caught_by='clients_that_hang_beyond_the_run_have_not_recovered')
 defect('requests: a run may end while they fail', 'user/judge/analysis/workload/requests.c',
