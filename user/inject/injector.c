@@ -278,7 +278,7 @@ static int64_t last_heal(const struct injector *inj)
 			started_ns = fs->started_ns;
 		if (fs->cleared_ns > cleared_ns) {
 			cleared_ns = fs->cleared_ns;
-			ended_outage = outage;
+			ended_outage = outage || fs->f->types != 1U << CHAOS_FAULT_DELAY;
 		}
 	}
 	return cleared_ns > started_ns && (ended_outage || !in_outage) ? cleared_ns : -1;

@@ -169,7 +169,7 @@ void journal__show_phase(struct journal *j, const char *phase);
 const char *journal__phase(const struct journal *j);
 /*
  * The run time at which the last fault ended, if none has begun since; otherwise -1. While a partition
- * or a fault on processes is active, only the end of another such fault counts.
+ * or a fault on processes is active, the end of a mere delay does not count.
  */
 void journal__set_heal(struct journal *j, int64_t t_ns);
 int64_t journal__heal(const struct journal *j);

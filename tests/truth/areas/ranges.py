@@ -127,10 +127,44 @@ def a_backlog_makes_up_for_no_failure(t, _):
         yield f'recovery.time is at most {high}, but requests failed for 3 s after the heal'
 
 
+@prop
+def a_fault_during_a_stall_is_no_error_of_the_baseline(t, _):
+    """The requests that wait in a short stall would all have succeeded."""
+    if t.real or t.s['family'] != 'sparse' or t.s['seed'] % 4 != 2:
+        return
+    rng, s = random.Random(t.s['seed']), emptied(t.s, duration=22)
+    add_nodes(s, 1, 1)
+    add_workload(s, 'http', ['c1'], 'n1', rate=30, clients=100, timeout=3)
+    add_episode(s, 'stall', ['n1'], 6, 7.5)
+    kind = rng.choice(['kill', 'partition'])
+    add_fault(s, kind, uniform(rng, 6.5, 7.2), 4, **({'target': 'n1'} if kind == 'kill' else {'sides': isolate(s, 'n1')}))
+    if (summary := chaos.run_virtual(s)[1].summary)['verdict'] == 'fail' or summary['requests']['baseline_error_rate']:
+        yield f"{summary['verdict_reasons']}, and a baseline error rate of {summary['requests']['baseline_error_rate']}"
+
+
+@prop
+def a_paused_primary_ends_no_gap_of_a_replica(t, _):
+    """n1 is paused, and n2 refuses writes until it takes over 6 s later."""
+    if t.real or t.s['family'] != 'sparse' or t.s['seed'] % 4 != 3:
+        return
+    s = emptied(t.s, duration=20, roles=0.1)
+    add_nodes(s, 3)
+    add_workload(s, 'kv', s['servers'], rate=30, reads=0.7, timeout=(3, 10)[t.s['seed'] // 4 % 2])
+    add_fault(s, 'pause', 6, 8, target='n1')
+    add_episode(s, 'lead', ['n1'], 0, 14, epoch=1)
+    add_episode(s, 'lead', ['n2'], 12, epoch=2)
+    summary = chaos.run_virtual(s)[1].summary
+    gap = next(x['longest_gap_s'] for x in summary['availability']['sides'] if x['side'] == 'n2')
+    if (high := limits(summary, 'availability.sides[n2].longest_gap_s', gap)[1]) < 5:
+        yield f'the gap of n2 is at most {high}'
+
+
 def draw_unrelated(rng, s):
     """Adds a partition between two idle nodes. It ends before the other faults do, or lasts to the end."""
     first, heal = min(f['at'] for f in s['faults']), max(f['at'] + f['for'] for f in s['faults'])
     at = rng.choice([uniform(rng, 0.5, first), uniform(rng, first, heal), heal + uniform(rng, 0, 0.9)])
+    # An outage that begins with both may be the effect of either.
+    at = first + 0.7 if abs(at - first) < 0.7 else at
     end = uniform(rng, at + 0.2, heal) if at + 0.2 < heal and rng.random() < 0.3 else s['duration']
     add_fault(s, 'partition', round(at, 3), round(max(end - at, 0.1), 3), sides=[['c8'], ['c9']])
 
@@ -144,11 +178,12 @@ def changed_by_unrelated(s):
     for path in AFTER_A_HEAL:
         # "never" says that 5 s were not enough.
         a, b = ([min(x, 5) for x in reported(summary, path)] for summary in (before, after))
-        # In a run with a partition, the times until the first acknowledgement count only from those.
-        if s['faults'][0]['kind'] != 'partition' and ('heal_tail' in path or 'first_ack' in path):
+        # The first acknowledgement counts only from partitions if there is one. After a partial heal, a replica is back with its
+        # first refusal, and otherwise with its last.
+        if ('heal_tail' in path or 'first_ack' in path) and (s['faults'][0]['kind'] != 'partition' or before['requests']['declined']):
             continue
-        # A write that was lost between the two heals keeps the replicas from converging after the second.
-        if 'replicas_equal' in path and before['writes']['lost']:
+        # Either fault may have destroyed a write that was lost between the two heals.
+        if ('replicas_equal' in path or 'recovery' in path) and before['writes']['lost']:
             continue
         # A recovery under another fault counts from 1 s on.
         if b[1] < a[0] - (1 if path == 'recovery.time_s' else TOLERANCE) or a[1] + TOLERANCE < b[0]:

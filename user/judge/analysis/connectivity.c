@@ -127,7 +127,18 @@ bool connectivity__separated(const struct history *h, int a, int b, struct windo
 	return false;
 }
 
-int64_t connectivity__restored(const struct history *h, int a, int b, int64_t t_ns)
+static bool keeps_apart(const struct history *h, const struct history_fault *f, int a, int b,
+			bool certainly)
+{
+	if (f->pause || f->kill)
+		return !(certainly && f->process) && (history_fault__has_processes_of(h, f, a) ||
+						      history_fault__has_processes_of(h, f, b));
+	if (certainly)
+		return f->partition && !f->filtered && cuts_off(h, f, a, b) && cuts_off(h, f, b, a);
+	return (f->partition || f->severe) && (cuts_off(h, f, a, b) || cuts_off(h, f, b, a));
+}
+
+int64_t connectivity__restored(const struct history *h, int a, int b, int64_t t_ns, bool certainly)
 {
 	/* A fault that is planned for the end of another is armed this soon after it. */
 	const int64_t break_ns = 50 * NS_PER_MS;
@@ -138,9 +149,8 @@ int64_t connectivity__restored(const struct history *h, int a, int b, int64_t t_
 		for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++) {
 			const size_t k = windows__after(&f->actual, t_ns);
 
-			if ((f->partition || f->severe) && k < f->actual.n &&
-			    f->actual.v[k].start_ns - break_ns <= t_ns &&
-			    (cuts_off(h, f, a, b) || cuts_off(h, f, b, a)))
+			if (k < f->actual.n && f->actual.v[k].start_ns - break_ns <= t_ns &&
+			    keeps_apart(h, f, a, b, certainly))
 				t_ns = f->actual.v[k].end_ns;
 		}
 	} while (t_ns > before_ns);

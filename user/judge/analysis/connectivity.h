@@ -45,10 +45,10 @@ int connectivity__component(const struct connectivity *c, const struct history_o
 bool connectivity__separated(const struct history *h, int a, int b, struct window w);
 
 /*
- * Returns when the partitions and severe faults between @a and @b end that are active at @t_ns, or follow
- * without a break; or @t_ns if there are none.
+ * Returns the end of the faults that keep @a from @b at @t_ns, or follow without a break; or @t_ns if there are
+ * none. A pause, a kill and a full partition do that @certainly, and any severe fault between them may.
  */
-int64_t connectivity__restored(const struct history *h, int a, int b, int64_t t_ns);
+int64_t connectivity__restored(const struct history *h, int a, int b, int64_t t_ns, bool certainly);
 
 /*
  * Returns the node whose server a client of workload @w at @node sends to, or -1 if the client

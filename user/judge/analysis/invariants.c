@@ -353,6 +353,21 @@ static bool held_at_end(struct evaluations e, struct window w)
 	return end && e.v[end - 1].send_ns >= w.start_ns && !e.v[end - 1].error;
 }
 
+/* @w is one of timing.partial_heals. The time in it may be that of a failover, so it is an upper bound. */
+static void judge_partial_heal(const struct history *h, const struct timing *t,
+			       struct invariant *inv, struct evaluations e, struct window w)
+{
+	struct bounded_time others = inv->time;
+
+	if (!held_at_end(e, w))
+		return;
+	inv->time = TIME_NONE;
+	judge_inner_heal(h, t, inv, e, w);
+	if (time__is_finite(inv->time))
+		time__raise(&others, time__between(0, inv->time.ns));
+	inv->time = others;
+}
+
 /*
  * The invariant was not true in @w. @heals has the times from each heal until the next fault, in order.
  * Each of those faults may have made it false again, so the result is unknown.
@@ -418,9 +433,6 @@ static void judge_within(const struct history *h, const struct timing *t, struct
 		judge_inner_heal(h, t, inv, e, x->after);
 		*ARRAY_ADD(heals.v, heals.n) = x->after;
 	}
-	for (size_t i = 0; i < t->partial_heals.n; i++)
-		if (held_at_end(e, t->partial_heals.v[i]))
-			judge_inner_heal(h, t, inv, e, t->partial_heals.v[i]);
 	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++)
 		if (history_fault__is_outage(f))
 			judge_outlasted_heals(h, t, inv, e, f);
@@ -431,6 +443,8 @@ static void judge_within(const struct history *h, const struct timing *t, struct
 		judge_heal(h, t, inv, e, &at, w);
 		*ARRAY_ADD(heals.v, heals.n) = w;
 	}
+	for (size_t i = 0; i < t->partial_heals.n; i++)
+		judge_partial_heal(h, t, inv, e, t->partial_heals.v[i]);
 	windows__merge(&heals);
 	check_times_until_true(&heals, inv, e);
 }

@@ -145,29 +145,47 @@ static bool stops_service(const struct history_fault *f)
 
 ORDER_BY(by_start, struct window, start_ns);
 
+static bool may_stop_service(const struct history_fault *f)
+{
+	return stops_service(f) || f->severe;
+}
+
 static void find_partial_heals(const struct history *h, struct timing *t)
 {
+	_cleanup_(cleanup_windows) struct windows outages = {0};
 	struct windows *list = &t->partial_heals;
 	size_t n = 0;
 
 	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++)
-		for (size_t k = 0; k < f->actual.n && (stops_service(f) || f->severe); k++)
+		for (size_t k = 0; k < f->actual.n && may_stop_service(f); k++) {
+			*ARRAY_ADD(outages.v, outages.n) = f->actual.v[k];
 			*ARRAY_ADD(list->v, list->n) = (struct window){f->actual.v[k].end_ns};
+		}
+	windows__merge(&outages);
 	if (list->n)
 		qsort(list->v, list->n, sizeof(*list->v), by_start);
-	for (size_t i = 0; i < list->n; i++) {
-		const int64_t heal_ns = list->v[i].start_ns;
-		const size_t k =
-			windows__after(&t->faults, heal_ns + SIMULTANEOUS_NS + clock_skew(h));
+	for (size_t i = 0; i + 1 < list->n; i++) {
+		const struct window w = {list->v[i].start_ns,
+					 MIN(list->v[i + 1].start_ns, t->end_ns)};
 
-		if (k == t->faults.n || t->faults.v[k].start_ns - ADJACENT_NS >= heal_ns)
-			continue;
-		list->v[n].start_ns = heal_ns;
-		list->v[n].end_ns = MIN(MIN(t->faults.v[k].end_ns, t->end_ns),
-					i + 1 < list->n ? list->v[i + 1].start_ns : INT64_MAX);
-		n += window__length(list->v[n]) > SIMULTANEOUS_NS;
+		if (window__length(w) > SIMULTANEOUS_NS &&
+		    windows__overlap(&outages,
+				     (struct window){w.start_ns, w.start_ns + ADJACENT_NS}))
+			list->v[n++] = w;
 	}
 	list->n = n;
+}
+
+bool timing__began_with_outage(const struct history *h, int64_t down_ns, int64_t heal_ns)
+{
+	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++) {
+		const size_t k = windows__after(&f->actual, heal_ns + SIMULTANEOUS_NS);
+
+		if (may_stop_service(f) && k < f->actual.n &&
+		    llabs(f->actual.v[k].start_ns - down_ns) < ADJACENT_NS / 2)
+			return true;
+	}
+	return false;
 }
 
 struct node_side {

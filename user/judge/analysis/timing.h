@@ -32,7 +32,7 @@ struct timing {
 	struct inner_heal *inner_heals;
 	size_t n_inner_heals;
 	/*
-	 * From each end of a fault that may stop the service, if another is active then or follows within a second,
+	 * From each end of a fault that may stop the service, if another such is active then or follows within a second,
 	 * until the next such end. What comes back in that time was not blocked by the other faults, but may have been
 	 * delayed by them. So each time that is measured from a heal has an upper bound from these.
 	 */
@@ -105,6 +105,11 @@ static inline int64_t timing__first_foreground(const struct timing *t)
  */
 struct window timing__outlasting(const struct history *h, const struct timing *t,
 				 struct window outage);
+/*
+ * Returns whether a fault that may stop the service began at about @down_ns, and goes on after the partial heal
+ * at @heal_ns. It explains an outage that began then, and the return from that is a failover.
+ */
+bool timing__began_with_outage(const struct history *h, int64_t down_ns, int64_t heal_ns);
 
 void timing__free(struct timing *t);
 

@@ -1294,7 +1294,7 @@ const struct metric metric_table[] = {
 		 "Idle time, in which none is due or in flight for over 250 ms, counts only between a failure and a later request; the rest is in its range, from the start of a fault or the last success before a failure. "
 		 "It is an upper bound if over a quarter of it is idle time that is not between two failures, and a lower bound if a gap of 1 s or more had not ended when the clients stopped. "
 		 "A stall of the consumers of a log also counts, and so does a time in which its reads did not succeed either. A shed request is a success here. So is a conflict, unless it counts in requests.failed. "
-		 "A side's gap also ends when it declines a write while another side accepts them, unless a partition separates the two.",
+		 "A side's gap also ends when it declines a write while another side accepts them, unless a partition separates the two, or the primary is paused or killed.",
 	 .needs = {&need_workloads},
 	 .if_absent = "no operation succeeded",
 	 .worse = WORSE_HIGHER,
@@ -1557,7 +1557,7 @@ const struct metric metric_table[] = {
 	 .if_absent =
 		 "every request was hit by a fault, or requests failed after a heal and the next fault or the end came within 5 to 10 s",
 	 .if_at_least =
-		 "requests were not sent because all clients were busy (see `max_clients`) or one of a closed loop hung (see `timeout`), or were still failing when the run ended or the next faults began; failures count only from 5 to 10 s after a heal, so a longer `duration` or more time between the faults may decide it",
+		 "requests were not sent because all clients were busy (see `max_clients`) or one of a closed loop hung (see `timeout`), were already overdue when a fault began, or were still failing when the run ended or the next faults began; failures count only from 5 to 10 s after a heal, so a longer `duration` or more time between the faults may decide it",
 	 .optional = true,
 	 .worse = WORSE_HIGHER,
 	 .why_no_phase = "it covers the time outside of the faults",

@@ -849,8 +849,8 @@ static void a_brief_reelection_is_no_failover(void **state)
 	assert_true(ev__has_finding(s, "n2 took over"));
 }
 
-/* A delay of seconds keeps n1 from n2 for 4 s after the partition. It steps down as soon as that ends. */
-static void a_severe_fault_postpones_the_heal(void **state)
+/* A long delay may keep n1 from n2 for 4 s after the partition. It steps down as soon as that ends. */
+static void a_severe_fault_may_postpone_the_heal(void **state)
 {
 	_cleanup_json_ json_t *s = NULL;
 	struct ev_record e;
@@ -860,7 +860,9 @@ static void a_severe_fault_postpones_the_heal(void **state)
 		(struct ev_run){
 			.faults = CUT
 			",{\"name\":\"slow\",\"windows\":[],\"parts\":[\"delay\"],\"severe\":true,\"edges\":[[\"n1\",\"n2\"],[\"n2\",\"n1\"]]}",
-			.workloads = ""});
+			.workloads = "",
+			.expect =
+				"\"availability.old_claim_end_after_heal <= 1s\",\"split_brain.resources[db].outlived_heal <= 1s\""});
 	ev__armed(&e, "cut", 2000);
 	ev__armed(&e, "slow", 5000);
 	ev__cleared(&e, "cut", 6000, 5);
@@ -870,8 +872,8 @@ static void a_severe_fault_postpones_the_heal(void **state)
 	ev__roles(&e, "n2", 0, 3000, 0, 1);
 	ev__roles(&e, "n2", 3000, 13000, 1, 2);
 	s = ev__complete(&e, 13000);
-	assert_true(json_number_value(at(s, "availability.old_claim_end_after_heal_s")) < 0.2);
-	assert_true(json_number_value(at(s, "split_brain.resources.0.outlived_heal_s")) < 0.2);
+	assert_string_at(s, "expectations.0.verdict", "unknown");
+	assert_string_at(s, "expectations.1.verdict", "unknown");
 }
 
 /* n2 takes over from n1, and stays with the witness n3 when n1 is cut off again. */
@@ -1153,7 +1155,7 @@ int main(void)
 		cmocka_unit_test(a_leader_may_stay_through_a_fault),
 		cmocka_unit_test(a_paused_leader_that_returns_bounds_the_stepdown),
 		cmocka_unit_test(a_brief_reelection_is_no_failover),
-		cmocka_unit_test(a_severe_fault_postpones_the_heal),
+		cmocka_unit_test(a_severe_fault_may_postpone_the_heal),
 		cmocka_unit_test(an_isolated_standby_needs_no_failover),
 		cmocka_unit_test(a_leader_that_outlasts_its_lease_bounds_the_stepdown),
 		cmocka_unit_test(a_leader_that_outlasts_its_followers_bounds_the_stepdown),

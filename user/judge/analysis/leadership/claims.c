@@ -397,9 +397,7 @@ static bool add_unresponsive(struct claim_builder *b, const struct history_role 
 		add_gap(b, last->node, w.start_ns, w.end_ns, true);
 		if (b->c->n_gaps > n_before)
 			b->c->gaps[b->c->n_gaps - 1].over_ns =
-				MAX((end == next ? gap.end_ns : end->recv_ns) - first[-1].send_ns -
-					    window__length(w),
-				    0);
+				MAX(gap.end_ns - last->send_ns - window__length(w), 0);
 		*ret = (struct window){found ? ret->start_ns : w.start_ns, w.end_ns};
 		probed_ns = gap.start_ns = w.end_ns;
 		found = true;

@@ -48,7 +48,7 @@ struct sampling_gap {
 	int node;
 	struct window w;
 	bool unresponsive; /* it responded to no probe or client, so it did not act as a leader */
-	int64_t over_ns;   /* it may have been for that much longer, between the probes around @w */
+	int64_t over_ns; /* it may have been for that much longer, between the valid samples around @w */
 };
 
 /* The claims on one resource. */

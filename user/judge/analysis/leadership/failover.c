@@ -613,6 +613,10 @@ static void measure_failover(const struct claims *c, const struct timing *t,
 		v->elected = next->node;
 		v->elect = not_negative(sampled_time(next->inner.start_ns - v->at_ns,
 						     next->inner.start_ns - earliest_ns));
+		/* The old leader has lost again, and none has followed. */
+		v->elect.at_least = next->node == v->old && end != HISTORY_NONE &&
+				    end <= until_ns &&
+				    (v->heal_ns == HISTORY_NONE || end < v->heal_ns);
 		if (end >= v->heal_ns && end <= until_ns)
 			v->elected_end = not_negative(
 				sampled_time(after_heal(v, end), blind_at_end(last_part(c, next))));
@@ -634,9 +638,10 @@ static void allow_for_other_faults(const struct history *h, struct failover *v, 
 		return;
 	end_ns = v->at_ns + v->stepdown.ns;
 	own_ns = own_ns ?: v->heal_ns;
-	first_ns = v->elected < 0 ? own_ns : connectivity__restored(h, v->old, v->elected, own_ns);
+	first_ns = v->elected < 0 ? own_ns
+				  : connectivity__restored(h, v->old, v->elected, own_ns, true);
 	last_ns = v->elected < 0 ? v->heal_ns
-				 : connectivity__restored(h, v->old, v->elected, v->heal_ns);
+				 : connectivity__restored(h, v->old, v->elected, v->heal_ns, false);
 	if (end_ns <= own_ns)
 		v->old_end = sampled_time(end_ns - own_ns, blind_ns);
 	else if (end_ns < first_ns)

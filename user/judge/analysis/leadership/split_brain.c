@@ -218,8 +218,8 @@ struct split_builder {
 	struct served served;
 };
 
-/* Returns from when on, at or after @t_ns, no fault kept two claimants from each other. */
-static int64_t reconnected(const struct split_builder *g, int64_t t_ns)
+/* Returns from when on, at or after @t_ns, no fault kept two claimants apart; see connectivity__restored(). */
+static int64_t reconnected(const struct split_builder *g, int64_t t_ns, bool certainly)
 {
 	const int n = (int)g->h->nodes.n;
 	int64_t first_ns = INT64_MAX;
@@ -227,7 +227,8 @@ static int64_t reconnected(const struct split_builder *g, int64_t t_ns)
 	for (int a = 0; a < n; a++)
 		for (int b = a + 1; g->in[a] && b < n; b++)
 			if (g->in[b])
-				first_ns = MIN(first_ns, connectivity__restored(g->h, a, b, t_ns));
+				first_ns = MIN(first_ns,
+					       connectivity__restored(g->h, a, b, t_ns, certainly));
 	return first_ns == INT64_MAX ? t_ns : first_ns;
 }
 
@@ -245,7 +246,7 @@ static void add_healed(const struct split_builder *g, const struct windows *faul
 
 		if (!windows__overlap(must, faults->v[i]) || windows__overlap(except, faults->v[i]))
 			continue;
-		w = (struct window){reconnected(g, faults->v[i].end_ns) + error_ns,
+		w = (struct window){reconnected(g, faults->v[i].end_ns, false) + error_ns,
 				    i + 1 < faults->n ? faults->v[i + 1].start_ns : INT64_MAX};
 		if (window__exists(w))
 			*ARRAY_ADD(ret->v, ret->n) = w;
@@ -1108,14 +1109,15 @@ static void add_possible(const struct split_builder *g, struct split_resource *s
 			MAX(time_after_heals(g, &may, &healed), s->outlived.ns) - s->outlived.ns;
 }
 
-/* Returns the longest time for which an overlap outlived a partial heal (timing.h), if its leaders could reach each other. */
+/* Returns the longest time for which an overlap outlived a partial heal (timing.h), if its leaders may have reached each other. */
 static int64_t time_after_partial_heals(const struct split_builder *g, const struct windows *must)
 {
 	const struct windows *heals = &g->t->partial_heals;
 	int64_t longest = 0;
 
 	for (const struct window *w = heals->v; w && w < heals->v + heals->n; w++)
-		if (reconnected(g, w->start_ns) == w->start_ns)
+		if (windows__overlap(must, (struct window){w->start_ns, w->start_ns + NS_PER_S}) &&
+		    reconnected(g, w->start_ns + NS_PER_S, true) == w->start_ns + NS_PER_S)
 			longest = MAX(longest, length_from_heal(g->c, must, *w));
 	return longest;
 }

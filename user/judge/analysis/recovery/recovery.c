@@ -337,23 +337,43 @@ static void check_outlasted_heal(const struct history *h, const struct timing *t
 	}
 }
 
-/* @w is one of timing.partial_heals. Only an outage that goes on from its start counts. */
+/* Returns since when requests of @s had been failing or late at @t_ns, with pauses of under 1 s; or @t_ns. */
+static int64_t degraded_since(const struct goodput_bins *b, const struct goodput_series *s,
+			      int64_t t_ns)
+{
+	int64_t since_ns = t_ns;
+
+	for (int64_t at = t_ns - b->width_ns; at >= MAX(0, since_ns - DOWN_MIN_NS);
+	     at -= b->width_ns)
+		if (s->bins[at / b->width_ns].due > s->bins[at / b->width_ns].served + 0.5F)
+			since_ns = at;
+	return since_ns;
+}
+
+/* @w is one of timing.partial_heals. Only an outage counts that began before it, and not with another fault. */
 static void check_partial_heal(const struct history *h, const struct timing *t,
 			       const struct goodput_bins *b, struct window w, struct recovery *r)
 {
+	const struct window last_second = {MAX(w.start_ns - NS_PER_S, 0), w.start_ns};
+
 	for (size_t i = 0; i < b->n && window__length(w) >= INTERVAL_MIN_NS; i++) {
 		const struct window active = timing__active(h, t, i / 2);
 		struct bounded_time x;
+		int64_t since_ns;
 
 		if (!b->v[i].bins || active.start_ns > w.start_ns ||
 		    active.end_ns < w.start_ns + DOWN_MIN_NS)
 			continue;
+		since_ns = degraded_since(b, &b->v[i], w.start_ns);
+		/* The clients of a closed loop may all have been waiting since the fault began. */
+		if ((since_ns == w.start_ns &&
+		     goodput_bins__sum(b, &b->v[i], last_second).served) ||
+		    timing__began_with_outage(h, since_ns, w.start_ns))
+			continue;
 		x = cusum__recovery(h, t, b, i, window__intersect(w, active),
 				    w.end_ns >= b->v[i].load_end_ns);
 		if (recovery__is_complete(x) && time__low(x) >= DOWN_MIN_NS &&
-		    x.ns + DOWN_MIN_NS < window__length(w) &&
-		    goodput_bins__has_failures(
-			    b, i, (struct window){w.start_ns, w.start_ns + DOWN_MIN_NS}))
+		    x.ns + DOWN_MIN_NS < window__length(w))
 			record_recovery(r, i, time__between(0, x.ns), w.start_ns,
 					RECOVERY_OBSERVED);
 	}

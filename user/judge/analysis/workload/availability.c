@@ -136,7 +136,7 @@ struct op_cursor {
 
 /*
  * Calls @visit for each operation that ends in @w, with its two series in @v (see add_gaps()). A replica's
- * refusal is left out unless its clients could have gone to a primary on another side.
+ * refusal is left out unless its clients could have gone to a running primary on another side.
  */
 static void visit_results(const struct history *h, const struct timing *t, const struct outcomes *x,
 			  const struct demands *d, struct window w, struct success_series *v,
@@ -157,7 +157,8 @@ static void visit_results(const struct history *h, const struct timing *t, const
 		if (x->result[i] == REQUEST_REPLICA_REFUSED &&
 		    (primary < 0 || t->side_of[primary] == t->side_of[o.node] ||
 		     connectivity__separated(h, o.node, primary,
-					     (struct window){o.scheduled_ns, o.return_ns})))
+					     (struct window){o.scheduled_ns, o.return_ns}) ||
+		     connectivity__restored(h, o.node, primary, o.return_ns, true) > o.return_ns))
 			continue;
 		visit(all, &o, x->result[i], w);
 		visit(&all[o.workload + 1], &o, x->result[i], w);
@@ -271,6 +272,7 @@ void availability__gaps(const struct history *h, const struct timing *t, const s
 struct side_tail {
 	int64_t back_ns; /* its first success, or when it began to refuse writes after failures */
 	bool served, failing, refusing;
+	bool was_replica; /* it refused a write before any failed */
 };
 
 /* Accounts for a side that had no success in @w, which is from a heal to the next cut or the end. */
@@ -296,6 +298,7 @@ static void side_tail__add(struct side_tail *s, const struct history_op *o,
 	s->refusing = result == REQUEST_REPLICA_REFUSED;
 	if (s->served || (s->failing && s->refusing))
 		s->back_ns = o->return_ns;
+	s->was_replica |= s->refusing && !s->back_ns;
 	s->failing = request__has_failed(result);
 }
 
@@ -321,16 +324,13 @@ static struct window after_outages(const struct history *h, struct window tail)
 	return own;
 }
 
-/*
- * Follows the operations from *@at on through @w. The series are those of add_gaps(). After a @partial heal
- * (timing.h), only the sides count that came back.
- */
-static void add_tails(const struct history *h, const struct timing *t, const struct outcomes *x,
-		      const struct demands *demands, struct window w, bool partial, size_t *at,
-		      struct bounded_time *longest)
+/* Returns what each series of add_gaps() saw in @w, from operation *@at on. The caller frees it. */
+static struct side_tail *follow_tails(const struct history *h, const struct timing *t,
+				      const struct outcomes *x, const struct demands *demands,
+				      struct window w, size_t *at)
 {
 	const size_t n = h->n_workloads + 1;
-	_cleanup_free_ struct side_tail *v = xcalloc(t->n_sides * n + 1, sizeof(*v));
+	struct side_tail *v = xcalloc(t->n_sides * n + 1, sizeof(*v));
 
 	for (; *at < h->n_ops; ++*at) {
 		const struct history_op o = history__op(h, *at);
@@ -343,23 +343,23 @@ static void add_tails(const struct history *h, const struct timing *t, const str
 		side_tail__add(all, &o, x->result[*at]);
 		side_tail__add(&all[o.workload + 1], &o, x->result[*at]);
 	}
+	return v;
+}
+
+static void add_tails(const struct history *h, const struct timing *t, const struct outcomes *x,
+		      const struct demands *demands, struct window w, size_t *at,
+		      struct bounded_time *longest)
+{
+	const size_t n = h->n_workloads + 1;
+	_cleanup_free_ struct side_tail *v = follow_tails(h, t, x, demands, w, at);
+
 	for (size_t i = 0; i < t->n_sides * n; i++) {
 		const int workload = (int)(i % n) + ALL_WORKLOADS;
 		const struct demand *d = demands__of_side(demands, i / n, workload);
 		const struct window tail = {w.start_ns, v[i].back_ns};
 		int64_t min_ns;
 
-		/* No later heal can show when a side came back that fails until the end. */
-		if (!v[i].served && !v[i].refusing && partial &&
-		    w.end_ns + NS_PER_S > timing__last_due(h, t) &&
-		    window__length(demand__unserved(d, w).certain) >= NS_PER_S)
-			time__raise(longest, time__at_least(0));
-		if (partial) {
-			/* An idle side has not waited. */
-			if (window__length(tail) > IDLE_NS &&
-			    demand__last_idle(d, tail) < window__length(tail) / 2)
-				time__raise(longest, time__between(0, window__length(tail)));
-		} else if (!v[i].served && !v[i].refusing) {
+		if (!v[i].served && !v[i].refusing) {
 			add_unfinished(d, w, w.end_ns == HISTORY_T_MAX, longest);
 		} else if (tail.end_ns) {
 			const struct window own = after_outages(h, tail);
@@ -375,6 +375,48 @@ static void add_tails(const struct history *h, const struct timing *t, const str
 	}
 }
 
+/* Adds the bounds that the partial heals (timing.h) give. */
+static void add_partial_heals(const struct history *h, const struct timing *t,
+			      const struct outcomes *x, const struct demands *demands,
+			      struct bounded_time *longest)
+{
+	const size_t n = h->n_workloads + 1;
+	_cleanup_free_ int64_t *up_ns = xcalloc(t->n_sides * n + 1, sizeof(*up_ns));
+	size_t before = 0, at = 0;
+
+	for (size_t k = 0; k < t->partial_heals.n; k++) {
+		const struct window w = t->partial_heals.v[k];
+		_cleanup_free_ struct side_tail *v = follow_tails(h, t, x, demands, w, &at);
+
+		for (; before < h->n_ops && history__op(h, before).return_ns < w.start_ns;
+		     before++) {
+			const struct history_op o = history__op(h, before);
+			int64_t *all = &up_ns[(size_t)t->side_of[o.node] * n];
+
+			if (demands__side_has(demands, &o) &&
+			    !request__has_failed(x->result[before]))
+				all[0] = all[o.workload + 1] = o.return_ns;
+		}
+		for (size_t i = 0; i < t->n_sides * n; i++) {
+			const struct demand *d =
+				demands__of_side(demands, i / n, (int)(i % n) + ALL_WORKLOADS);
+			const struct window tail = {w.start_ns, v[i].back_ns};
+
+			/* No later heal can show when a side came back that fails until the end. */
+			if (!v[i].served && !v[i].refusing &&
+			    w.end_ns + NS_PER_S > timing__last_due(h, t) &&
+			    window__length(demand__unserved(d, w).certain) >= NS_PER_S)
+				time__raise(longest, time__at_least(0));
+			if (v[i].was_replica || timing__began_with_outage(h, up_ns[i], w.start_ns))
+				continue;
+			/* An idle side has not waited. */
+			if (window__length(tail) > IDLE_NS &&
+			    demand__last_idle(d, tail) < window__length(tail) / 2)
+				time__raise(longest, time__between(0, window__length(tail)));
+		}
+	}
+}
+
 static void add_heals(const struct history *h, const struct timing *t, const struct outcomes *x,
 		      const struct demands *d, const struct windows *faults,
 		      struct bounded_time *longest)
@@ -385,22 +427,18 @@ static void add_heals(const struct history *h, const struct timing *t, const str
 		const int64_t next_ns =
 			k + 1 < faults->n ? faults->v[k + 1].start_ns : HISTORY_T_MAX;
 
-		add_tails(h, t, x, d, (struct window){faults->v[k].end_ns, next_ns}, false, &at,
-			  longest);
+		add_tails(h, t, x, d, (struct window){faults->v[k].end_ns, next_ns}, &at, longest);
 	}
 }
 
 static void after_heal(const struct history *h, const struct timing *t, const struct outcomes *x,
 		       const struct demands *d, struct availability *a)
 {
-	size_t at = 0;
-
 	add_heals(h, t, x, d, &t->cut, &a->first_ack);
 	/* A background fault does not hide the end of another. */
 	if (!t->partitioned && t->n_inner_heals)
 		add_heals(h, t, x, d, &t->foreground, &a->first_ack);
-	for (size_t k = 0; k < t->partial_heals.n; k++)
-		add_tails(h, t, x, d, t->partial_heals.v[k], true, &at, &a->first_ack);
+	add_partial_heals(h, t, x, d, &a->first_ack);
 	a->heal_tail = time__max(a->first_ack, a->old_end);
 	/* The old claim may have been seen to end before the heal. */
 	if (a->heal_tail.ns != HISTORY_NONE)

@@ -94,7 +94,7 @@ struct writer {
 struct ack_gap {
 	struct window w;
 	int node;	 /* of the acknowledgement before it */
-	int failures;	 /* of the writes that were sent to that node in this time */
+	int failures;	 /* of the writes for that node in this time */
 	bool hung;	 /* one of them failed after more than RECENT_NS */
 	bool slow;	 /* one of them succeeded after more than half of that */
 	int64_t sent_ns; /* of the first that failed */
@@ -332,7 +332,9 @@ static void find_failing_primaries(struct classifier *c)
 		next_ack_gap(&c->gaps[w], INT64_MAX, -1);
 	for (size_t i = 0; i < c->h->n_ops; i++) {
 		const struct history_op o = history__op(c->h, i);
-		struct ack_gap *g = ack_gap_at(&c->gaps[o.workload], o.invoke_ns);
+		/* The only client of a primary may hang in a read, so that its writes are never sent. */
+		const int64_t sent_ns = o.invoke_ns == HISTORY_NONE ? o.scheduled_ns : o.invoke_ns;
+		struct ack_gap *g = ack_gap_at(&c->gaps[o.workload], sent_ns);
 
 		if (!g || g->node != o.node || o.kind != OP_ADD || o.cause == CAUSE_STALLED)
 			continue;
@@ -341,9 +343,8 @@ static void find_failing_primaries(struct classifier *c)
 			continue;
 		}
 		g->failures++;
-		g->hung |= o.return_ns - o.invoke_ns > RECENT_NS;
-		if (o.invoke_ns < g->sent_ns)
-			g->sent_ns = o.invoke_ns;
+		g->hung |= o.return_ns - sent_ns > RECENT_NS;
+		g->sent_ns = MIN(g->sent_ns, sent_ns);
 	}
 }
 
@@ -1006,6 +1007,8 @@ static void measure_series(const struct history *h, const struct timing *t, stru
 			s->last_ns = o.return_ns;
 			s->response_ns += (double)ns;
 		}
+		x->series[request__series(&o)].hung_in_baseline |=
+			!later && cause__is_no_response(o.cause);
 		if (!later && o.cause == CAUSE_ERROR_RESPONSE &&
 		    ns > x->series[request__series(&o)].slowest_error_ns)
 			x->series[request__series(&o)].slowest_error_ns = ns;
@@ -1224,6 +1227,18 @@ bool outcomes__awaited_error(const struct outcomes *x, const struct timing *t,
 	       age_ns <= x->series[request__series(o)].slowest_error_ns + IN_FLIGHT_MARGIN_NS;
 }
 
+bool outcomes__is_cut_short(const struct outcomes *x, const struct timing *t,
+			    const struct history_op *o)
+{
+	int64_t start_ns;
+
+	if (request__is_served(o) || x->series[request__series(o)].hung_in_baseline ||
+	    !is_in_flight_at_start(t, o))
+		return false;
+	start_ns = t->faults.v[windows__after(&t->faults, o->scheduled_ns)].start_ns;
+	return o->cause == CAUSE_CONNECTION || start_ns - o->scheduled_ns < o->return_ns - start_ns;
+}
+
 int64_t outcomes__time(const struct outcomes *x, const struct timing *t, const struct history_op *o)
 {
 	const size_t i = windows__after(&t->faults, o->scheduled_ns);
@@ -1236,7 +1251,9 @@ int64_t outcomes__time(const struct outcomes *x, const struct timing *t, const s
 	if (o->scheduled_ns < start && start < o->return_ns &&
 	    start - o->scheduled_ns <= outcomes__max_in_flight_at(x, o, i))
 		return start;
-	return outcomes__awaited_error(x, t, o) ? start : o->scheduled_ns;
+	return outcomes__awaited_error(x, t, o) || outcomes__is_cut_short(x, t, o)
+		       ? start
+		       : o->scheduled_ns;
 }
 
 double outcomes__weight(const struct outcomes *x, const struct history_op *o)

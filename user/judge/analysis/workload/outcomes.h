@@ -87,6 +87,7 @@ struct request_series {
 	int64_t affected_ns; /* a response that took this long was delayed by a fault */
 	/* The requests in flight at the start of a fault count for it up to this age, whatever their outcome. */
 	int64_t hit_age_ns;
+	bool hung_in_baseline; /* a request ended without a response before the first fault */
 	bool failed_in_flight; /* one of them has failed */
 	/* A bit for each cause by which as many of them would have failed without a fault. */
 	uint32_t own_causes;
@@ -160,6 +161,12 @@ bool outcomes__may_be_hit(const struct outcomes *x, const struct history_op *o, 
  */
 bool outcomes__awaited_error(const struct outcomes *x, const struct timing *t,
 			     const struct history_op *o);
+/*
+ * Returns whether @o was waiting when a fault began, and then lost its connection or spent most of its time
+ * under that fault. However overdue it was, it might have succeeded, since no request had timed out yet.
+ */
+bool outcomes__is_cut_short(const struct outcomes *x, const struct timing *t,
+			    const struct history_op *o);
 /*
  * Returns the time that decides in which window @o is: when it was due or, if it was in flight at
  * the start of a fault and was affected or is within hit_age_ns, that start.

@@ -352,6 +352,7 @@ struct fault_free {
 	struct tally part[2]; /* before the first fault, and after it */
 	struct window due[2]; /* from the first request of each part to the last */
 	double dropped, stalled;
+	double cut_short; /* outcomes__is_cut_short() */
 };
 
 /* Returns whether fault @k may have hit @o, provided that @o was due before its effect ended. */
@@ -470,6 +471,7 @@ static void judge_series(const struct fault_free *s, size_t series, struct error
 	for (int k = 0; k < 2; k++)
 		if (is_significant(s->part[k]))
 			keep_worst(e, series, s->part[k], s->due[k]);
+	e->at_least |= is_significant((struct tally){due + s->cut_short, s->cut_short});
 	if (s->dropped + s->stalled > 2.5)
 		e->at_least |= many_dropped || s->dropped + s->stalled > UNSERVED_MAX * due;
 }
@@ -694,6 +696,10 @@ static void measure_excess(const struct history *h, const struct timing *t,
 		if (is_explained(t, x, recovery, &o)) {
 			series[k].part[later].censored.n += is_censored(t, recovery, &o);
 			second->censored.n += is_censored(t, recovery, &o);
+			continue;
+		}
+		if (outcomes__is_cut_short(x, t, &o)) {
+			series[k].cut_short++;
 			continue;
 		}
 		series[k].dropped += x->result[i] == REQUEST_NO_FREE_CLIENT;
