@@ -711,8 +711,8 @@ static void find_failovers(const struct history *h, const struct timing *t, cons
 			   size_t r, struct failovers *ret)
 {
 	struct pending_time stepdown = {0}, elect = {0};
-	int64_t survived_ns =
-		0; /* the end of the last fault that disabled the leader, if it stayed */
+	/* When the last fault ended that disabled the leader, if it stayed. */
+	int64_t survived_ns = 0;
 	size_t n;
 	_cleanup_free_ struct disruption *d = find_disruptions(h, c, r, &n);
 
