@@ -76,8 +76,6 @@ is "silence counts until the exit, but not with JUnit" "true false" "$(jq -rs '[
 	.[] | select(.type == "command" and .workload == $w) | .to_ns >= .t_ns] | map(tostring) | join(" ")' run/events.jsonl)"
 is "the exit status is judged, unless chaos has interrupted the command" "fail fail unknown" \
 	"$(verdict suite) $(verdict killed) $(verdict endless)"
-is "its retries are not known" '["at least"]' \
-	"$(jq -c '[.bounds | to_entries[] | select(.key | endswith(".attempts_per_request")).value] | unique' run/summary.json)"
 is "it is a metric" "1 0 0 0 139 null" "$(jq -r '.commands | map(.exit_status | tostring) | join(" ")' run/summary.json)"
 like "the finding quotes the output" 'suite exited with status 1 .*1 failed, 1 passed, 1 skipped' "$(jq -r '.finding_details[].text' run/summary.json)"
 like "missing results are reported" 'workload .silent. wrote no results' "$(cat run/summary.json)"

@@ -363,6 +363,22 @@ static int more_in_the_fault(int i)
 	return i >= 100 && i < 200 ? 3 : i % 2;
 }
 
+/* A command may retry without reporting it. */
+static void the_attempts_of_a_command_are_a_lower_bound(void **state)
+{
+	struct ev_record e;
+	_cleanup_json_ json_t *s = NULL;
+	const json_t *bound;
+
+	(void)state;
+	start_with_partition(&e, "{\"name\":\"web\",\"system\":\"command\",\"check\":\"none\","
+				 "\"nodes\":[\"n1\"],\"command\":true}");
+	retried(&e, false, "");
+	s = ev__summary(&e);
+	bound = json_object_get(at(s, "bounds"), "herd.metrics[attempts@web].attempts_per_request");
+	assert_string_equal(json_string_value(bound) ?: "exact", "at least");
+}
+
 static void a_retry_storm(void **state)
 {
 	struct ev_record e;
@@ -956,6 +972,7 @@ int main(void)
 		cmocka_unit_test(a_rate_that_the_fault_has_reached_is_no_flood),
 		cmocka_unit_test(the_backlog_of_a_workload_is_no_flood),
 		cmocka_unit_test(a_retry_storm),
+		cmocka_unit_test(the_attempts_of_a_command_are_a_lower_bound),
 		cmocka_unit_test(more_connections_need_not_be_retries),
 		cmocka_unit_test(a_few_retries_are_not_a_storm),
 		cmocka_unit_test(an_intermediary_retries),
