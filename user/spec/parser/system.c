@@ -254,6 +254,13 @@ void parse_probe_request(struct reader *r, const struct yaml_node *n, struct cus
 		parse_pattern(r, ok, true, 0, NULL, &x->patterns[CUSTOM_OK]);
 }
 
+/* Makes a pattern that is just true or false match that value in any spelling. */
+static void match_boolean(char **pattern)
+{
+	if (*pattern && (!strcasecmp(*pattern, "true") || !strcasecmp(*pattern, "false")))
+		parse_match_as_value(NULL, pattern);
+}
+
 static void parse_exchange(struct reader *r, const struct yaml_node *n,
 			   const struct operation_spec *a, struct custom_workload *w)
 {
@@ -275,9 +282,7 @@ static void parse_exchange(struct reader *r, const struct yaml_node *n,
 	read_patterns(r, n, a, x);
 	parse_match_as_value(yaml__get(n, "ok"), &x->patterns[CUSTOM_OK]);
 	for (size_t i = 0; i < ARRAY_SIZE(x->patterns); i++)
-		if (x->patterns[i] &&
-		    (!strcasecmp(x->patterns[i], "true") || !strcasecmp(x->patterns[i], "false")))
-			parse_match_as_value(NULL, &x->patterns[i]);
+		match_boolean(&x->patterns[i]);
 	if (!w->session && !w->port)
 		reader__reject_key(
 			r, n, "send",
@@ -500,6 +505,7 @@ static void parse_custom_workload(struct reader *r, const struct yaml_node *n, v
 static void read_role(struct reader *r, const struct yaml_node *n, void *pattern)
 {
 	parse_pattern(r, n, false, 0, NULL, pattern);
+	match_boolean(pattern);
 }
 
 static void read_epoch(struct reader *r, const struct yaml_node *n, void *pattern)

@@ -306,20 +306,25 @@ static void a_frozen_server_claims_nothing(void **state)
 	}
 }
 
-/* A custom probe may query another program than the server, so a client must confirm the pause. */
+/* A custom probe may query another program than the server, so a client or a fault must confirm the pause. */
 static void a_client_that_waits_confirms_a_pause(void **state)
 {
 	(void)state;
-	for (int waits = 0; waits < 2; waits++) {
+	for (int variant = 0; variant < 3; variant++) {
+		const bool waits = variant == 1, paused = variant == 2;
 		_cleanup_json_ json_t *s = NULL;
 		struct ev_record e;
 
-		ev__run(&e, (struct ev_run){.faults = "",
-					    .resources = "{\"resource\":\"db\",\"system\":\"mine\","
-							 "\"nodes\":[\"n1\",\"n2\"],"
-							 "\"every_ns\":20" MS_JSON "}",
-					    .workloads = "{\"name\":\"set\",\"system\":\"mine\","
-							 "\"check\":\"set\",\"nodes\":[\"n1\"]}"});
+		ev__run(&e,
+			(struct ev_run){
+				.faults =
+					paused ? "{\"name\":\"stop\",\"windows\":[],\"parts\":[\"pause\"],\"processes_of\":[\"n1\"]}"
+					       : "",
+				.resources = "{\"resource\":\"db\",\"system\":\"mine\","
+					     "\"nodes\":[\"n1\",\"n2\"],"
+					     "\"every_ns\":20" MS_JSON "}",
+				.workloads = "{\"name\":\"set\",\"system\":\"mine\","
+					     "\"check\":\"set\",\"nodes\":[\"n1\"]}"});
 		ev__roles(&e, "n1", 0, 1000, 1, 5);
 		for (int ms = 1000; ms < 3000; ms += 100)
 			ev__line(&e,
@@ -330,9 +335,14 @@ static void a_client_that_waits_confirms_a_pause(void **state)
 				 ms + 90, ms, ms + 90);
 		ev__roles(&e, "n1", 3000, 5000, 1, 5);
 		ev__roles(&e, "n2", 0, 5000, 0, 5);
+		if (paused) {
+			ev__armed(&e, "stop", 1000);
+			ev__cleared(&e, "stop", 3000, 5);
+		}
 		ev__add(&e, "n1", 1, waits ? 1100 : 2950, 3010, "ok");
 		s = ev__complete(&e, 5000);
-		assert_int_equal(ev__has_finding(s, "n1 was unresponsive for 2.0 s"), waits);
+		assert_int_equal(ev__has_finding(s, "n1 was unresponsive for 2.0 s"),
+				 waits || paused);
 	}
 }
 

@@ -152,7 +152,7 @@ bool roles__claims_around(const struct history *h, size_t r, int node, const str
  * A server that is paused or dead is unresponsive, and nobody can observe it acting as a leader.
  * This requires that all probes failed with a timeout or a connection error, and that no client got
  * a response. Some probes query a program other than the server, or an unknown one; in that case
- * clients must also have failed or waited, or a fault must have killed the whole node.
+ * clients must also have failed or waited, or a fault must have killed or paused the whole node.
  */
 
 /* The longest time that a client waits before it abandons an attempt. */
@@ -172,6 +172,20 @@ static const struct history_fault *find_kill(const struct history *h, int node, 
 			found = f;
 	}
 	return found;
+}
+
+static bool was_paused(const struct history *h, int node, struct window w)
+{
+	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++) {
+		const size_t k = windows__after(&f->actual, w.start_ns);
+
+		if (f->pause && !f->process && k < f->actual.n &&
+		    history_fault__has_processes_of(h, f, node) &&
+		    f->actual.v[k].start_ns <= w.start_ns + SIMULTANEOUS_NS &&
+		    f->actual.v[k].end_ns >= w.end_ns - SIMULTANEOUS_NS)
+			return true;
+	}
+	return false;
 }
 
 /* A command has no cause for a refused connection, but a recent kill explains its failure. */
@@ -221,7 +235,8 @@ static bool clients_agree(const struct history *h, size_t resource, int node, st
 {
 	const struct system *system = system__find(h->resources[resource].system);
 	const struct history_fault *kill = find_kill(h, node, w);
-	bool tried = (system && system->role.queries_server) || (kill && !kill->process);
+	bool tried = (system && system->role.queries_server) || (kill && !kill->process) ||
+		     was_paused(h, node, w);
 
 	for (size_t i = LOWER_BOUND(h->n_ops, k, history__op(h, k).return_ns < w.start_ns);
 	     i < h->n_ops; i++) {
