@@ -242,6 +242,24 @@ END
 is "an invariant of the end waits for one with \`within\`" "drains=pass harmless=fail" \
 	"$(jq -r '[.invariants[] | "\(.name)=\(.verdict)"] | join(" ")' late/summary.json)" || diag "$(cat out)"
 
+# A query that is sent before the second heal hangs for longer than `within`.
+cat >overlap.yaml <<END
+apiVersion: netchaos.dev/v1alpha1
+kind: Experiment
+spec:
+  duration: 8s
+  lab: {nodes: {n1: {}}}
+  faults:
+    - {name: first, at: 0s, to: n1, command: "true"}
+    - name: second
+      at: 500ms
+      to: n1
+      command: {sh: true, run: 'until test -e $tmp/asked; do sleep 0.1; done; touch $tmp/repaired'}
+  invariants: [{name: rule, sh: true, command: 'test -e $tmp/repaired || { touch $tmp/asked; sleep 100; }', timeout: 2m, within: 60s}]
+END
+"$CHAOS" run overlap.yaml --out overlap >out 2>&1
+is "a query that hangs does not delay the first one after a heal" pass "$(jq -r '.invariants[0].verdict' overlap/summary.json)" || diag "$(cat out)"
+
 # The rule is false from 2 s before the clients stop until 5 s after, which is longer than an invariant of the end waits.
 cat >relay.yaml <<END
 apiVersion: netchaos.dev/v1alpha1

@@ -14,6 +14,7 @@
 #include "lib/text.h"
 
 #include <string.h>
+#include <sys/param.h>
 
 struct injector {
 	struct inject_context ctx;
@@ -264,38 +265,20 @@ void injector__renew_lease(struct injector *inj, int64_t now)
 	timeline__renew(inj->timeline, now);
 }
 
-static int64_t last_heal(const struct injector *inj)
-{
-	int64_t started_ns = -1, cleared_ns = -1;
-	bool in_outage = false, ended_outage = false;
-
-	for (const struct fault_state *fs = timeline__faults(inj->timeline); fs->f; fs++) {
-		const bool outage =
-			fault__is_process(fs->f) || fs->f->types >> CHAOS_FAULT_PARTITION & 1;
-
-		in_outage |= fs->active && outage;
-		if (fs->active && fs->started_ns > started_ns)
-			started_ns = fs->started_ns;
-		if (fs->cleared_ns > cleared_ns) {
-			cleared_ns = fs->cleared_ns;
-			ended_outage = outage || fs->f->types != 1U << CHAOS_FAULT_DELAY;
-		}
-	}
-	return cleared_ns > started_ns && (ended_outage || !in_outage) ? cleared_ns : -1;
-}
-
 static void update_phase(struct injector *inj)
 {
 	struct journal *journal = inj->ctx.journal;
 	const char *phase = journal__phase(journal);
 	bool active = false, done = inj->ctx.e->n_faults, skipped = false;
+	int64_t heal_ns = -1;
 
 	for (const struct fault_state *fs = timeline__faults(inj->timeline); fs->f; fs++) {
 		active |= fs->active;
+		heal_ns = MAX(heal_ns, fs->cleared_ns);
 		done &= fs->next >= fs->windows->n;
 		skipped |= fs->first > 0; /* a window had ended before this node joined */
 	}
-	journal__set_heal(journal, last_heal(inj));
+	journal__set_heal(journal, heal_ns);
 	if (active)
 		journal__enter_phase(journal, "fault");
 	else if (done || !strcmp(phase, "fault") || (!*phase && skipped))

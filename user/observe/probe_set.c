@@ -39,9 +39,9 @@ struct probe_set {
 	bool started;
 	json_t *remote_roles;	/* see probe_set__set_remote_roles() */
 	int64_t backoff_end_ns; /* see probe_set__start_settling() */
-	bool healed;		/* a fault has ended, and at most a background fault is active */
+	unsigned int n_heals;	/* how often faults were seen to end */
 	int64_t cleared_ns;	/* the last result of journal__heal() */
-	int64_t heal_ns;	/* when @healed became true, in CLOCK_MONOTONIC */
+	int64_t heal_ns;	/* when that changed, in CLOCK_MONOTONIC */
 	int64_t stopped_ns;	/* when the clients stopped; 0 until the invariants settle */
 };
 
@@ -260,17 +260,14 @@ static bool is_invariant(const struct instance_probe *pr)
 	return pr->spec->config.purpose != PURPOSE_HEALTH;
 }
 
-/*
- * An invariant with `within` is not evaluated during a fault, because a request that hangs would
- * delay the first one after the heal. Without faults, it is evaluated from the start.
- */
+/* An invariant with `within` is evaluated from the first heal on, or without faults, from the start. */
 static bool is_due(const struct probe_set *ps, const struct instance_probe *pr)
 {
 	const enum probe_purpose purpose = pr->spec->config.purpose;
 
 	if (ps->stopped_ns)
 		return is_invariant(pr);
-	return purpose == PURPOSE_WITHIN ? ps->healed || !ps->cfg->e->n_faults
+	return purpose == PURPOSE_WITHIN ? ps->n_heals || !ps->cfg->e->n_faults
 					 : purpose != PURPOSE_END;
 }
 
@@ -280,8 +277,10 @@ static int update_probe(struct probe_set *ps, struct instance_probe *pr, struct 
 	const struct instance *instance = pr->instance;
 	const bool is_command =
 		probe_spec__is_health(pr->spec) && pr->spec->health.exchange.via == VIA_COMMAND;
+	/* A request that a fault keeps waiting must not delay the first one after the heal. */
+	const bool restarts = pr->spec->config.purpose == PURPOSE_WITHIN && !ps->stopped_ns;
 	const unsigned int generation =
-		instance->generation +
+		instance->generation + (restarts ? ps->n_heals : 0) +
 		(is_command ? instances__names_generation(ps->instances) : 0);
 	int r;
 
@@ -299,7 +298,8 @@ static int update_probe(struct probe_set *ps, struct instance_probe *pr, struct 
 	if (probe_spec__is_health(pr->spec) && (!journal__is_recording(ps->cfg->journal) ||
 						!step_has_started(ps, pr->spec->health.step)))
 		return 0;
-	join_stopping(pr);
+	if (!restarts)
+		join_stopping(pr);
 	r = start_probe(ps, pr, err);
 	pr->generation = generation;
 	pr->failed = r < 0;
@@ -366,13 +366,14 @@ void probe_set__update(struct probe_set *ps)
 void probe_set__follow_faults(struct probe_set *ps)
 {
 	const int64_t cleared_ns = journal__heal(ps->cfg->journal);
-	const bool healed =
-		cleared_ns >= 0 || !strcmp(journal__phase(ps->cfg->journal), "recovery");
 
-	if ((healed == ps->healed && (!healed || cleared_ns == ps->cleared_ns)) || !ps->started ||
+	/* A node that joins late may have missed the end. */
+	if (cleared_ns < 0 && strcmp(journal__phase(ps->cfg->journal), "recovery") != 0)
+		return;
+	if ((ps->n_heals && cleared_ns == ps->cleared_ns) || !ps->started ||
 	    !ps->cfg->e->n_invariants)
 		return;
-	ps->healed = healed;
+	ps->n_heals++;
 	ps->cleared_ns = cleared_ns;
 	ps->heal_ns = clock__now();
 	probe_set__update(ps);

@@ -167,10 +167,7 @@ void journal__enter_phase(struct journal *j, const char *phase);
 void journal__show_phase(struct journal *j, const char *phase);
 /* The empty string before the first phase. */
 const char *journal__phase(const struct journal *j);
-/*
- * The run time at which the last fault ended, if none has begun since; otherwise -1. While a partition
- * or a fault on processes is active, the end of a mere delay does not count.
- */
+/* The run time at which a fault last ended, or -1. Others may be active. */
 void journal__set_heal(struct journal *j, int64_t t_ns);
 int64_t journal__heal(const struct journal *j);
 

@@ -44,10 +44,7 @@ def is_violated(r, at):
 
 
 def is_healed(s, at):
-    """A fault has ended and none has begun since. While a partition is active, that must have been another partition."""
-    begun = [f for f in s['faults'] if f['at'] <= at]
-    ended, kind = max(((f['at'] + f['for'], f['kind']) for f in begun if f['at'] + f['for'] <= at), default=(0, None))
-    return all(f['at'] < ended and (f['at'] + f['for'] <= at or f['kind'] != 'partition' or kind == 'partition') for f in begun)
+    return any(f['at'] + f['for'] <= at for f in s['faults'])
 
 
 @extension
@@ -221,6 +218,21 @@ def a_delay_that_outlasts_a_partition_does_not_extend_within(t, _):
 
 
 @prop
+def faults_elsewhere_do_not_extend_within(t, _):
+    """They follow each other from before the heal at 7 s, or from just after it, until well after the rule is true."""
+    if t.s['family'] != 'rules' or t.s['seed'] % 4 != 3:
+        return
+    for true_from, right in ((8, 'pass'), (11, UNKNOWN)):
+        s, rng = emptied(t.s, duration=20), random.Random(t.s['seed'])
+        add_nodes(s, 1, 3)
+        add_fault(s, 'partition', 4, 3, sides=[['n1'], ['c1']])
+        add_fault(s, 'partition', uniform(rng, 5, 7.8), rng.choice([0.8, 1.5]), every=1.6, times=6, sides=[['c2'], ['c3']])
+        s['invariants'] = [{'name': 'within', 'within': 2, 'state': 'false', 'from': 4, 'to': true_from, 'since': 5}]
+        if (found := chaos.run_virtual(s)[1].summary['invariants'][0])['verdict'] != right:
+            yield f'true from {true_from} s on: {found}'
+
+
+@prop
 def a_true_result_counts_from_its_response(t, run):
     """The query blocks for longer than `within`, so nothing shows that the rule was true in time."""
     if t.s['family'] != 'rules' or t.s['seed'] % 2 or not t.s['faults'] or not t.s['invariants']:
@@ -284,7 +296,7 @@ def within_needs_results_after_its_time(t, run):
 
 @prop
 def within_passes_with_several_faults(t, run):
-    """The rule is always true, but is not evaluated during a second fault of 5 s."""
+    """The rule is always true, also during a second fault of 5 s."""
     if t.s['family'] != 'rules' or t.s['seed'] % 2 or not t.s['faults'] or not t.s['invariants']:
         return
     s = copy.deepcopy(t.s)

@@ -140,6 +140,8 @@ def a_fault_during_a_stall_is_no_error_of_the_baseline(t, _):
     add_fault(s, kind, uniform(rng, 6.5, 7.2), 4, **({'target': 'n1'} if kind == 'kill' else {'sides': isolate(s, 'n1')}))
     if (summary := chaos.run_virtual(s)[1].summary)['verdict'] == 'fail' or summary['requests']['baseline_error_rate']:
         yield f"{summary['verdict_reasons']}, and a baseline error rate of {summary['requests']['baseline_error_rate']}"
+    if summary['bounds'].get('requests.baseline_error_rate') != 'at least':
+        yield 'the baseline error rate is exact, but nothing shows what would have become of those requests'
 
 
 @prop
@@ -160,13 +162,22 @@ def a_paused_primary_ends_no_gap_of_a_replica(t, _):
 
 
 def draw_unrelated(rng, s):
-    """Adds a partition between two idle nodes. It ends before the other faults do, or lasts to the end."""
+    """Adds faults between two idle nodes. They end before the other faults do, or go on until the end, with short pauses."""
     first, heal = min(f['at'] for f in s['faults']), max(f['at'] + f['for'] for f in s['faults'])
     at = rng.choice([uniform(rng, 0.5, first), uniform(rng, first, heal), heal + uniform(rng, 0, 0.9)])
-    # An outage that begins with both may be the effect of either.
-    at = first + 0.7 if abs(at - first) < 0.7 else at
     end = uniform(rng, at + 0.2, heal) if at + 0.2 < heal and rng.random() < 0.3 else s['duration']
-    add_fault(s, 'partition', round(at, 3), round(max(end - at, 0.1), 3), sides=[['c8'], ['c9']])
+    # A relapse after the heal may be the effect of a fault that begins just before it.
+    how = rng.choice(['one', 'several', 'pulses'] if all(e['from'] <= heal or e['what'] == 'lead' for e in s['script']) else ['one'])
+    if how == 'pulses' and end - at > 3:
+        times = math.ceil((end - at) / 1.5)
+        every = (end - at) / (times - 0.2)
+        add_fault(s, 'partition', round(at, 3), round(0.8 * every, 3), every=every, times=times, sides=[['c8'], ['c9']])
+        return
+    while at < end:
+        until = at + uniform(rng, 1, 4) if how == 'several' else end
+        until = end if until > end - 1 else until
+        add_fault(s, 'partition', round(at, 3), round(max(until - at, 0.1), 3), sides=[['c8'], ['c9']])
+        at = until + (until < end) * uniform(rng, -0.5, 0.8)
 
 
 def changed_by_unrelated(s):
@@ -178,20 +189,18 @@ def changed_by_unrelated(s):
     for path in AFTER_A_HEAL:
         # "never" says that 5 s were not enough.
         a, b = ([min(x, 5) for x in reported(summary, path)] for summary in (before, after))
-        # The first acknowledgement counts only from partitions if there is one. After a partial heal, a replica is back with its
-        # first refusal, and otherwise with its last.
-        if ('heal_tail' in path or 'first_ack' in path) and (s['faults'][0]['kind'] != 'partition' or before['requests']['declined']):
+        # Under other faults, a replica is back with its first refusal, and otherwise with its last.
+        if ('heal_tail' in path or 'first_ack' in path) and before['requests']['declined']:
             continue
         # Either fault may have destroyed a write that was lost between the two heals.
         if ('replicas_equal' in path or 'recovery' in path) and before['writes']['lost']:
             continue
-        # A recovery under another fault counts from 1 s on.
-        if b[1] < a[0] - (1 if path == 'recovery.time_s' else TOLERANCE) or a[1] + TOLERANCE < b[0]:
+        if b[1] < a[0] - TOLERANCE or a[1] + TOLERANCE < b[0]:
             yield f"{path} was {a[0]} to {a[1]}, and is {b[0]} to {b[1]} with {s['faults']}"
 
 
 @prop
-def an_unrelated_partition_changes_no_time(t, _):
+def unrelated_partitions_change_no_time(t, _):
     if not t.real and t.s['family'] in ('failover', 'returning_leader', 'comeback') and [f['every'] for f in t.s['faults']] == [None]:
         yield from changed_by_unrelated(t.s)
 
@@ -208,5 +217,6 @@ defect('ranges: a slow response separates two outages', WORKLOAD + 'clients.c',
        family='sparse', caught_by='one_slowdown_is_not_repeated_outages')
 defect('ranges: late successes make up for failures', 'user/judge/analysis/recovery/cusum.c',
        ' && c->of_failures <= c->limit)', ')', family='sparse', caught_by='a_backlog_makes_up_for_no_failure')
-defect('ranges: a partition elsewhere hides the heal', 'user/judge/analysis/timing.c', 'list->n = n;', 'list->n = 0 * n;',
-       family='failover', caught_by='an_unrelated_partition_changes_no_time')
+defect('ranges: a partition elsewhere hides the heal', 'user/judge/analysis/timing.c', '\tfind_overlapped_heals(h, ret);',
+       '\tif (!h)\n\t\tfind_overlapped_heals(h, ret);',
+       family='failover', caught_by='unrelated_partitions_change_no_time')

@@ -8,6 +8,7 @@
  */
 #include "judge/analysis/connectivity.h"
 #include "judge/analysis/intervals.h"
+#include "judge/analysis/timing.h"
 #include "lib/array.h"
 #include "lib/cleanup.h"
 #include "lib/compare.h"
@@ -140,8 +141,6 @@ static bool keeps_apart(const struct history *h, const struct history_fault *f, 
 
 int64_t connectivity__restored(const struct history *h, int a, int b, int64_t t_ns, bool certainly)
 {
-	/* A fault that is planned for the end of another is armed this soon after it. */
-	const int64_t break_ns = 50 * NS_PER_MS;
 	int64_t before_ns;
 
 	do {
@@ -149,7 +148,7 @@ int64_t connectivity__restored(const struct history *h, int a, int b, int64_t t_
 		for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++) {
 			const size_t k = windows__after(&f->actual, t_ns);
 
-			if (k < f->actual.n && f->actual.v[k].start_ns - break_ns <= t_ns &&
+			if (k < f->actual.n && f->actual.v[k].start_ns - SIMULTANEOUS_NS <= t_ns &&
 			    keeps_apart(h, f, a, b, certainly))
 				t_ns = f->actual.v[k].end_ns;
 		}

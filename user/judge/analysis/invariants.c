@@ -331,21 +331,6 @@ static void judge_inner_heal(const struct history *h, const struct timing *t, st
 	free(own.why);
 }
 
-/* A delay that begins during the outage @f and outlasts it must not extend `within`. */
-static void judge_outlasted_heals(const struct history *h, const struct timing *t,
-				  struct invariant *inv, struct evaluations e,
-				  const struct history_fault *f)
-{
-	for (size_t k = 0; k < f->actual.n; k++) {
-		const struct window w = timing__outlasting(h, t, f->actual.v[k]);
-		const size_t first = LOWER_BOUND(e.n, i, e.v[i].send_ns < w.start_ns);
-
-		/* If it is true at first, what makes it false later is the other fault. */
-		if (window__length(w) > inv->probe->within_ns && first < e.n && e.v[first].error)
-			judge_inner_heal(h, t, inv, e, w);
-	}
-}
-
 static bool held_at_end(struct evaluations e, struct window w)
 {
 	const size_t end = LOWER_BOUND(e.n, i, e.v[i].t_ns < w.end_ns);
@@ -353,13 +338,22 @@ static bool held_at_end(struct evaluations e, struct window w)
 	return end && e.v[end - 1].send_ns >= w.start_ns && !e.v[end - 1].error;
 }
 
-/* @w is one of timing.partial_heals. The time in it may be that of a failover, so it is an upper bound. */
-static void judge_partial_heal(const struct history *h, const struct timing *t,
-			       struct invariant *inv, struct evaluations e, struct window w)
+/*
+ * @w is one of timing.overlapped_heals. The other faults may be why the invariant was not true, so the
+ * time is an upper bound. What makes it false after one of them has begun does not count for this heal.
+ */
+static void judge_overlapped_heal(const struct history *h, const struct timing *t,
+				  struct invariant *inv, struct evaluations e, struct window w)
 {
 	struct bounded_time others = inv->time;
+	size_t i = LOWER_BOUND(e.n, k, e.v[k].t_ns < w.start_ns);
 
-	if (!held_at_end(e, w))
+	while (i < e.n && e.v[i].t_ns < w.end_ns && (e.v[i].error || e.v[i].send_ns < w.start_ns))
+		i++;
+	if (i < e.n && e.v[i].t_ns < w.end_ns)
+		w.end_ns = MIN(w.end_ns, timing__next_onset(h, e.v[i].t_ns + 1));
+	else if (!timing__is_mild(h, (struct window){w.start_ns + SIMULTANEOUS_NS, w.end_ns}) ||
+		 window__length(w) <= inv->probe->within_ns)
 		return;
 	inv->time = TIME_NONE;
 	judge_inner_heal(h, t, inv, e, w);
@@ -433,9 +427,6 @@ static void judge_within(const struct history *h, const struct timing *t, struct
 		judge_inner_heal(h, t, inv, e, x->after);
 		*ARRAY_ADD(heals.v, heals.n) = x->after;
 	}
-	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++)
-		if (history_fault__is_outage(f))
-			judge_outlasted_heals(h, t, inv, e, f);
 	for (size_t i = 0; i < faults->n; i++) {
 		const struct window w = {faults->v[i].end_ns,
 					 i + 1 < faults->n ? faults->v[i + 1].start_ns : INT64_MAX};
@@ -443,8 +434,8 @@ static void judge_within(const struct history *h, const struct timing *t, struct
 		judge_heal(h, t, inv, e, &at, w);
 		*ARRAY_ADD(heals.v, heals.n) = w;
 	}
-	for (size_t i = 0; i < t->partial_heals.n; i++)
-		judge_partial_heal(h, t, inv, e, t->partial_heals.v[i]);
+	for (size_t i = 0; i < t->overlapped_heals.n; i++)
+		judge_overlapped_heal(h, t, inv, e, t->overlapped_heals.v[i]);
 	windows__merge(&heals);
 	check_times_until_true(&heals, inv, e);
 }

@@ -73,9 +73,6 @@ static struct windows active_windows(const struct history *h, bool partitions, i
 	return w;
 }
 
-/* Faults that are planned for the same time are armed within this time of each other. */
-#define SIMULTANEOUS_NS (50 * NS_PER_MS)
-
 /* Returns whether another fault lies within the window @w of @f. Without @outage, it may begin together with @f. */
 static bool is_background(const struct history *h, const struct history_fault *f, struct window w,
 			  bool outage)
@@ -138,54 +135,74 @@ static void find_inner_heals(const struct history *h, struct timing *t, bool out
 /* A shorter time between two faults is too short to show a recovery, so it is as if they overlapped. */
 #define ADJACENT_NS NS_PER_S
 
-static bool stops_service(const struct history_fault *f)
-{
-	return history_fault__is_outage(f) && !f->clock;
-}
-
 ORDER_BY(by_start, struct window, start_ns);
 
-static bool may_stop_service(const struct history_fault *f)
+/* Returns when faults in the foreground were active, with the pauses that are too short. */
+static struct windows busy_windows(const struct timing *t)
 {
-	return stops_service(f) || f->severe;
+	struct windows busy = {0};
+
+	for (const struct window *w = t->foreground.v; w && w < t->foreground.v + t->foreground.n;
+	     w++)
+		if (busy.n && w->start_ns - busy.v[busy.n - 1].end_ns < ADJACENT_NS)
+			busy.v[busy.n - 1].end_ns = w->end_ns;
+		else
+			*ARRAY_ADD(busy.v, busy.n) = *w;
+	return busy;
 }
 
-static void find_partial_heals(const struct history *h, struct timing *t)
+bool timing__is_mild(const struct history *h, struct window w)
 {
-	_cleanup_(cleanup_windows) struct windows outages = {0};
-	struct windows *list = &t->partial_heals;
-	size_t n = 0;
+	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++)
+		if (!f->mild && windows__overlap(&f->actual, w))
+			return false;
+	return true;
+}
+
+static void add_overlapped_heal(const struct history *h, struct timing *t,
+				const struct windows *busy, struct window until_repeat)
+{
+	const size_t k = windows__after(busy, until_repeat.start_ns + SIMULTANEOUS_NS);
+	struct window w = {until_repeat.start_ns + SIMULTANEOUS_NS};
+
+	if (k == busy->n || busy->v[k].start_ns > w.start_ns)
+		return;
+	w.end_ns = busy->v[k].end_ns;
+	if (timing__is_mild(h, w))
+		w.end_ns = k + 1 < busy->n ? busy->v[k + 1].start_ns : INT64_MAX;
+	w = window__intersect(until_repeat, (struct window){0, MIN(w.end_ns, t->end_ns)});
+	if (window__length(w) > SIMULTANEOUS_NS)
+		*ARRAY_ADD(t->overlapped_heals.v, t->overlapped_heals.n) = w;
+}
+
+static void find_overlapped_heals(const struct history *h, struct timing *t)
+{
+	_cleanup_(cleanup_windows) struct windows busy = busy_windows(t);
+	struct windows *heals = &t->overlapped_heals;
 
 	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++)
-		for (size_t k = 0; k < f->actual.n && may_stop_service(f); k++) {
-			*ARRAY_ADD(outages.v, outages.n) = f->actual.v[k];
-			*ARRAY_ADD(list->v, list->n) = (struct window){f->actual.v[k].end_ns};
-		}
-	windows__merge(&outages);
-	if (list->n)
-		qsort(list->v, list->n, sizeof(*list->v), by_start);
-	for (size_t i = 0; i + 1 < list->n; i++) {
-		const struct window w = {list->v[i].start_ns,
-					 MIN(list->v[i + 1].start_ns, t->end_ns)};
+		for (size_t k = 0; k < f->actual.n && !f->mild; k++) {
+			const int64_t repeat_ns =
+				k + 1 < f->actual.n ? f->actual.v[k + 1].start_ns : INT64_MAX;
 
-		if (window__length(w) > SIMULTANEOUS_NS &&
-		    windows__overlap(&outages,
-				     (struct window){w.start_ns, w.start_ns + ADJACENT_NS}))
-			list->v[n++] = w;
-	}
-	list->n = n;
+			add_overlapped_heal(h, t, &busy,
+					    (struct window){f->actual.v[k].end_ns, repeat_ns});
+		}
+	if (heals->n)
+		qsort(heals->v, heals->n, sizeof(*heals->v), by_start);
 }
 
-bool timing__began_with_outage(const struct history *h, int64_t down_ns, int64_t heal_ns)
+int64_t timing__next_onset(const struct history *h, int64_t t_ns)
 {
-	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++) {
-		const size_t k = windows__after(&f->actual, heal_ns + SIMULTANEOUS_NS);
+	int64_t next_ns = INT64_MAX;
 
-		if (may_stop_service(f) && k < f->actual.n &&
-		    llabs(f->actual.v[k].start_ns - down_ns) < ADJACENT_NS / 2)
-			return true;
+	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++) {
+		const size_t k = LOWER_BOUND(f->actual.n, i, f->actual.v[i].start_ns < t_ns);
+
+		if (k < f->actual.n)
+			next_ns = MIN(next_ns, f->actual.v[k].start_ns);
 	}
-	return false;
+	return next_ns;
 }
 
 struct node_side {
@@ -322,7 +339,7 @@ void timing__compute(const struct history *h, struct timing *ret)
 	windows__merge(&ret->injected);
 	find_inner_heals(h, ret, false);
 	find_inner_heals(h, ret, true);
-	find_partial_heals(h, ret);
+	find_overlapped_heals(h, ret);
 	find_sides(h, ret);
 	find_recorded(h, ret);
 }
@@ -412,48 +429,6 @@ struct window timing__last_healed(const struct timing *t, int64_t until_ns)
 	return window__intersect(last, (struct window){last.end_ns - length_ns, last.end_ns});
 }
 
-/* Returns when the first outage begins that lasts beyond @at_ns, or the end of the timeline. */
-static int64_t next_outage(const struct history *h, const struct timing *t, int64_t at_ns)
-{
-	int64_t next_ns = t->end_ns;
-
-	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++) {
-		const size_t k = windows__after(&f->actual, at_ns);
-
-		if (k < f->actual.n && stops_service(f))
-			next_ns = MIN(next_ns, f->actual.v[k].start_ns);
-	}
-	return next_ns;
-}
-
-/* Returns the last end of the faults that began after @from_ns, and are active at or right after @at_ns. */
-static int64_t adjacent_end(const struct history *h, int64_t from_ns, int64_t at_ns)
-{
-	int64_t end_ns = at_ns;
-
-	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++) {
-		const size_t k = windows__after(&f->actual, at_ns);
-
-		if (k < f->actual.n && f->actual.v[k].start_ns >= from_ns &&
-		    f->actual.v[k].start_ns - ADJACENT_NS < at_ns && !stops_service(f))
-			end_ns = MAX(end_ns, f->actual.v[k].end_ns);
-	}
-	return end_ns;
-}
-
-struct window timing__outlasting(const struct history *h, const struct timing *t,
-				 struct window outage)
-{
-	const int64_t limit_ns = next_outage(h, t, outage.end_ns + SIMULTANEOUS_NS);
-	int64_t end_ns = outage.end_ns, before_ns;
-
-	do {
-		before_ns = end_ns;
-		end_ns = adjacent_end(h, outage.start_ns + SIMULTANEOUS_NS, end_ns);
-	} while (end_ns > before_ns && end_ns < limit_ns);
-	return (struct window){outage.end_ns, MAX(outage.end_ns, MIN(end_ns, limit_ns))};
-}
-
 void timing__free(struct timing *t)
 {
 	for (size_t i = 0; t->side_names && i < t->n_sides; i++)
@@ -466,6 +441,6 @@ void timing__free(struct timing *t)
 	free(t->injected.v);
 	free(t->foreground.v);
 	free(t->inner_heals);
-	free(t->partial_heals.v);
+	free(t->overlapped_heals.v);
 	free(t->cut.v);
 }

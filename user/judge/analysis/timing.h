@@ -4,6 +4,7 @@
 #define CHAOS_ANALYSIS_TIMING_H
 
 #include "record/reader/history.h"
+#include "lib/clock.h"
 #include "lib/window.h"
 
 #include <stdbool.h>
@@ -21,6 +22,9 @@ struct inner_heal {
 	bool outage;	      /* the background has a partition or a fault on processes */
 };
 
+/* Faults that are planned for the same time are armed within this time of each other. */
+#define SIMULTANEOUS_NS (50 * NS_PER_MS)
+
 #define ALL_WORKLOADS (-1) /* instead of the index of one */
 
 struct timing {
@@ -32,11 +36,13 @@ struct timing {
 	struct inner_heal *inner_heals;
 	size_t n_inner_heals;
 	/*
-	 * From each end of a fault that may stop the service, if another such is active then or follows within a second,
-	 * until the next such end. What comes back in that time was not blocked by the other faults, but may have been
-	 * delayed by them. So each time that is measured from a heal has an upper bound from these.
+	 * One window for each end of a fault, other than a mild one, while other faults go on or follow within
+	 * a second. It lasts until they have ended, or until the same fault begins again. If they are all mild, it
+	 * lasts beyond them. Whatever comes back in such a window did not need the end of the other faults, but
+	 * they may have delayed it. So the time from the start of the window is an upper bound of every time that
+	 * counts from a heal. The windows are sorted by their start, and may overlap.
 	 */
-	struct windows partial_heals;
+	struct windows overlapped_heals;
 	/*
 	 * The cut is the time in which a partition was active, or any fault if the run had no
 	 * partition. cut_ns is the start of its first window, and heal_ns is the end of its last
@@ -99,17 +105,10 @@ static inline int64_t timing__first_foreground(const struct timing *t)
 {
 	return t->foreground.n ? t->foreground.v[0].start_ns : INT64_MAX;
 }
-/*
- * Returns the time from the end of @outage in which faults that began later go on, with pauses of less
- * than a second, up to the next outage. The window is empty if there are none.
- */
-struct window timing__outlasting(const struct history *h, const struct timing *t,
-				 struct window outage);
-/*
- * Returns whether a fault that may stop the service began at about @down_ns, and goes on after the partial heal
- * at @heal_ns. It explains an outage that began then, and the return from that is a failover.
- */
-bool timing__began_with_outage(const struct history *h, int64_t down_ns, int64_t heal_ns);
+/* Returns whether a service normally works under all the faults that are active in @w. */
+bool timing__is_mild(const struct history *h, struct window w);
+/* Returns when the first fault begins at or after @t_ns, or INT64_MAX. */
+int64_t timing__next_onset(const struct history *h, int64_t t_ns);
 
 void timing__free(struct timing *t);
 

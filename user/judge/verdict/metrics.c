@@ -380,7 +380,11 @@ static struct metric_value error_rate(const struct metric_at *at)
 
 static struct metric_value baseline_error_rate(const struct metric_at *at)
 {
-	return error_rate_of(&at->a->requests.baseline);
+	struct metric_value v = error_rate_of(&at->a->requests.baseline);
+
+	if (v.kind == VALUE_EXACT && at->a->requests.baseline_may_have_failed)
+		v.kind = VALUE_AT_LEAST;
+	return v;
 }
 
 static struct metric_value endpoint_error_rate(const struct metric_at *at)
@@ -1540,6 +1544,7 @@ const struct metric metric_table[] = {
 	 .help = "Error rate before the first fault, or of the whole run if it has none.",
 	 .needs = NEEDS_REQUESTS,
 	 .if_absent = "no request was due before the first fault",
+	 .if_at_least = "requests that were already late when the first fault began have failed",
 	 .worse = WORSE_HIGHER,
 	 .why_no_phase = "it is the error rate of the baseline"},
 	{.path = "requests.failed_excess",

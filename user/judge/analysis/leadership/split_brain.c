@@ -1109,10 +1109,11 @@ static void add_possible(const struct split_builder *g, struct split_resource *s
 			MAX(time_after_heals(g, &may, &healed), s->outlived.ns) - s->outlived.ns;
 }
 
-/* Returns the longest time for which an overlap outlived a partial heal (timing.h), if its leaders may have reached each other. */
-static int64_t time_after_partial_heals(const struct split_builder *g, const struct windows *must)
+/* Returns the longest time for which an overlap outlived one of timing.overlapped_heals, if its leaders may have reached each other. */
+static int64_t time_after_overlapped_heals(const struct split_builder *g,
+					   const struct windows *must)
 {
-	const struct windows *heals = &g->t->partial_heals;
+	const struct windows *heals = &g->t->overlapped_heals;
 	int64_t longest = 0;
 
 	for (const struct window *w = heals->v; w && w < heals->v + heals->n; w++)
@@ -1199,7 +1200,7 @@ static void analyze_resource(const struct history *h, const struct timing *t,
 {
 	_cleanup_free_ bool *in = xcalloc(h->nodes.n + 1, sizeof(*in));
 	struct split_builder g = {h, t, c, w, resource, worst_case, in, {0}};
-	int64_t partial_ns;
+	int64_t overlapped_ns;
 
 	s->level = -1;
 	s->must_ns = s->may_ns = HISTORY_NONE;
@@ -1210,9 +1211,9 @@ static void analyze_resource(const struct history *h, const struct timing *t,
 		return;
 	add_all_certain(&g, s);
 	add_possible(&g, s);
-	partial_ns = time_after_partial_heals(&g, &s->must);
-	if (partial_ns > MAX(time__high(s->outlived), 0))
-		time__raise(&s->outlived, time__between(0, partial_ns));
+	overlapped_ns = time_after_overlapped_heals(&g, &s->must);
+	if (overlapped_ns > MAX(time__high(s->outlived), 0))
+		time__raise(&s->outlived, time__between(0, overlapped_ns));
 	check_epochs(h, resource, c, s);
 	s->must_ns = windows__length(&s->must);
 	s->ongoing = s->must.n && t->end_ns - s->must.v[s->must.n - 1].end_ns <=
@@ -1227,7 +1228,7 @@ static void analyze_resource(const struct history *h, const struct timing *t,
 	s->doubt = s->level < 3 ? find_doubt(&g) : DOUBT_NONE;
 	s->level_at_least = s->doubt || (s->level < 3 && g.served.maybe_harmful) ||
 			    ((s->level == 3 || s->level == 4) &&
-			     (g.served.maybe_after_heal || partial_ns > HEAL_GRACE_NS)) ||
+			     (g.served.maybe_after_heal || overlapped_ns > HEAL_GRACE_NS)) ||
 			    ((s->level == 3 || (s->level < 3 && s->unattributed)) &&
 			     lost_data(&g, &s->must, false));
 }

@@ -52,16 +52,17 @@ struct cusum {
 	int64_t down_ns;	      /* when it was last down, or HISTORY_NONE */
 	int64_t outage_ns;	      /* when the current series of outages began */
 	int64_t up_ns;		      /* the first success since it was down, or HISTORY_NONE */
-	int64_t longest_up_ns;	      /* of the recoveries that did not last */
-	double relapsed;	      /* its successes, if only that one took INTERVAL_MIN_NS */
-	double surplus;		      /* successes in excess of @need since it was down */
-	double pause;		      /* by how much a pause may exceed the limit */
-	int64_t within_ns;	      /* when the deficit was last within the limit */
-	double peak;		      /* of the deficit, in CATCH_UP_NS from then */
-	bool doubtful;		      /* the recovery rests on writes that were lost */
-	bool failed;		      /* a request has failed since the heal */
-	bool healthy;		      /* it has recovered, and no request has failed since */
-	bool may_pause; /* it was healthy, and @of_failures has stayed within @tolerated */
+	int64_t onset_ns; /* the next start of a fault that makes a recovery final, or INT64_MAX */
+	int64_t longest_up_ns; /* of the recoveries that did not last */
+	double relapsed;       /* its successes, if only that one took INTERVAL_MIN_NS */
+	double surplus;	       /* successes in excess of @need since it was down */
+	double pause;	       /* by how much a pause may exceed the limit */
+	int64_t within_ns;     /* when the deficit was last within the limit */
+	double peak;	       /* of the deficit, in CATCH_UP_NS from then */
+	bool doubtful;	       /* the recovery rests on writes that were lost */
+	bool failed;	       /* a request has failed since the heal */
+	bool healthy;	       /* it has recovered, and no request has failed since */
+	bool may_pause;	       /* it was healthy, and @of_failures has stayed within @tolerated */
 };
 
 static bool is_saturated(const struct goodput_series *s)
@@ -74,7 +75,8 @@ static struct cusum cusum__init(const struct goodput_series *s, bool closed, str
 {
 	const double ratio = s->served ? s->served / s->due : 1;
 	const double per_s = s->all * NS_PER_S / (double)window__length(active);
-	struct cusum c = {.down_ns = HISTORY_NONE, .outage_ns = heal, .up_ns = heal};
+	struct cusum c = {
+		.down_ns = HISTORY_NONE, .outage_ns = heal, .up_ns = heal, .onset_ns = INT64_MAX};
 
 	c.need = ratio * (closed || is_saturated(s) ? RECOVERED_CLOSED : RECOVERED);
 	c.limit = fmax(LIMIT_REQUESTS + LIMIT_PER_ERROR_RATE * (1 - ratio), LIMIT_S * per_s);
@@ -287,6 +289,11 @@ static struct bounded_time after_heal(const struct goodput_bins *b, const struct
 		    (c.deficit ? c.outage_ns : at) - c.up_ns >= FINAL_NS && c.served &&
 		    has_recovered(&c, at))
 			return time_until_up(b, s, &c, w.start_ns);
+		if (at >= c.onset_ns) {
+			if (c.served && has_recovered(&c, at) && at - c.up_ns >= HEALTHY_NS)
+				return time_until_up(b, s, &c, w.start_ns);
+			c.onset_ns = timing__next_onset(b->h, at + 1);
+		}
 		/* After idle time, only a success shows a recovery. Reads may just be rare. */
 		if (!c.due && !c.served && !s->reads &&
 		    earliest_up(b, s, (struct window){w.start_ns, at}) < at)
@@ -330,6 +337,16 @@ struct bounded_time cusum__recovery(const struct history *h, const struct timing
 					   timing__active(h, t, i / 2), w.start_ns);
 
 	return after_heal(b, &b->v[i], c, w, last);
+}
+
+struct bounded_time cusum__first_recovery(const struct history *h, const struct timing *t,
+					  const struct goodput_bins *b, size_t i, struct window w)
+{
+	struct cusum c = cusum__init(&b->v[i], h->workloads[i / 2].closed,
+				     timing__active(h, t, i / 2), w.start_ns);
+
+	c.onset_ns = timing__next_onset(h, w.start_ns + HEALTHY_NS);
+	return after_heal(b, &b->v[i], c, w, w.end_ns >= b->v[i].load_end_ns);
 }
 
 struct bounded_time cusum__recovery_under(const struct history *h, const struct timing *t,

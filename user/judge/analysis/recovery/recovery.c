@@ -291,91 +291,48 @@ static void analyze_inner_heal(const struct history *h, const struct timing *t,
 	}
 }
 
-/* Returns whether a service normally works under all the faults that are active in @w. */
-static bool are_mild(const struct history *h, struct window w)
+/* Returns whether series @i was served as usual in the second before @t_ns. */
+static bool was_healthy(const struct goodput_bins *b, size_t i, int64_t t_ns)
 {
-	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++)
-		if (!f->mild && windows__overlap(&f->actual, w))
-			return false;
-	return true;
+	const struct window w = {MAX(t_ns - NS_PER_S, 0), t_ns};
+	const struct goodput_sums x = goodput_bins__sum(b, &b->v[i], w);
+
+	/* The clients of a closed loop may all have been waiting since the fault began. */
+	return x.served && x.served + 0.5 > x.due && !goodput_bins__has_failures(b, i, w);
 }
 
-/*
- * A fault on packets may begin during an outage or right after it, and outlast it. If the service comes back in that time,
- * the last heal does not show how long it took. Either fault may have kept it down, so that is an upper bound.
- * It is one even if the service comes back later, unless that fault is severe enough to explain an outage.
- */
-static void check_outlasted_heal(const struct history *h, const struct timing *t,
-				 const struct goodput_bins *b, struct window outage,
-				 struct recovery *r)
+/* @w is one of timing.overlapped_heals. */
+static void check_overlapped_heal(const struct history *h, const struct timing *t,
+				  const struct goodput_bins *b, struct window w, struct recovery *r)
 {
-	const struct window w = timing__outlasting(h, t, outage);
-	const int64_t heal_ns = w.start_ns;
-	const size_t next = windows__after(&t->foreground, w.end_ns);
-	const int64_t next_ns =
-		next < t->foreground.n ? MAX(t->foreground.v[next].start_ns, w.end_ns) : t->end_ns;
-	const bool mild = are_mild(h, w);
+	const bool is_followed =
+		timing__next_onset(h, w.start_ns - SIMULTANEOUS_NS) < w.start_ns + IDLE_NS;
 
-	if (window__length(w) < (mild ? HEALTHY_NS : INTERVAL_MIN_NS))
-		return;
-	for (size_t i = 0; i < b->n; i++) {
+	for (size_t i = 0; i < b->n && window__length(w) >= DOWN_MIN_NS; i++) {
 		const struct window active = timing__active(h, t, i / 2);
+		/* The proof of a late recovery needs the time after the other faults too. */
+		const struct window seen =
+			window__intersect((struct window){w.start_ns, w.end_ns + FINAL_NS}, active);
 		struct bounded_time x;
-
-		if (!b->v[i].bins || active.start_ns > w.start_ns || active.end_ns < w.end_ns)
-			continue;
-		x = cusum__recovery(h, t, b, i, w, false);
-		/* The proof of a late recovery needs the time after the other fault too. */
-		if (!recovery__is_complete(x))
-			x = cusum__recovery(h, t, b, i,
-					    (struct window){heal_ns, MIN(next_ns, t->end_ns)},
-					    false);
-		if (recovery__is_complete(x) && x.ns >= DOWN_MIN_NS &&
-		    (x.ns + b->v[i].usual_ns <= window__length(w) || mild) &&
-		    goodput_bins__has_failures(b, i, (struct window){heal_ns, heal_ns + x.ns}))
-			record_recovery(r, i, time__between(0, x.ns), heal_ns, RECOVERY_OBSERVED);
-	}
-}
-
-/* Returns since when requests of @s had been failing or late at @t_ns, with pauses of under 1 s; or @t_ns. */
-static int64_t degraded_since(const struct goodput_bins *b, const struct goodput_series *s,
-			      int64_t t_ns)
-{
-	int64_t since_ns = t_ns;
-
-	for (int64_t at = t_ns - b->width_ns; at >= MAX(0, since_ns - DOWN_MIN_NS);
-	     at -= b->width_ns)
-		if (s->bins[at / b->width_ns].due > s->bins[at / b->width_ns].served + 0.5F)
-			since_ns = at;
-	return since_ns;
-}
-
-/* @w is one of timing.partial_heals. Only an outage counts that began before it, and not with another fault. */
-static void check_partial_heal(const struct history *h, const struct timing *t,
-			       const struct goodput_bins *b, struct window w, struct recovery *r)
-{
-	const struct window last_second = {MAX(w.start_ns - NS_PER_S, 0), w.start_ns};
-
-	for (size_t i = 0; i < b->n && window__length(w) >= INTERVAL_MIN_NS; i++) {
-		const struct window active = timing__active(h, t, i / 2);
-		struct bounded_time x;
-		int64_t since_ns;
+		struct window down;
 
 		if (!b->v[i].bins || active.start_ns > w.start_ns ||
-		    active.end_ns < w.start_ns + DOWN_MIN_NS)
+		    window__length(seen) < DOWN_MIN_NS)
 			continue;
-		since_ns = degraded_since(b, &b->v[i], w.start_ns);
-		/* The clients of a closed loop may all have been waiting since the fault began. */
-		if ((since_ns == w.start_ns &&
-		     goodput_bins__sum(b, &b->v[i], last_second).served) ||
-		    timing__began_with_outage(h, since_ns, w.start_ns))
+		/* An outage that begins with the next fault belongs to that. */
+		if (is_followed && was_healthy(b, i, w.start_ns))
 			continue;
-		x = cusum__recovery(h, t, b, i, window__intersect(w, active),
-				    w.end_ns >= b->v[i].load_end_ns);
-		if (recovery__is_complete(x) && time__low(x) >= DOWN_MIN_NS &&
-		    x.ns + DOWN_MIN_NS < window__length(w))
-			record_recovery(r, i, time__between(0, x.ns), w.start_ns,
-					RECOVERY_OBSERVED);
+		x = cusum__first_recovery(h, t, b, i, seen);
+		if (!recovery__is_complete(x) || x.ns < IDLE_NS ||
+		    time__low(x) + b->v[i].usual_ns > window__length(w))
+			continue;
+		/* A delay lowers the goodput of a closed loop for as long as it lasts, which is no outage. */
+		down = (struct window){w.start_ns + SIMULTANEOUS_NS, w.start_ns + x.ns};
+		if (timing__is_mild(h, down) && !goodput_bins__has_failures(b, i, down) &&
+		    !windows__overlap(&t->faults, (struct window){down.end_ns, down.end_ns + 1}))
+			continue;
+		record_recovery(r, i, time__between(0, time__high(x)), w.start_ns,
+				RECOVERY_OBSERVED);
 	}
 }
 
@@ -822,11 +779,8 @@ void recovery__compute(const struct history *h, const struct timing *t, const st
 		analyze_heal(h, t, &b, k, ret);
 	for (size_t k = 0; k < t->n_inner_heals; k++)
 		analyze_inner_heal(h, t, &b, &t->inner_heals[k], ret);
-	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++)
-		for (size_t k = 0; history_fault__is_outage(f) && k < f->actual.n; k++)
-			check_outlasted_heal(h, t, &b, f->actual.v[k], ret);
-	for (size_t k = 0; k < t->partial_heals.n; k++)
-		check_partial_heal(h, t, &b, t->partial_heals.v[k], ret);
+	for (size_t k = 0; k < t->overlapped_heals.n; k++)
+		check_overlapped_heal(h, t, &b, t->overlapped_heals.v[k], ret);
 	check_masked_heal(h, t, &b, ret);
 	for (size_t i = 0; i < b.n; i++) {
 		if (b.v[i].bins && recovery__stops_early(h, t, i / 2))

@@ -324,34 +324,34 @@ static struct window after_outages(const struct history *h, struct window tail)
 	return own;
 }
 
-/* Returns what each series of add_gaps() saw in @w, from operation *@at on. The caller frees it. */
+/* Returns what each series of add_gaps() saw in @w. The caller frees it. */
 static struct side_tail *follow_tails(const struct history *h, const struct timing *t,
 				      const struct outcomes *x, const struct demands *demands,
-				      struct window w, size_t *at)
+				      struct window w)
 {
 	const size_t n = h->n_workloads + 1;
 	struct side_tail *v = xcalloc(t->n_sides * n + 1, sizeof(*v));
 
-	for (; *at < h->n_ops; ++*at) {
-		const struct history_op o = history__op(h, *at);
+	for (size_t i = LOWER_BOUND(h->n_ops, k, history__op(h, k).return_ns < w.start_ns);
+	     i < h->n_ops; i++) {
+		const struct history_op o = history__op(h, i);
 		struct side_tail *all = &v[(size_t)t->side_of[o.node] * n];
 
 		if (o.return_ns >= w.end_ns)
 			break;
-		if (!demands__side_has(demands, &o) || o.return_ns < w.start_ns)
+		if (!demands__side_has(demands, &o))
 			continue;
-		side_tail__add(all, &o, x->result[*at]);
-		side_tail__add(&all[o.workload + 1], &o, x->result[*at]);
+		side_tail__add(all, &o, x->result[i]);
+		side_tail__add(&all[o.workload + 1], &o, x->result[i]);
 	}
 	return v;
 }
 
 static void add_tails(const struct history *h, const struct timing *t, const struct outcomes *x,
-		      const struct demands *demands, struct window w, size_t *at,
-		      struct bounded_time *longest)
+		      const struct demands *demands, struct window w, struct bounded_time *longest)
 {
 	const size_t n = h->n_workloads + 1;
-	_cleanup_free_ struct side_tail *v = follow_tails(h, t, x, demands, w, at);
+	_cleanup_free_ struct side_tail *v = follow_tails(h, t, x, demands, w);
 
 	for (size_t i = 0; i < t->n_sides * n; i++) {
 		const int workload = (int)(i % n) + ALL_WORKLOADS;
@@ -375,45 +375,28 @@ static void add_tails(const struct history *h, const struct timing *t, const str
 	}
 }
 
-/* Adds the bounds that the partial heals (timing.h) give. */
-static void add_partial_heals(const struct history *h, const struct timing *t,
-			      const struct outcomes *x, const struct demands *demands,
-			      struct bounded_time *longest)
+/* @w is one of timing.overlapped_heals. */
+static void add_overlapped_heal(const struct history *h, const struct timing *t,
+				const struct outcomes *x, const struct demands *demands,
+				struct window w, struct bounded_time *longest)
 {
 	const size_t n = h->n_workloads + 1;
-	_cleanup_free_ int64_t *up_ns = xcalloc(t->n_sides * n + 1, sizeof(*up_ns));
-	size_t before = 0, at = 0;
+	_cleanup_free_ struct side_tail *v = follow_tails(h, t, x, demands, w);
 
-	for (size_t k = 0; k < t->partial_heals.n; k++) {
-		const struct window w = t->partial_heals.v[k];
-		_cleanup_free_ struct side_tail *v = follow_tails(h, t, x, demands, w, &at);
+	for (size_t i = 0; i < t->n_sides * n; i++) {
+		const struct demand *d =
+			demands__of_side(demands, i / n, (int)(i % n) + ALL_WORKLOADS);
+		const struct window tail = {w.start_ns, v[i].back_ns};
 
-		for (; before < h->n_ops && history__op(h, before).return_ns < w.start_ns;
-		     before++) {
-			const struct history_op o = history__op(h, before);
-			int64_t *all = &up_ns[(size_t)t->side_of[o.node] * n];
-
-			if (demands__side_has(demands, &o) &&
-			    !request__has_failed(x->result[before]))
-				all[0] = all[o.workload + 1] = o.return_ns;
-		}
-		for (size_t i = 0; i < t->n_sides * n; i++) {
-			const struct demand *d =
-				demands__of_side(demands, i / n, (int)(i % n) + ALL_WORKLOADS);
-			const struct window tail = {w.start_ns, v[i].back_ns};
-
-			/* No later heal can show when a side came back that fails until the end. */
-			if (!v[i].served && !v[i].refusing &&
-			    w.end_ns + NS_PER_S > timing__last_due(h, t) &&
-			    window__length(demand__unserved(d, w).certain) >= NS_PER_S)
-				time__raise(longest, time__at_least(0));
-			if (v[i].was_replica || timing__began_with_outage(h, up_ns[i], w.start_ns))
-				continue;
-			/* An idle side has not waited. */
-			if (window__length(tail) > IDLE_NS &&
-			    demand__last_idle(d, tail) < window__length(tail) / 2)
-				time__raise(longest, time__between(0, window__length(tail)));
-		}
+		/* No later heal can show when a side came back that fails until the end. */
+		if (!v[i].served && !v[i].refusing &&
+		    w.end_ns + NS_PER_S > timing__last_due(h, t) &&
+		    window__length(demand__unserved(d, w).certain) >= NS_PER_S)
+			time__raise(longest, time__at_least(0));
+		/* An idle side has not waited. */
+		if (!v[i].was_replica && window__length(tail) > IDLE_NS &&
+		    demand__last_idle(d, tail) < window__length(tail) / 2)
+			time__raise(longest, time__between(0, window__length(tail)));
 	}
 }
 
@@ -421,13 +404,11 @@ static void add_heals(const struct history *h, const struct timing *t, const str
 		      const struct demands *d, const struct windows *faults,
 		      struct bounded_time *longest)
 {
-	size_t at = 0;
-
 	for (size_t k = 0; k < faults->n; k++) {
 		const int64_t next_ns =
 			k + 1 < faults->n ? faults->v[k + 1].start_ns : HISTORY_T_MAX;
 
-		add_tails(h, t, x, d, (struct window){faults->v[k].end_ns, next_ns}, &at, longest);
+		add_tails(h, t, x, d, (struct window){faults->v[k].end_ns, next_ns}, longest);
 	}
 }
 
@@ -438,7 +419,8 @@ static void after_heal(const struct history *h, const struct timing *t, const st
 	/* A background fault does not hide the end of another. */
 	if (!t->partitioned && t->n_inner_heals)
 		add_heals(h, t, x, d, &t->foreground, &a->first_ack);
-	add_partial_heals(h, t, x, d, &a->first_ack);
+	for (size_t k = 0; k < t->overlapped_heals.n; k++)
+		add_overlapped_heal(h, t, x, d, t->overlapped_heals.v[k], &a->first_ack);
 	a->heal_tail = time__max(a->first_ack, a->old_end);
 	/* The old claim may have been seen to end before the heal. */
 	if (a->heal_tail.ns != HISTORY_NONE)

@@ -411,9 +411,9 @@ static void replica_convergence(const struct history *h, const struct observatio
 	}
 }
 
-/* Raises the upper bound by the partial heals (timing.h) after which the replica was seen to lag and to converge. */
-static void add_partial_heals(const struct observation *v, size_t n, const struct windows *heals,
-			      struct estimate *e)
+/* Raises the upper bound by those of timing.overlapped_heals after which the replica was seen to lag and to converge. */
+static void add_overlapped_heals(const struct observation *v, size_t n, const struct windows *heals,
+				 struct estimate *e)
 {
 	for (const struct window *w = heals->v; w && w < heals->v + heals->n; w++) {
 		bool lagged = false;
@@ -534,7 +534,7 @@ static bool contradicts_samples(const struct observation *v, size_t n, const str
 
 struct estimates {
 	struct heals heals;
-	const struct windows *partial_heals, *windows;
+	const struct windows *overlapped_heals, *windows;
 	struct estimate staleness, convergence;
 	int stalest;
 	int64_t final_staleness_ns;
@@ -575,7 +575,7 @@ static void analyze_set(const struct history *h, const struct writes *w, int wor
 			continue;
 		replica_convergence(h, all.v + i, n, &e->heals, x->last[node] && !x->unsettled,
 				    &e->convergence);
-		add_partial_heals(all.v + i, n, e->partial_heals, &e->convergence);
+		add_overlapped_heals(all.v + i, n, e->overlapped_heals, &e->convergence);
 	}
 }
 
@@ -634,7 +634,7 @@ void replication__compute(const struct history *h, const struct timing *t, const
 
 	find_heals(t, &heals);
 	e.heals = heals;
-	e.partial_heals = &t->partial_heals;
+	e.overlapped_heals = &t->overlapped_heals;
 	for (size_t i = 0; i < h->n_workloads; i++) {
 		const struct estimate before = e.convergence;
 

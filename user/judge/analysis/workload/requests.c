@@ -145,6 +145,9 @@ static void count_all(const struct history *h, const struct timing *t, const str
 		} else if (!h->workloads[o.workload].command.junit &&
 			   o.scheduled_ns < t->first_fault_ns) {
 			censoring__add(&r->baseline.censored, outcomes__awaited_error(x, t, &o));
+			r->baseline_may_have_failed |= outcomes__is_cut_short(x, t, &o) &&
+						       t->first_fault_ns - o.scheduled_ns >
+							       outcomes__max_in_flight_at(x, &o, 0);
 		}
 		r->all.has_unknown_causes |=
 			request__has_failed(x->result[i]) && h->workloads[o.workload].command.junit;

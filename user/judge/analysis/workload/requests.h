@@ -45,6 +45,8 @@ struct error_excess {
 
 struct requests {
 	struct request_counts all, baseline;
+	/* A failure that counts for the first fault was already late when that began. */
+	bool baseline_may_have_failed;
 	struct request_counts *by_endpoint; /* by node */
 	int64_t *at_limit;		    /* by workload: not sent, because no client was free */
 	int64_t failed_by[HTTP_STATUSES];   /* by HTTP status; index 0 has those without one */
