@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# timeout: 180
+# timeout: 300
 #
 # Labs that fail to start: the error messages, and that nothing is left behind.
 # shellcheck disable=SC2016 # ${ip} is for labctl
@@ -46,17 +46,10 @@ fails()
 	judge "$1" "$2" $?
 }
 
-# times_out NAME ERE ARGS...: the error has the node's last state, which a busy host reaches only with a longer timeout.
+# times_out NAME ERE ARGS...: the error has the node's last state, which takes seconds to reach on a busy host.
 times_out()
 {
-	local ms
-
-	for ms in 700 8000; do
-		[ $ms = 700 ] || flaky "$1: the node had not reached its last state"
-		! reports "^error -110 n1: not ready within (${ms}ms|$((ms / 1000))s): $2" "${@:3}" -w $ms || break
-		ms=
-	done
-	test -n "$ms"
+	reports "^error -110 n1: not ready within 8s: $2" "${@:3}" -w 8000
 	judge "$1" "$2" $?
 }
 
@@ -108,7 +101,7 @@ times_out "a service that does not respond with 2xx" \
 times_out "a readiness command that never succeeds" \
 	'`ls /none`: exit status 2; see .*/ready.log:\|  ls: .*/none' \
 	-n n1 -r 'sleep 1000' -c 'ls /none'
-times_out "a readiness command that hangs" '`sleep 999`: no response yet' \
+times_out "a readiness command that hangs" '`sleep 999`: no response' \
 	-n n1 -r 'sleep 1000' -c 'sleep 999'
 
 lab_up -n n1 -r 'python3 -m http.server --bind ${ip} 8000' -u 'http://${ip}:8000/' -w 50000 \

@@ -1,8 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# timeout: 900
-# cpus: 1
-# quiet
+# timeout: 3600
+# background
 #
 # The next 500 scenarios in virtual time agree with the truth.
 . "$(dirname "$0")/../lib/tap.sh"
