@@ -841,11 +841,14 @@ static void a_late_write_needs_no_overlap(void **state)
 {
 	static const struct {
 		int64_t invoke_ms, return_ms;
-		bool forwards, at_least;
+		bool forwards, at_least, lost;
 	} cases[] = {
-		{19990, 20005, false, true},  {13000, 20005, false, false},
-		{19990, 20005, true, false},  {20100, 20105, false, true}, /* its status is ahead */
-		{22000, 22005, false, false},				   /* it forwards */
+		{19990, 20005, true, true, true}, /* it cannot have forwarded what the successor lacks */
+		{19990, 20005, false, true},
+		{13000, 20005, false, false},
+		{19990, 20005, true, false},
+		{20100, 20105, false, true},  /* its status is ahead */
+		{22000, 22005, false, false}, /* it forwards */
 	};
 
 	(void)state;
@@ -864,8 +867,8 @@ static void a_late_write_needs_no_overlap(void **state)
 		ev__add(&e, "n2", 2, 14000, 14010, "ok");
 		ev__add(&e, "n1", 3, cases[i].invoke_ms, cases[i].return_ms, "ok");
 		ev__phase(&e, 30000, "final");
-		ev__final(&e, "n1", 1, 30100, true, "[1,3]");
-		ev__final(&e, "n2", 1, 30100, true, "[1,3]");
+		ev__final(&e, "n1", 1, 30100, true, cases[i].lost ? "[1,2]" : "[1,3]");
+		ev__final(&e, "n2", 1, 30100, true, cases[i].lost ? "[1,2]" : "[1,3]");
 		s = ev__complete(&e, 31000);
 		assert_int_equal(ev__has_finding(s, "Possible split brain"), cases[i].at_least);
 		assert_int_equal(ev__has_finding(s, "No split brain"), !cases[i].at_least);
@@ -1086,6 +1089,59 @@ static void unchecked_requests_may_be_writes(void **state)
 		s = ev__complete(&e, 30000);
 		assert_string_at(s, "split_brain.level", cases[i].level);
 		assert_int_equal(ev__has_finding(s, "(at least L1)"), cases[i].at_least);
+	}
+}
+
+static void put(struct ev_record *e, int node, int64_t invoke_ms, int64_t return_ms)
+{
+	ev__line(e,
+		 "{\"t_ns\":%lld" MS_JSON
+		 ",\"type\":\"op\",\"workload\":\"w\",\"client\":%d,\"node\":\"n%d\","
+		 "\"op\":\"request\",\"intended_ns\":%lld" MS_JSON ",\"invoke_ns\":%lld" MS_JSON ","
+		 "\"return_ns\":%lld" MS_JSON ",\"outcome\":\"ok\",\"status\":201}",
+		 (long long)return_ms, node, node, (long long)invoke_ms, (long long)invoke_ms,
+		 (long long)return_ms);
+}
+
+/* Followers accept requests too, and no check says what became of them. n1 is paused from 10 s to 20 s. */
+static void a_returning_leader_may_not_have_forwarded(void **state)
+{
+	static const struct {
+		int64_t claims_until_ms, invoke_ms, return_ms;
+		bool at_least;
+	} cases[] = {
+		{20100, 19000, 20050, true},  /* before the first response to a probe */
+		{20100, 19000, 20200, false}, /* after it has stepped down */
+		{20400, 20200, 20500, true},  /* sent during an overlap */
+		{20400, 20200, 22000, false},
+	};
+
+	(void)state;
+	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+		_cleanup_finished_ struct finished_record m;
+		struct ev_record e;
+
+		ev__run(&e,
+			(struct ev_run){
+				.faults =
+					"{\"name\":\"stop\",\"windows\":[],\"parts\":[\"pause\"],\"processes_of\":[\"n1\"]}",
+				.workloads =
+					"{\"name\":\"w\",\"system\":\"http\",\"check\":\"none\",\"nodes\":[\"n1\",\"n2\"],\"writes\":true}"});
+		ev__armed(&e, "stop", 10000);
+		ev__cleared(&e, "stop", 20000, 5);
+		ev__roles(&e, "n1", 0, 10000, 1, 5);
+		ev__roles(&e, "n1", 10000, 20100, -1, -1);
+		ev__roles(&e, "n1", 20100, cases[i].claims_until_ms, 1, 5);
+		ev__roles(&e, "n1", cases[i].claims_until_ms, 30000, 0, 6);
+		ev__roles(&e, "n2", 0, 12000, 0, 5);
+		ev__roles(&e, "n2", 12000, 30000, 1, 6);
+		put(&e, 2, 5000, 5010);
+		put(&e, 2, 14000, 14010);
+		put(&e, 2, 20200, 20210);
+		put(&e, 1, cases[i].invoke_ms, cases[i].return_ms);
+		ev__end(&e, 30000, "complete", 0);
+		ev__analyze(&e, &m);
+		assert_int_equal(m.a.split.v[0].level_at_least, cases[i].at_least);
 	}
 }
 
@@ -1319,6 +1375,7 @@ int main(void)
 		cmocka_unit_test(an_old_leader_may_forward_before_it_steps_down),
 		cmocka_unit_test(a_write_may_outlast_the_overlap),
 		cmocka_unit_test(a_late_write_needs_no_overlap),
+		cmocka_unit_test(a_returning_leader_may_not_have_forwarded),
 		cmocka_unit_test(an_old_leader_may_forward_to_any_successor),
 		cmocka_unit_test(a_write_waits_in_a_paused_leader),
 		cmocka_unit_test(slow_writes_may_lie_in_the_overlap),

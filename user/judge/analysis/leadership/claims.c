@@ -106,6 +106,16 @@ static bool is_sent_before(const struct history_role *s, int resource, int node,
 	return s->node != node ? s->node < node : s->send_ns < t_ns;
 }
 
+bool roles__last_claimed(const struct history *h, size_t r, int node, int64_t t_ns)
+{
+	size_t i = LOWER_BOUND(h->n_roles, k, is_sent_before(&h->roles[k], (int)r, node, t_ns));
+
+	while (i-- && h->roles[i].resource == (int)r && h->roles[i].node == node)
+		if (h->roles[i].role != ROLE_ERROR && h->roles[i].recv_ns <= t_ns)
+			return h->roles[i].claim;
+	return false;
+}
+
 bool roles__during(const struct history *h, size_t r, int node, const struct history_op *o,
 		   struct history_role *ret)
 {

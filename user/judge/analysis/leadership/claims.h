@@ -87,6 +87,8 @@ bool roles__during(const struct history *h, size_t r, int node, const struct his
 		   struct history_role *ret);
 /* Returns whether @node claimed @r before and after @o, and reported no other role in between. */
 bool roles__claims_around(const struct history *h, size_t r, int node, const struct history_op *o);
+/* Returns whether the last role that @node had reported by @t_ns was a claim of @r. */
+bool roles__last_claimed(const struct history *h, size_t r, int node, int64_t t_ns);
 /* Returns whether the probes of @node found it down just before and after the end of @o. */
 bool roles__is_down_around(const struct history *h, size_t r, int node, const struct history_op *o);
 

@@ -633,9 +633,24 @@ static bool may_reach(const struct connectivity *c, const struct history_op *o, 
 	return component < 0 || g->of[node] == component;
 }
 
+/* Returns whether a pause has hidden @old, and its node had not been seen to step down when @o ended. */
+static bool may_have_resumed_as_leader(const struct split_builder *g, const struct claim *old,
+				       const struct history_op *o)
+{
+	const struct history *h = g->h;
+	bool paused = false;
+
+	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++)
+		paused |= f->pause && history_fault__has_processes_of(h, f, old->node) &&
+			  windows__overlap(&f->actual,
+					   (struct window){old->inner.end_ns, o->return_ns});
+	return paused && roles__last_claimed(h, g->resource, old->node, o->return_ns);
+}
+
 /*
  * Returns whether an old leader acknowledged a write that reached it after its successor had acknowledged
- * one, and cannot have forwarded it. No correct handover does that, however short it is.
+ * one, and cannot have forwarded it. No correct handover does that, however short it is. One that was
+ * lost was hardly forwarded. If no check says that, a leader that resumes may have carried it out.
  */
 static bool has_late_write(const struct split_builder *g)
 {
@@ -651,8 +666,7 @@ static bool has_late_write(const struct split_builder *g)
 		const struct claim *claim = claim_of_write(g, &o);
 		bool late = false, may_forward = false;
 
-		/* Any node of an HTTP service may be right to serve it. */
-		if (!claim || (forwarded[o.workload] && o.kind == OP_REQUEST))
+		if (!claim)
 			continue;
 		if (!first[claim - g->c->v].return_ns &&
 		    (!forwarded[o.workload] ||
@@ -665,10 +679,24 @@ static bool has_late_write(const struct split_builder *g)
 			may_forward |=
 				next && forwarded[o.workload] && may_reach(&c, &o, next->node);
 		}
-		if (late && !may_forward)
+		/* Any node of an HTTP service may be right to serve it. */
+		if (late && (forwarded[o.workload] && o.kind == OP_REQUEST
+				     ? may_have_resumed_as_leader(g, claim, &o)
+				     : !may_forward || g->w->op_lost[i]))
 			return true;
 	}
 	return false;
+}
+
+/*
+ * Write @i was sent to a claimant during @overlap, and acknowledged after it. If followers accept writes, the
+ * claimant may have forwarded it after stepping down. Returns whether it may just as well have carried it out.
+ */
+static bool may_be_own_write(const struct split_builder *g, size_t i, const struct history_op *o,
+			     struct window overlap)
+{
+	return g->w->op_lost[i] ||
+	       (o->kind == OP_REQUEST && o->return_ns <= overlap.end_ns + HEAL_GRACE_NS);
 }
 
 /* Adds what was served during the overlaps @must of @view. */
@@ -713,7 +741,8 @@ static void find_served(struct split_builder *g, const struct clock_view *view,
 		    (o->kind == OP_READ || !reaches_one_claimant(p, k, o, &c))) {
 			/* It may have been committed in the overlap, and only its response was late. */
 			claimant = served_by(p, k, o, &c);
-			if (claimant && o->kind != OP_READ && !any_role[o->workload] &&
+			if (claimant && o->kind != OP_READ &&
+			    (!any_role[o->workload] || may_be_own_write(g, i, o, must->v[k])) &&
 			    o->invoke_ns - error >= must->v[k].start_ns && !o->server)
 				claimant->maybe_acked = g->served.outlasted = true;
 			continue;
