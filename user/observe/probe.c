@@ -437,7 +437,7 @@ void probe__join(struct probe *p)
 	probe__signal_stop(p);
 	worker__join(&p->vrrp, clock__now() + STOP_NS);
 	/* A health probe may wait for minutes, and its pending response is no longer needed. */
-	worker__join(&p->worker, p->is_health ? p->stopped_ns + NS_PER_S
+	worker__join(&p->worker, p->is_health ? p->stopped_ns + PROBE_ABANDON_NS
 					      : clock__now() + p->timeout_ns + STOP_NS);
 	record_abandoned(p);
 	destroy(p);

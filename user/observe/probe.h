@@ -39,6 +39,9 @@ int probe__start(const struct probe_config *cfg, struct journal *journal, struct
 void probe__state(const struct probe *p, struct probe_state *ret);
 /* True if its process has died. Then @buf has the cause, such as "SIGSEGV". */
 bool probe__has_failed(const struct probe *p, char *buf, size_t size);
+/* A health probe is killed if it still waits for a response this long after its stop. */
+#define PROBE_ABANDON_NS NS_PER_S
+
 void probe__signal_stop(struct probe *p); /* does not wait; call probe__join() next */
 void probe__join(struct probe *p);	  /* waits and frees; accepts NULL */
 

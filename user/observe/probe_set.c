@@ -37,12 +37,13 @@ struct probe_set {
 	struct instance_probe **probes;
 	size_t n_probes;
 	bool started;
-	json_t *remote_roles;	/* see probe_set__set_remote_roles() */
-	int64_t backoff_end_ns; /* see probe_set__start_settling() */
-	unsigned int n_heals;	/* how often faults were seen to end */
-	int64_t cleared_ns;	/* the last result of journal__heal() */
-	int64_t heal_ns;	/* when that changed, in CLOCK_MONOTONIC */
-	int64_t stopped_ns;	/* when the clients stopped; 0 until the invariants settle */
+	json_t *remote_roles;	 /* see probe_set__set_remote_roles() */
+	int64_t backoff_end_ns;	 /* see probe_set__start_settling() */
+	unsigned int n_restarts; /* how often a heal has started the invariants with `within` */
+	int64_t restart_ns;	 /* when it last did, in CLOCK_MONOTONIC */
+	int64_t cleared_ns;	 /* the last result of journal__heal() */
+	int64_t heal_ns;	 /* when that changed, in CLOCK_MONOTONIC */
+	int64_t stopped_ns;	 /* when the clients stopped; 0 until the invariants settle */
 };
 
 struct probe_set *probe_set__new(const struct observer_config *cfg,
@@ -267,7 +268,7 @@ static bool is_due(const struct probe_set *ps, const struct instance_probe *pr)
 
 	if (ps->stopped_ns)
 		return is_invariant(pr);
-	return purpose == PURPOSE_WITHIN ? ps->n_heals || !ps->cfg->e->n_faults
+	return purpose == PURPOSE_WITHIN ? ps->n_restarts || !ps->cfg->e->n_faults
 					 : purpose != PURPOSE_END;
 }
 
@@ -280,7 +281,7 @@ static int update_probe(struct probe_set *ps, struct instance_probe *pr, struct 
 	/* A request that a fault keeps waiting must not delay the first one after the heal. */
 	const bool restarts = pr->spec->config.purpose == PURPOSE_WITHIN && !ps->stopped_ns;
 	const unsigned int generation =
-		instance->generation + (restarts ? ps->n_heals : 0) +
+		instance->generation + (restarts ? ps->n_restarts : 0) +
 		(is_command ? instances__names_generation(ps->instances) : 0);
 	int r;
 
@@ -370,13 +371,18 @@ void probe_set__follow_faults(struct probe_set *ps)
 	/* A node that joins late may have missed the end. */
 	if (cleared_ns < 0 && strcmp(journal__phase(ps->cfg->journal), "recovery") != 0)
 		return;
-	if ((ps->n_heals && cleared_ns == ps->cleared_ns) || !ps->started ||
-	    !ps->cfg->e->n_invariants)
+	if (!ps->started || !ps->cfg->e->n_invariants)
 		return;
-	ps->n_heals++;
+	if (!ps->heal_ns || cleared_ns != ps->cleared_ns)
+		ps->heal_ns = clock__now();
 	ps->cleared_ns = cleared_ns;
-	ps->heal_ns = clock__now();
+	/* Until then, joining the probes that the last restart has stopped could block. */
+	if (ps->restart_ns >= ps->heal_ns ||
+	    (ps->n_restarts && clock__now() < ps->restart_ns + PROBE_ABANDON_NS))
+		return;
+	ps->n_restarts++;
 	probe_set__update(ps);
+	ps->restart_ns = clock__now();
 }
 
 static bool is_settling(const struct probe_set *ps, const struct instance_probe *pr,

@@ -233,6 +233,21 @@ def faults_elsewhere_do_not_extend_within(t, _):
 
 
 @prop
+def a_delay_elsewhere_hides_no_time_of_within(t, _):
+    """The rule turns false just after the heal at 7 s. It is true again during the delay, or only while the system settles."""
+    if t.s['family'] != 'rules' or t.s['seed'] % 4 != 1:
+        return
+    for false_from, true_from, within in (7.3, 13, 2), (4, 17.5, 10):
+        s = emptied(t.s, duration=16)
+        add_nodes(s, 1, 3)
+        add_fault(s, 'partition', 4, 3, sides=[['n1'], ['c1']])
+        add_fault(s, 'delay', 7.5, 7.5, source='c2', target='c3', latency=0.005)
+        s['invariants'] = [{'name': 'within', 'within': within, 'state': 'false', 'from': false_from, 'to': true_from, 'since': 7}]
+        if (found := chaos.run_virtual(s)[1].summary['invariants'][0])['verdict'] == 'pass':
+            yield f'false from {false_from} to {true_from} s: {found}'
+
+
+@prop
 def a_true_result_counts_from_its_response(t, run):
     """The query blocks for longer than `within`, so nothing shows that the rule was true in time."""
     if t.s['family'] != 'rules' or t.s['seed'] % 2 or not t.s['faults'] or not t.s['invariants']:

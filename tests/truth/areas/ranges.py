@@ -166,17 +166,17 @@ def draw_unrelated(rng, s):
     first, heal = min(f['at'] for f in s['faults']), max(f['at'] + f['for'] for f in s['faults'])
     at = rng.choice([uniform(rng, 0.5, first), uniform(rng, first, heal), heal + uniform(rng, 0, 0.9)])
     end = uniform(rng, at + 0.2, heal) if at + 0.2 < heal and rng.random() < 0.3 else s['duration']
-    # A relapse after the heal may be the effect of a fault that begins just before it.
-    how = rng.choice(['one', 'several', 'pulses'] if all(e['from'] <= heal or e['what'] == 'lead' for e in s['script']) else ['one'])
+    how = rng.choice(['one', 'several', 'pulses'])
+    kind, where = rng.choice([('partition', {'sides': [['c8'], ['c9']]}), ('delay', {'source': 'c8', 'target': 'c9', 'latency': 0.005})])
     if how == 'pulses' and end - at > 3:
         times = math.ceil((end - at) / 1.5)
         every = (end - at) / (times - 0.2)
-        add_fault(s, 'partition', round(at, 3), round(0.8 * every, 3), every=every, times=times, sides=[['c8'], ['c9']])
+        add_fault(s, kind, round(at, 3), round(0.8 * every, 3), every=every, times=times, **where)
         return
     while at < end:
         until = at + uniform(rng, 1, 4) if how == 'several' else end
         until = end if until > end - 1 else until
-        add_fault(s, 'partition', round(at, 3), round(max(until - at, 0.1), 3), sides=[['c8'], ['c9']])
+        add_fault(s, kind, round(at, 3), round(max(until - at, 0.1), 3), **where)
         at = until + (until < end) * uniform(rng, -0.5, 0.8)
 
 
@@ -200,9 +200,40 @@ def changed_by_unrelated(s):
 
 
 @prop
-def unrelated_partitions_change_no_time(t, _):
+def unrelated_faults_change_no_time(t, _):
     if not t.real and t.s['family'] in ('failover', 'returning_leader', 'comeback') and [f['every'] for f in t.s['faults']] == [None]:
         yield from changed_by_unrelated(t.s)
+
+
+@prop
+def a_brief_fault_elsewhere_proves_no_slow_recovery(t, _):
+    """A cache expires 2 s into a long partition, and the service falls back to a default 6 s later."""
+    if t.real or t.s['family'] != 'sparse' or t.s['seed'] % 4:
+        return
+    s = emptied(t.s, duration=25)
+    add_nodes(s, 2, 3)
+    add_workload(s, 'http', ['c1'], 'n1', rate=20)
+    add_fault(s, 'partition', 3, 13, sides=[['n1'], ['n2']])
+    add_fault(s, 'partition', 5.5, 1, sides=[['c2'], ['c3']])
+    add_episode(s, 'errors', ['n1'], 6, 12, ratio=1)
+    if (low := reported(chaos.run_virtual(s)[1].summary, 'recovery.time_s')[0]) > TOLERANCE:
+        yield f'recovery.time is at least {low}, but the service was back before the heal'
+
+
+@prop
+def a_partition_elsewhere_prolongs_no_election(t, _):
+    """The leader survives a cut of 0.5 s, which begins together with a long one elsewhere. Later it is replaced in 1 s."""
+    if t.real or t.s['family'] != 'sparse' or t.s['seed'] % 4 != 1:
+        return
+    s = emptied(t.s, duration=25, roles=0.1)
+    add_nodes(s, 3, 2)
+    for at, length in (3, 0.5), (14, 5):
+        add_fault(s, 'partition', at, length, sides=[['n1'], ['n2', 'n3']])
+    add_fault(s, 'partition', 3, 9, sides=[['c1'], ['c2']])
+    add_episode(s, 'lead', ['n1'], 0, 14.8, epoch=1)
+    add_episode(s, 'lead', ['n2'], 15, epoch=2)
+    if not (found := reported(chaos.run_virtual(s)[1].summary, 'availability.t_elect_s'))[1] < 1 + TOLERANCE:
+        yield f't_elect is {found}'
 
 
 WORKLOAD = 'user/judge/analysis/workload/'
@@ -219,4 +250,4 @@ defect('ranges: late successes make up for failures', 'user/judge/analysis/recov
        ' && c->of_failures <= c->limit)', ')', family='sparse', caught_by='a_backlog_makes_up_for_no_failure')
 defect('ranges: a partition elsewhere hides the heal', 'user/judge/analysis/timing.c', '\tfind_overlapped_heals(h, ret);',
        '\tif (!h)\n\t\tfind_overlapped_heals(h, ret);',
-       family='failover', caught_by='unrelated_partitions_change_no_time')
+       family='failover', caught_by='unrelated_faults_change_no_time')

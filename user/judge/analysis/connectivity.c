@@ -103,8 +103,7 @@ static size_t find_side(const struct history *h, const struct history_fault *f, 
 	return SIZE_MAX;
 }
 
-/* Returns whether @f names @a, and may have cut it off from @b. */
-static bool cuts_off(const struct history *h, const struct history_fault *f, int a, int b)
+bool connectivity__cuts_off(const struct history *h, const struct history_fault *f, int a, int b)
 {
 	if (has_real_sides(f)) {
 		const size_t own = find_side(h, f, a, SIZE_MAX, is_node);
@@ -123,7 +122,7 @@ bool connectivity__separated(const struct history *h, int a, int b, struct windo
 {
 	for (const struct history_fault *f = h->faults; f && f < h->faults + h->n_faults; f++)
 		if (f->partition && windows__overlap(&f->actual, w) &&
-		    (cuts_off(h, f, a, b) || cuts_off(h, f, b, a)))
+		    (connectivity__cuts_off(h, f, a, b) || connectivity__cuts_off(h, f, b, a)))
 			return true;
 	return false;
 }
@@ -135,8 +134,10 @@ static bool keeps_apart(const struct history *h, const struct history_fault *f, 
 		return !(certainly && f->process) && (history_fault__has_processes_of(h, f, a) ||
 						      history_fault__has_processes_of(h, f, b));
 	if (certainly)
-		return f->partition && !f->filtered && cuts_off(h, f, a, b) && cuts_off(h, f, b, a);
-	return (f->partition || f->severe) && (cuts_off(h, f, a, b) || cuts_off(h, f, b, a));
+		return f->partition && !f->filtered && connectivity__cuts_off(h, f, a, b) &&
+		       connectivity__cuts_off(h, f, b, a);
+	return (f->partition || f->severe) &&
+	       (connectivity__cuts_off(h, f, a, b) || connectivity__cuts_off(h, f, b, a));
 }
 
 int64_t connectivity__restored(const struct history *h, int a, int b, int64_t t_ns, bool certainly)

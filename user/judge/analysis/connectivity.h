@@ -41,6 +41,8 @@ void connectivity__free(struct connectivity *c);
 int connectivity__component(const struct connectivity *c, const struct history_op *o,
 			    const struct components **ret);
 
+/* Returns whether @f names the node @a, and may have cut it off from @b. */
+bool connectivity__cuts_off(const struct history *h, const struct history_fault *f, int a, int b);
 /* Returns whether a partition may have cut the direct path between the nodes @a and @b in some part of @w. */
 bool connectivity__separated(const struct history *h, int a, int b, struct window w);
 

@@ -338,28 +338,42 @@ static bool held_at_end(struct evaluations e, struct window w)
 	return end && e.v[end - 1].send_ns >= w.start_ns && !e.v[end - 1].error;
 }
 
-/*
- * @w is one of timing.overlapped_heals. The other faults may be why the invariant was not true, so the
- * time is an upper bound. What makes it false after one of them has begun does not count for this heal.
- */
-static void judge_overlapped_heal(const struct history *h, const struct timing *t,
-				  struct invariant *inv, struct evaluations e, struct window w)
+/* Like judge_inner_heal(), but the other faults may well be the cause, so the time is an upper bound. */
+static void bound_inner_heal(const struct history *h, const struct timing *t, struct invariant *inv,
+			     struct evaluations e, struct window w)
 {
+	const int64_t false_ns = inv->false_ns;
 	struct bounded_time others = inv->time;
-	size_t i = LOWER_BOUND(e.n, k, e.v[k].t_ns < w.start_ns);
 
-	while (i < e.n && e.v[i].t_ns < w.end_ns && (e.v[i].error || e.v[i].send_ns < w.start_ns))
-		i++;
-	if (i < e.n && e.v[i].t_ns < w.end_ns)
-		w.end_ns = MIN(w.end_ns, timing__next_onset(h, e.v[i].t_ns + 1));
-	else if (!timing__is_mild(h, (struct window){w.start_ns + SIMULTANEOUS_NS, w.end_ns}) ||
-		 window__length(w) <= inv->probe->within_ns)
-		return;
 	inv->time = TIME_NONE;
 	judge_inner_heal(h, t, inv, e, w);
 	if (time__is_finite(inv->time))
 		time__raise(&others, time__between(0, inv->time.ns));
 	inv->time = others;
+	inv->false_ns = false_ns;
+}
+
+/* @w is one of timing.overlapped_heals. */
+static void judge_overlapped_heal(const struct history *h, const struct timing *t,
+				  struct invariant *inv, struct evaluations e, struct window w)
+{
+	size_t i = LOWER_BOUND(e.n, k, e.v[k].t_ns < w.start_ns);
+	int64_t seen_ns = w.start_ns;
+
+	for (;
+	     i < e.n && e.v[i].send_ns < w.end_ns && (e.v[i].error || e.v[i].send_ns < w.start_ns);
+	     i++)
+		seen_ns = MAX(seen_ns, e.v[i].t_ns);
+	if (i == e.n)
+		return;
+	if (e.v[i].send_ns < w.end_ns)
+		w.end_ns =
+			MIN(MAX(w.end_ns, e.v[i].t_ns + 1), timing__next_onset(t, e.v[i].t_ns + 1));
+	else if (w.end_ns - seen_ns > NS_PER_S + inv->probe->every_ns && !e.v[i].error)
+		w.end_ns = e.v[i].t_ns + 1; /* It may have become true unseen. */
+	else
+		return;
+	bound_inner_heal(h, t, inv, e, w);
 }
 
 /*
@@ -424,7 +438,10 @@ static void judge_within(const struct history *h, const struct timing *t, struct
 
 		if (x->outage && !held_at_end(e, x->before))
 			continue;
-		judge_inner_heal(h, t, inv, e, x->after);
+		if (x->mild)
+			judge_inner_heal(h, t, inv, e, x->after);
+		else
+			bound_inner_heal(h, t, inv, e, x->after);
 		*ARRAY_ADD(heals.v, heals.n) = x->after;
 	}
 	for (size_t i = 0; i < faults->n; i++) {

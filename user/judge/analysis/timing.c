@@ -124,7 +124,12 @@ static void find_inner_heals(const struct history *h, struct timing *t, bool out
 		before.start_ns = t->faults.v[k].start_ns;
 		before.end_ns = others.v[windows__after(&others, before.start_ns)].start_ns;
 		*ARRAY_ADD(t->inner_heals, t->n_inner_heals) = (struct inner_heal){
-			before, {heal_ns, next_ns}, t->faults.v[k].end_ns, outage};
+			before,
+			{heal_ns, next_ns},
+			t->faults.v[k].end_ns,
+			outage,
+			timing__is_mild(h, (struct window){heal_ns + SIMULTANEOUS_NS,
+							   heal_ns + SIMULTANEOUS_NS + 1})};
 	}
 	if (!outage) {
 		t->foreground = others;
@@ -165,12 +170,12 @@ static void add_overlapped_heal(const struct history *h, struct timing *t,
 	const size_t k = windows__after(busy, until_repeat.start_ns + SIMULTANEOUS_NS);
 	struct window w = {until_repeat.start_ns + SIMULTANEOUS_NS};
 
-	if (k == busy->n || busy->v[k].start_ns > w.start_ns)
+	if (k == busy->n || busy->v[k].start_ns > w.start_ns || w.start_ns >= t->end_ns)
 		return;
 	w.end_ns = busy->v[k].end_ns;
 	if (timing__is_mild(h, w))
-		w.end_ns = k + 1 < busy->n ? busy->v[k + 1].start_ns : INT64_MAX;
-	w = window__intersect(until_repeat, (struct window){0, MIN(w.end_ns, t->end_ns)});
+		w.end_ns = k + 1 < busy->n ? busy->v[k + 1].start_ns : HISTORY_T_MAX;
+	w = window__intersect(until_repeat, (struct window){0, w.end_ns});
 	if (window__length(w) > SIMULTANEOUS_NS)
 		*ARRAY_ADD(t->overlapped_heals.v, t->overlapped_heals.n) = w;
 }
@@ -192,17 +197,74 @@ static void find_overlapped_heals(const struct history *h, struct timing *t)
 		qsort(heals->v, heals->n, sizeof(*heals->v), by_start);
 }
 
-int64_t timing__next_onset(const struct history *h, int64_t t_ns)
+static void mark_nodes(const struct history *h, const struct history_nodes *nodes, bool *observed)
 {
-	int64_t next_ns = INT64_MAX;
+	for (size_t i = 0; i < nodes->n; i++)
+		observed[h->endpoint_of[nodes->v[i]]] = true;
+}
+
+/* Returns, by node, whether it is an endpoint of the observed system. The caller frees the result. */
+static bool *find_observed(const struct history *h)
+{
+	bool *observed = xcalloc(h->nodes.n + 1, sizeof(*observed));
+	bool grown = true;
+
+	for (const struct history_workload *w = h->workloads; w < h->workloads + h->n_workloads;
+	     w++) {
+		mark_nodes(h, &w->nodes, observed);
+		if (w->target >= 0)
+			observed[h->endpoint_of[w->target]] = true;
+	}
+	for (size_t i = 0; i < h->n_resources; i++)
+		mark_nodes(h, &h->resources[i].nodes, observed);
+	for (size_t i = 0; i < h->n_probes; i++)
+		mark_nodes(h, &h->probes[i].nodes, observed);
+	while (grown) {
+		grown = false;
+		for (size_t i = 0; i < h->n_bins; i++) {
+			const int client = h->bins[i].client, server = h->bins[i].server;
+
+			if (client < 0 || server < 0 ||
+			    observed[h->endpoint_of[client]] == observed[h->endpoint_of[server]])
+				continue;
+			observed[h->endpoint_of[client]] = observed[h->endpoint_of[server]] =
+				grown = true;
+		}
+	}
+	return observed;
+}
+
+static bool acts_on_any(const struct history *h, const struct history_fault *f, const bool *nodes)
+{
+	for (size_t i = 0; i < f->processes_of.n; i++)
+		if (nodes[h->endpoint_of[f->processes_of.v[i]]])
+			return true;
+	for (const struct history_edge *e = f->edges; e && e < f->edges + f->n_edges; e++)
+		if ((e->from < 0 || nodes[h->endpoint_of[e->from]]) &&
+		    (e->to < 0 || nodes[h->endpoint_of[e->to]]))
+			return true;
+	return false;
+}
+
+static void find_onsets(const struct history *h, struct timing *t)
+{
+	_cleanup_free_ bool *observed = find_observed(h);
 
 	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++) {
-		const size_t k = LOWER_BOUND(f->actual.n, i, f->actual.v[i].start_ns < t_ns);
-
-		if (k < f->actual.n)
-			next_ns = MIN(next_ns, f->actual.v[k].start_ns);
+		if (f->mild || !acts_on_any(h, f, observed))
+			continue;
+		for (size_t k = 0; k < f->actual.n; k++)
+			*ARRAY_ADD(t->onsets.v, t->onsets.n) = f->actual.v[k];
 	}
-	return next_ns;
+	if (t->onsets.n)
+		qsort(t->onsets.v, t->onsets.n, sizeof(*t->onsets.v), by_start);
+}
+
+int64_t timing__next_onset(const struct timing *t, int64_t t_ns)
+{
+	const size_t k = LOWER_BOUND(t->onsets.n, i, t->onsets.v[i].start_ns < t_ns);
+
+	return k < t->onsets.n ? t->onsets.v[k].start_ns : INT64_MAX;
 }
 
 struct node_side {
@@ -340,6 +402,8 @@ void timing__compute(const struct history *h, struct timing *ret)
 	find_inner_heals(h, ret, false);
 	find_inner_heals(h, ret, true);
 	find_overlapped_heals(h, ret);
+	if (ret->overlapped_heals.n)
+		find_onsets(h, ret);
 	find_sides(h, ret);
 	find_recorded(h, ret);
 }
@@ -442,5 +506,6 @@ void timing__free(struct timing *t)
 	free(t->foreground.v);
 	free(t->inner_heals);
 	free(t->overlapped_heals.v);
+	free(t->onsets.v);
 	free(t->cut.v);
 }

@@ -20,6 +20,7 @@ struct inner_heal {
 	struct window after;  /* from the heal until the next fault, or INT64_MAX */
 	int64_t clear_ns;     /* when the background ended */
 	bool outage;	      /* the background has a partition or a fault on processes */
+	bool mild;	      /* a service normally works under it */
 };
 
 /* Faults that are planned for the same time are armed within this time of each other. */
@@ -38,11 +39,17 @@ struct timing {
 	/*
 	 * One window for each end of a fault, other than a mild one, while other faults go on or follow within
 	 * a second. It lasts until they have ended, or until the same fault begins again. If they are all mild, it
-	 * lasts beyond them. Whatever comes back in such a window did not need the end of the other faults, but
+	 * lasts beyond them, up to HISTORY_T_MAX. Whatever comes back in such a window did not need the end of the other faults, but
 	 * they may have delayed it. So the time from the start of the window is an upper bound of every time that
 	 * counts from a heal. The windows are sorted by their start, and may overlap.
 	 */
 	struct windows overlapped_heals;
+	/*
+	 * The faults that explain an outage which follows their start, sorted by that. They are not mild, and
+	 * act on the observed system: on the nodes of the workloads and probes, or those that exchange packets with them.
+	 * The list is empty if there are no @overlapped_heals.
+	 */
+	struct windows onsets;
 	/*
 	 * The cut is the time in which a partition was active, or any fault if the run had no
 	 * partition. cut_ns is the start of its first window, and heal_ns is the end of its last
@@ -107,8 +114,8 @@ static inline int64_t timing__first_foreground(const struct timing *t)
 }
 /* Returns whether a service normally works under all the faults that are active in @w. */
 bool timing__is_mild(const struct history *h, struct window w);
-/* Returns when the first fault begins at or after @t_ns, or INT64_MAX. */
-int64_t timing__next_onset(const struct history *h, int64_t t_ns);
+/* Returns the first of timing.onsets at or after @t_ns, or INT64_MAX. */
+int64_t timing__next_onset(const struct timing *t, int64_t t_ns);
 
 void timing__free(struct timing *t);
 

@@ -158,6 +158,7 @@ struct disruption {
 	int64_t no_quorum_ns; /* time_without_quorum() */
 	int64_t deposed_ns;   /* successor_deposed() */
 	int64_t disabled_until_ns; /* the end of those of its faults that disable the leader, or 0 */
+	int64_t hit_until_ns;	   /* the same, up to their first break */
 	bool doubtful; /* that was after it, or after a heal, so it may have another cause */
 };
 
@@ -194,11 +195,23 @@ static enum failover_need need_of(const struct history_fault *f)
 	return f->filtered ? NEED_POSSIBLE : NEED_CERTAIN;
 }
 
+/* A partition elsewhere does not hit a leader that another has already put into a minority. */
+static bool cuts_from_server(const struct connectivity *net, const struct history_fault *f,
+			     int leader)
+{
+	for (int node = 0; (size_t)node < net->h->nodes.n; node++)
+		if (node != leader && net->is_server[node] &&
+		    connectivity__cuts_off(net->h, f, leader, node))
+			return true;
+	return false;
+}
+
 static struct disruption disruption_of(const struct connectivity *net, const struct claims *c,
 				       const struct history_fault *f, struct window w)
 {
 	const struct claim *leader = claim_at(c, w.start_ns);
 	bool hits = leader && f->partition && is_in_minority(net, leader->node, w.start_ns) &&
+		    cuts_from_server(net, f, leader->node) &&
 		    !isolates_standby(net, f, leader->node);
 
 	for (size_t i = 0; leader && !f->command && i < f->processes_of.n; i++)
@@ -330,16 +343,6 @@ static bool may_hit_sidecar(const struct claim *leader, const struct history_fau
 	return f->process && leader->inner.end_ns > at_ns + RESOLUTION_NS;
 }
 
-/* A partition elsewhere also seems to hit a leader that another has already cut off. */
-static bool acts_on(const struct history *h, const struct history_fault *f, int leader)
-{
-	for (const struct history_edge *e = f->edges; e < f->edges + f->n_edges; e++)
-		if (e->from == leader || e->to == leader || e->from == h->endpoint_of[leader] ||
-		    e->to == h->endpoint_of[leader])
-			return true;
-	return !f->partition;
-}
-
 static bool disables(const struct disruption *d)
 {
 	return d->need != NEED_NONE;
@@ -361,6 +364,8 @@ static bool merge_disruption(struct disruption *to, const struct disruption *d)
 		to->joined_ns = d->start_ns;
 	to->end_ns = max_ns(to->end_ns, d->end_ns);
 	to->disabled_until_ns = max_ns(to->disabled_until_ns, d->disabled_until_ns);
+	if (d->start_ns <= max_ns(to->hit_until_ns, to->start_ns) + SIMULTANEOUS_NS)
+		to->hit_until_ns = max_ns(to->hit_until_ns, d->hit_until_ns);
 	to->no_quorum_ns = max_ns(to->no_quorum_ns, d->no_quorum_ns);
 	to->partition |= d->partition;
 	to->action |= d->action;
@@ -446,8 +451,9 @@ static struct disruption *find_disruptions(const struct history *h, const struct
 				v[all - 1].need = NEED_POSSIBLE;
 			if (disables(&v[all - 1]))
 				*ARRAY_ADD(hits.v, hits.n) = f->actual.v[k];
-			if (leader && disables(&v[all - 1]) && acts_on(h, f, leader->node))
-				v[all - 1].disabled_until_ns = f->actual.v[k].end_ns;
+			if (disables(&v[all - 1]))
+				v[all - 1].disabled_until_ns = v[all - 1].hit_until_ns =
+					f->actual.v[k].end_ns;
 			if (f->partition)
 				*ARRAY_ADD(partitions.v, partitions.n) = f->actual.v[k];
 		}
@@ -674,7 +680,8 @@ static void pending_time__add(struct pending_time *x, const struct disruption *d
 {
 	x->ns = max_ns(x->ns, end_ns - d->start_ns);
 	if (d->need == NEED_CERTAIN)
-		x->certain_ns = max_ns(x->certain_ns, MIN(end_ns, seen_ns) - d->start_ns);
+		x->certain_ns = max_ns(x->certain_ns,
+				       MIN(MIN(end_ns, seen_ns), d->hit_until_ns) - d->start_ns);
 }
 
 /* Makes @longest, of the times that have ended, a lower bound if one that is @pending is longer. */
@@ -737,7 +744,8 @@ static void find_failovers(const struct history *h, const struct timing *t, cons
 				      ? disabled_until_ns ?: survived_ns
 				      : 0;
 		if (disables(&d[i]) || d[i].risks_lease) {
-			const int64_t end_ns = d[i].end_ns < t->end_ns ? d[i].end_ns : t->end_ns;
+			const int64_t end_ns =
+				MIN(d[i].disabled_until_ns ?: d[i].end_ns, t->end_ns);
 			const bool elected = v.elect.ns != HISTORY_NONE;
 
 			if (!elected)

@@ -52,7 +52,8 @@ struct cusum {
 	int64_t down_ns;	      /* when it was last down, or HISTORY_NONE */
 	int64_t outage_ns;	      /* when the current series of outages began */
 	int64_t up_ns;		      /* the first success since it was down, or HISTORY_NONE */
-	int64_t onset_ns; /* the next start of a fault that makes a recovery final, or INT64_MAX */
+	const struct timing *timing;  /* only with an @onset_ns */
+	int64_t onset_ns; /* the next of timing.onsets, which makes a recovery final; or INT64_MAX */
 	int64_t longest_up_ns; /* of the recoveries that did not last */
 	double relapsed;       /* its successes, if only that one took INTERVAL_MIN_NS */
 	double surplus;	       /* successes in excess of @need since it was down */
@@ -292,7 +293,7 @@ static struct bounded_time after_heal(const struct goodput_bins *b, const struct
 		if (at >= c.onset_ns) {
 			if (c.served && has_recovered(&c, at) && at - c.up_ns >= HEALTHY_NS)
 				return time_until_up(b, s, &c, w.start_ns);
-			c.onset_ns = timing__next_onset(b->h, at + 1);
+			c.onset_ns = timing__next_onset(c.timing, at + 1);
 		}
 		/* After idle time, only a success shows a recovery. Reads may just be rare. */
 		if (!c.due && !c.served && !s->reads &&
@@ -345,7 +346,8 @@ struct bounded_time cusum__first_recovery(const struct history *h, const struct 
 	struct cusum c = cusum__init(&b->v[i], h->workloads[i / 2].closed,
 				     timing__active(h, t, i / 2), w.start_ns);
 
-	c.onset_ns = timing__next_onset(h, w.start_ns + HEALTHY_NS);
+	c.timing = t;
+	c.onset_ns = timing__next_onset(t, w.start_ns + HEALTHY_NS);
 	return after_heal(b, &b->v[i], c, w, w.end_ns >= b->v[i].load_end_ns);
 }
 

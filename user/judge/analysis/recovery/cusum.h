@@ -12,7 +12,7 @@
 struct bounded_time cusum__recovery(const struct history *h, const struct timing *t,
 				    const struct goodput_bins *b, size_t i, struct window w,
 				    bool last);
-/* Like cusum__recovery(), but @w may contain faults, and a recovery is final when the next one begins. */
+/* Like cusum__recovery(), but @w may contain faults, and a recovery is final at the next of timing.onsets. */
 struct bounded_time cusum__first_recovery(const struct history *h, const struct timing *t,
 					  const struct goodput_bins *b, size_t i, struct window w);
 /* Like cusum__recovery(), but the errors that a background fault caused in @before are normal. */

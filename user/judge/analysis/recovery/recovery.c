@@ -225,6 +225,14 @@ static void analyze_heal(const struct history *h, const struct timing *t,
 		r->effect_end_ns[k] = r->effect_end_ns[k - 1];
 }
 
+/* Returns whether series @i had failures in @w, and had not recovered from them at its end. */
+static bool ends_failing(const struct history *h, const struct timing *t,
+			 const struct goodput_bins *b, size_t i, struct window w)
+{
+	return goodput_bins__has_failures(b, i, w) &&
+	       !recovery__is_complete(cusum__recovery(h, t, b, i, w, true));
+}
+
 static void record_masked(struct recovery *r, size_t series, int64_t heal_ns, bool to_end)
 {
 	record_recovery(r, series, time__open(0), heal_ns, RECOVERY_OBSERVED);
@@ -256,7 +264,13 @@ static void analyze_inner_heal(const struct history *h, const struct timing *t,
 			x = cusum__recovery(h, t, b, i, w, last);
 			if (!heal->outage && active.start_ns < w.start_ns &&
 			    recovery__is_complete(x) && w.start_ns + x.ns < heal->clear_ns)
-				record_recovery(r, i, x, w.start_ns, RECOVERY_OBSERVED);
+				record_recovery(r, i,
+						heal->mild ? x : time__between(0, time__high(x)),
+						w.start_ns, RECOVERY_OBSERVED);
+			else if (!heal->outage && w.end_ns == heal->after.end_ns &&
+				 ends_failing(h, t, b, i, w))
+				record_recovery(r, i, time__at_least(0), w.start_ns,
+						RECOVERY_NEXT_FAULT);
 			continue;
 		}
 		x = cusum__recovery(h, t, b, i, before, false);
@@ -276,12 +290,9 @@ static void analyze_inner_heal(const struct history *h, const struct timing *t,
 		if (!recovery__is_complete(x) ||
 		    w.start_ns + x.ns + INTERVAL_MIN_NS > heal->clear_ns)
 			x = cusum__recovery_under(h, t, b, i, before, w);
-		/* An outage may have needed a failover of its own, which a short time alone does not show. */
+		/* The outage may be a late effect of a background that is not mild, and its end a failover. */
 		if (recovery__is_complete(x) && w.start_ns + x.ns < heal->clear_ns)
-			record_recovery(r, i,
-					heal->outage && window__length(before) < INTERVAL_MIN_NS
-						? time__between(0, x.ns)
-						: x,
+			record_recovery(r, i, heal->mild ? x : time__between(0, time__high(x)),
 					w.start_ns, RECOVERY_OBSERVED);
 		if (x.ns == HISTORY_NONE ||
 		    (recovery__is_complete(x) &&
@@ -301,12 +312,20 @@ static bool was_healthy(const struct goodput_bins *b, size_t i, int64_t t_ns)
 	return x.served && x.served + 0.5 > x.due && !goodput_bins__has_failures(b, i, w);
 }
 
+static bool has_onset(const struct timing *t, struct window w)
+{
+	for (size_t i = 0; i < t->onsets.n; i++)
+		if (window__length(window__intersect(t->onsets.v[i], w)) > SIMULTANEOUS_NS)
+			return true;
+	return false;
+}
+
 /* @w is one of timing.overlapped_heals. */
 static void check_overlapped_heal(const struct history *h, const struct timing *t,
 				  const struct goodput_bins *b, struct window w, struct recovery *r)
 {
 	const bool is_followed =
-		timing__next_onset(h, w.start_ns - SIMULTANEOUS_NS) < w.start_ns + IDLE_NS;
+		timing__next_onset(t, w.start_ns - SIMULTANEOUS_NS) < w.start_ns + IDLE_NS;
 
 	for (size_t i = 0; i < b->n && window__length(w) >= DOWN_MIN_NS; i++) {
 		const struct window active = timing__active(h, t, i / 2);
@@ -323,6 +342,11 @@ static void check_overlapped_heal(const struct history *h, const struct timing *
 		if (is_followed && was_healthy(b, i, w.start_ns))
 			continue;
 		x = cusum__first_recovery(h, t, b, i, seen);
+		/* No later heal can show that the service would have recovered. */
+		if (x.ns == HISTORY_NEVER && lasts_to_the_end(h, t, w) &&
+		    !timing__is_mild(h, (struct window){w.start_ns + SIMULTANEOUS_NS, w.end_ns}) &&
+		    !has_onset(t, seen))
+			record_masked(r, i, w.start_ns, true);
 		if (!recovery__is_complete(x) || x.ns < IDLE_NS ||
 		    time__low(x) + b->v[i].usual_ns > window__length(w))
 			continue;
@@ -438,14 +462,6 @@ static int64_t recovery_seen_by_other(const struct history *h, const struct timi
 				first = at;
 		}
 	return first;
-}
-
-/* Returns whether series @i had failures in @w, and had not recovered from them at its end. */
-static bool ends_failing(const struct history *h, const struct timing *t,
-			 const struct goodput_bins *b, size_t i, struct window w)
-{
-	return goodput_bins__has_failures(b, i, w) &&
-	       !recovery__is_complete(cusum__recovery(h, t, b, i, w, true));
 }
 
 /* Decides what it means that series @i stopped early. Clears its @down_ns if it has recovered. */

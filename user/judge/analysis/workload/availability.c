@@ -383,6 +383,7 @@ static void add_overlapped_heal(const struct history *h, const struct timing *t,
 	const size_t n = h->n_workloads + 1;
 	_cleanup_free_ struct side_tail *v = follow_tails(h, t, x, demands, w);
 
+	w.end_ns = MIN(w.end_ns, t->end_ns);
 	for (size_t i = 0; i < t->n_sides * n; i++) {
 		const struct demand *d =
 			demands__of_side(demands, i / n, (int)(i % n) + ALL_WORKLOADS);
