@@ -406,6 +406,12 @@ def tails(t, most, shift):
     return found
 
 
+def longest_overlapped_heal(t):
+    """Returns the longest time from the end of a fault until a second after that of another, which overlaps or follows it."""
+    return max((other_end + 1 - end for f in t.faults.values() for g in t.faults.values() if f is not g
+                for _, end in f.windows for other_start, other_end in g.windows if other_start - 1 < end < other_end), default=0)
+
+
 @fact
 def first_ack(t):
     if not partition_windows(t) or not updates(t):
@@ -420,6 +426,9 @@ def first_ack(t):
             results.append(at_least(near(max(low for low, _ in found), 2 * m)))
         else:
             results.append(time_without_success(t, [longest(found)]))
+            if (low := longest(found)[1] - 2 * m) < (high := longest_overlapped_heal(t)):
+                # An upper bound that is close to the time itself is given as a range.
+                results += [at_most(between(low, high)), between(low, min(high, low + 2 * m + IDLE))]
     return one_of(*{repr(x): x for x in results}.values())
 
 

@@ -723,11 +723,11 @@ def _(t):
 
 @family(weight=0.2, real=False)
 def unobserved(rng, s):
-    """A server without clients is paused, so its role is not known for that time."""
+    """One process of a server without clients is paused, so its role is not known for that time."""
     add_nodes(s, 2)
     s['roles'] = 0.1
     add_episode(s, 'lead', ['n1'], epoch=1)
-    add_fault(s, 'pause', uniform(rng, 1, 3), uniform(rng, 1, 4), target='n2')
+    add_fault(s, 'pause', uniform(rng, 1, 3), uniform(rng, 1, 4), target='n2', process='status')
 
 
 # ---- minorities ----

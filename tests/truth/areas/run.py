@@ -146,7 +146,8 @@ def _(t, field):
 def _(t):
     for name, f in t.faults.items():
         if affects_processes(f) and f.windows:
-            return f"^Fault {name}: {f.spec['target']} {PROCESS_FAULTS[f.spec['kind']]} "
+            process = f"{f.spec['process']} in " if 'process' in f.spec else ''
+            return f"^Fault {name}: {process}{f.spec['target']} {PROCESS_FAULTS[f.spec['kind']]} "
     return False
 
 

@@ -27,7 +27,7 @@ class Injector:
         spec = self.spec
         entry = {'name': self.name, 'parts': [spec['kind']], 'windows': [[ns(a), ns(b)] for a, b in self.truth.windows],
                  'edges': self.edges, 'sides': spec.get('sides', []), 'mechanism': MECHANISM,
-                 **({'filtered': True} if spec.get('filtered') else {})}
+                 **{key: spec[key] for key in ('filtered', 'process') if spec.get(key)}}
         if not self.edges:
             entry.update(processes_of=[spec['target']], mechanism='command' if spec['kind'] == 'command' else 'signals')
         return entry

@@ -1249,6 +1249,8 @@ static void analyze_resource(const struct history *h, const struct timing *t,
 					  2 * h->resources[resource].every_ns;
 	/* It may have gone on in the part of the record that is missing. */
 	s->ongoing |= s->must.n && history__is_incomplete(h);
+	if (s->ongoing && overlapped_ns && s->outlived.at_most)
+		time__raise(&s->outlived, time__at_least(0));
 	if (worst_case && s->must_ns && s->same_epoch == 0 && ends_in_gap(c, t))
 		s->same_epoch = 1;
 	s->level = s->must_ns ? level_of(g.served, lost_data(&g, &s->must, true)) : 0;
