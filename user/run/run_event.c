@@ -109,8 +109,7 @@ static bool reaches(struct ramp r, double limit)
 static bool is_severe(const struct fault *f)
 {
 	return ((f->types & CHAOS_BIT_DELAY) && reaches(f->delay.latency_ns, NS_PER_S)) ||
-	       ((f->types & CHAOS_BIT_LOSS) && f->loss.model == LOSS_RANDOM &&
-		reaches(f->loss.probability.p, 0.5)) ||
+	       ((f->types & CHAOS_BIT_LOSS) && loss__max_rate(&f->loss) >= 0.5) ||
 	       ((f->types & CHAOS_BIT_REJECT) && reaches(f->reject.probability.p, 0.5)) ||
 	       ((f->types & CHAOS_BIT_RESET) && reaches(f->reset.probability.p, 0.5)) ||
 	       ((f->types & CHAOS_BIT_CORRUPT) && reaches(f->corrupt.probability.p, 0.5)) ||

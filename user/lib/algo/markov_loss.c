@@ -109,6 +109,24 @@ int markov_loss__four_states(const struct four_states *p, struct markov_loss *re
 	return 0;
 }
 
+double markov_loss__mean(const struct markov_loss *c, unsigned int n)
+{
+	double in[MARKOV_STATES] = {1}, lost = 0;
+
+	for (unsigned int i = 0; i < n; i++) {
+		double next[MARKOV_STATES] = {0};
+
+		for (unsigned int from = 0; from < c->n; from++)
+			for (unsigned int to = 0; to < c->n; to++)
+				next[to] += in[from] * c->transition[from][to];
+		for (unsigned int s = 0; s < c->n; s++) {
+			in[s] = next[s];
+			lost += in[s] * c->loss[s];
+		}
+	}
+	return lost / n;
+}
+
 void markov_loss__thresholds(const struct markov_loss *c,
 			     uint64_t transition[MARKOV_STATES][MARKOV_STATES - 1],
 			     uint64_t lost[MARKOV_STATES])

@@ -55,6 +55,9 @@ struct four_states {
 int markov_loss__four_states(const struct four_states *p, struct markov_loss *ret,
 			     struct error *err);
 
+/* Returns the expected fraction that is lost of the first @n packets, from state 0. O(n). */
+double markov_loss__mean(const struct markov_loss *c, unsigned int n);
+
 /*
  * Convert the probabilities to thresholds for the BPF programs, which draw 32-bit random numbers
  * (2^32 means 1). From state s, the chain moves to the first state j whose @transition[s][j] is

@@ -75,6 +75,9 @@ struct loss {
 	uint32_t every, first;
 };
 
+/* Returns the expected fraction of packets that @l drops, at the worse end of a ramp; 0 for LOSS_FIRST. */
+double loss__max_rate(const struct loss *l);
+
 enum distribution {
 	DISTRIBUTION_UNIFORM, /* latency - jitter ... latency + jitter */
 	DISTRIBUTION_NORMAL,  /* jitter is the standard deviation, here and below */

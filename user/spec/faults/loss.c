@@ -5,6 +5,7 @@
 #include "lib/cleanup.h"
 
 #include <errno.h>
+#include <math.h>
 
 /* Longer bursts are outages: use a partition with `flap` for them. */
 #define BURST_MAX 1000000
@@ -282,6 +283,23 @@ static int chain_at(const struct loss *l, bool end, struct markov_loss *ret, str
 		return -EINVAL;
 	}
 #undef v
+}
+
+double loss__max_rate(const struct loss *l)
+{
+	const unsigned int packets = 1000;
+	struct error err = {0};
+	struct markov_loss c;
+	double rate = 0;
+
+	if (l->model == LOSS_RANDOM)
+		return fmax(l->probability.p.from, l->probability.p.to);
+	if (l->model == LOSS_EVERY)
+		return 1.0 / l->every;
+	for (int end = 0; end < 2; end++)
+		if (!chain_at(l, end, &c, &err))
+			rate = fmax(rate, markov_loss__mean(&c, packets));
+	return rate;
 }
 
 static int compile_chain(const struct loss *l, struct chaos_loss *ret, struct error *err)

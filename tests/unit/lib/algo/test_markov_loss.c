@@ -114,6 +114,8 @@ static void test_burst(void **state)
 
 		near(markov_loss__ratio(&c) / cases[i][0], 1);
 		assert_close(markov_loss__mean_burst(&c) / cases[i][1], 1, 1e-9);
+		/* The start in the good state matters for about one burst. */
+		assert_close(markov_loss__mean(&c, 10000), cases[i][0], cases[i][1] / 10000);
 	}
 }
 
