@@ -25,7 +25,8 @@
  * other than partitions. A fault that is on from the start, such as the delay of a WAN, yields to
  * any later one. Other faults that overlap count as one, until one of them hits or disables a leader
  * that the others did not, or one that was elected meanwhile loses its claim. If none disables it, a
- * later one may have caused the failover, and the times from the first are upper bounds.
+ * later one may have caused the failover, and the times from the first are upper bounds. Faults that
+ * disable the leader count as one only without a break, and give a range if the first may have spared it.
  */
 #include "judge/analysis/leadership/failover.h"
 #include "judge/analysis/connectivity.h"
@@ -158,8 +159,9 @@ struct disruption {
 	int64_t no_quorum_ns; /* time_without_quorum() */
 	int64_t deposed_ns;   /* successor_deposed() */
 	int64_t disabled_until_ns; /* the end of those of its faults that disable the leader, or 0 */
-	int64_t hit_until_ns;	   /* the same, up to their first break */
-	bool doubtful; /* that was after it, or after a heal, so it may have another cause */
+	int64_t hit_until_ns; /* until when those with NEED_CERTAIN did so without a break, or 0 */
+	int64_t hit_again_ns; /* when the last one began that came after such a break, or 0 */
+	bool doubtful;	      /* that was after it, or after a heal, so it may have another cause */
 };
 
 ORDER_BY(by_start, struct disruption, start_ns, end_ns);
@@ -356,7 +358,10 @@ static bool is_background(const struct disruption *d)
 /* Adds @d to the earlier disruption @to, unless it starts a failover of its own. */
 static bool merge_disruption(struct disruption *to, const struct disruption *d)
 {
-	if (d->start_ns > to->end_ns || (is_background(to) && d->start_ns > RESOLUTION_NS) ||
+	const bool hits_again = disables(to) && disables(d);
+
+	if (d->start_ns > (hits_again ? to->disabled_until_ns + SIMULTANEOUS_NS : to->end_ns) ||
+	    (is_background(to) && d->start_ns > RESOLUTION_NS) ||
 	    (d->start_ns > to->start_ns && d->hit >= 0 &&
 	     (d->hit != to->hit || (disables(d) && !disables(to)))))
 		return false;
@@ -366,6 +371,8 @@ static bool merge_disruption(struct disruption *to, const struct disruption *d)
 	to->disabled_until_ns = max_ns(to->disabled_until_ns, d->disabled_until_ns);
 	if (d->start_ns <= max_ns(to->hit_until_ns, to->start_ns) + SIMULTANEOUS_NS)
 		to->hit_until_ns = max_ns(to->hit_until_ns, d->hit_until_ns);
+	else if (hits_again)
+		to->hit_again_ns = d->start_ns;
 	to->no_quorum_ns = max_ns(to->no_quorum_ns, d->no_quorum_ns);
 	to->partition |= d->partition;
 	to->action |= d->action;
@@ -452,8 +459,9 @@ static struct disruption *find_disruptions(const struct history *h, const struct
 			if (disables(&v[all - 1]))
 				*ARRAY_ADD(hits.v, hits.n) = f->actual.v[k];
 			if (disables(&v[all - 1]))
-				v[all - 1].disabled_until_ns = v[all - 1].hit_until_ns =
-					f->actual.v[k].end_ns;
+				v[all - 1].disabled_until_ns = f->actual.v[k].end_ns;
+			if (v[all - 1].need == NEED_CERTAIN)
+				v[all - 1].hit_until_ns = f->actual.v[k].end_ns;
 			if (f->partition)
 				*ARRAY_ADD(partitions.v, partitions.n) = f->actual.v[k];
 		}
@@ -558,13 +566,24 @@ static bool ends_unseen(const struct claims *c, const struct claim *x)
 	return x->end == CLAIM_RECORD_ENDED && blind_at_end(x) > c->tolerated_ns;
 }
 
-/* A leader that is back in the same epoch before any other has neither stepped down nor been elected. */
+/* A leader that reports another role for this long has stepped down, even if it keeps its lease. */
+#define STEPPED_DOWN_NS (NS_PER_S / 2)
+
+static bool stepped_down_between(const struct claims *c, const struct claim *old,
+				 const struct claim *next)
+{
+	old = last_part(c, old);
+	return old->end == CLAIM_OTHER_ROLE &&
+	       next->outer.start_ns - old->outer.end_ns >= STEPPED_DOWN_NS;
+}
+
+/* A leader that is soon back in the same epoch, before any other, has neither stepped down nor been elected. */
 static const struct claim *skip_interruptions(const struct claims *c, const struct claim *old,
 					      struct window *w)
 {
 	for (const struct claim *x; old && old->epoch != HISTORY_NONE &&
 				    (x = successor(c, old, *w)) && x->node == old->node &&
-				    x->epoch == old->epoch;) {
+				    x->epoch == old->epoch && !stepped_down_between(c, old, x);) {
 		old = x;
 		w->start_ns = x->inner.start_ns;
 	}
@@ -709,6 +728,11 @@ static bool may_be_unrelated(const struct disruption *d, const struct failover *
 static struct bounded_time caused_by(const struct disruption *d, const struct failover *v,
 				     struct bounded_time x)
 {
+	const int64_t again_ns = d->hit_again_ns - d->start_ns;
+
+	/* The leader may not have noticed the faults before the one that hit it again. */
+	if (time__is_finite(x) && d->hit_again_ns && x.ns > again_ns && !x.at_least)
+		return time__between(max_ns(time__low(x) - again_ns, 0), x.ns);
 	if (!time__is_finite(x) || (!may_be_unrelated(d, v) && !may_have_later_cause(d, x.ns)))
 		return x;
 	return (struct bounded_time){x.ns, max_ns(x.ns, 0), .at_most = true};

@@ -643,19 +643,22 @@ static bool may_have_resumed_as_leader(const struct split_builder *g, const stru
 	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++)
 		paused |= f->pause && history_fault__has_processes_of(h, f, old->node) &&
 			  windows__overlap(&f->actual,
-					   (struct window){old->inner.end_ns, o->return_ns});
+					   (struct window){first_part(g->c, old)->inner.start_ns,
+							   o->return_ns});
 	return paused && roles__last_claimed(h, g->resource, old->node, o->return_ns);
 }
 
 /*
  * Returns whether an old leader acknowledged a write that reached it after its successor had acknowledged
  * one, and cannot have forwarded it. No correct handover does that, however short it is. One that was
- * lost was hardly forwarded. If no check says that, a leader that resumes may have carried it out.
+ * lost was hardly forwarded. A leader that resumes may have carried it out, unless a check has
+ * found it, and the system is built in, so that its followers are known to forward.
  */
 static bool has_late_write(const struct split_builder *g)
 {
 	const struct history *h = g->h;
 	_cleanup_(connectivity__free) struct connectivity c = {0};
+	const bool is_custom = !system__find(h->resources[g->resource].system);
 	_cleanup_free_ bool *forwarded = accepted_by_followers(g, HEAL_GRACE_NS);
 	/* By claim: its first write, whose return_ns is 0 if there is none. */
 	_cleanup_free_ struct history_op *first = xcalloc(g->c->n + 1, sizeof(*first));
@@ -679,10 +682,13 @@ static bool has_late_write(const struct split_builder *g)
 			may_forward |=
 				next && forwarded[o.workload] && may_reach(&c, &o, next->node);
 		}
+		if (!late)
+			continue;
 		/* Any node of an HTTP service may be right to serve it. */
-		if (late && (forwarded[o.workload] && o.kind == OP_REQUEST
-				     ? may_have_resumed_as_leader(g, claim, &o)
-				     : !may_forward || g->w->op_lost[i]))
+		may_forward |= forwarded[o.workload] && o.kind == OP_REQUEST;
+		if (!may_forward || g->w->op_lost[i] ||
+		    ((o.kind == OP_REQUEST || is_custom) &&
+		     may_have_resumed_as_leader(g, claim, &o)))
 			return true;
 	}
 	return false;
