@@ -426,7 +426,7 @@ def first_ack(t):
             results.append(at_least(near(max(low for low, _ in found), 2 * m)))
         else:
             results.append(time_without_success(t, [longest(found)]))
-            if (low := longest(found)[1] - 2 * m) < (high := longest_overlapped_heal(t)):
+            if found and (low := longest(found)[1] - 2 * m) < (high := longest_overlapped_heal(t)):
                 # An upper bound that is close to the time itself is given as a range.
                 results += [at_most(between(low, high)), between(low, min(high, low + 2 * m + IDLE))]
     return one_of(*{repr(x): x for x in results}.values())

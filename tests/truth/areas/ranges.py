@@ -236,6 +236,56 @@ def a_partition_elsewhere_prolongs_no_election(t, _):
         yield f't_elect is {found}'
 
 
+@prop
+def an_election_counts_from_the_fault_that_the_leader_did_not_survive(t, _):
+    if t.real or t.s['family'] != 'sparse' or t.s['seed'] % 4 != 2:
+        return
+    for what, cut_for, kill_at, elected_at, expected in ('back to back', 1.5, 4.51, 7, 4), ('later', 1, 10, 12, 2):
+        s = emptied(t.s, duration=20, roles=0.1)
+        add_nodes(s, 3, 2)
+        add_fault(s, 'partition', 3, cut_for, sides=[['n1'], ['n2', 'n3']])
+        add_fault(s, 'kill', kill_at, 6, target='n1')
+        if what == 'later':
+            add_fault(s, 'partition', 3.5, 11, sides=[['c1'], ['c2']])
+        add_episode(s, 'lead', ['n1'], 0, kill_at, epoch=1)
+        add_episode(s, 'lead', ['n2'], elected_at, epoch=2)
+        low, high = reported(chaos.run_virtual(s)[1].summary, 'availability.t_elect_s')
+        if not low - TOLERANCE < expected < high + TOLERANCE:
+            yield f'{what}: t_elect is {low} to {high}, not {expected}'
+
+
+@prop
+def a_leader_that_returns_in_its_epoch_has_stepped_down(t, _):
+    if t.real or t.s['family'] != 'sparse' or t.s['seed'] % 4 != 3:
+        return
+    s = emptied(t.s, duration=20, roles=0.1)
+    add_nodes(s, 3, 1)
+    add_fault(s, 'delay', 5, 4, source='n1', target='c1', latency=0.6)
+    add_episode(s, 'lead', ['n1'], 0, 6.8, epoch=1)
+    add_episode(s, 'lead', ['n1'], 9.5, epoch=1)
+    if not 1.8 - TOLERANCE < (high := reported(chaos.run_virtual(s)[1].summary, 'availability.t_stepdown_s')[1]) < 1.8 + TOLERANCE:
+        yield f't_stepdown is at most {high}'
+
+
+@prop
+def the_fault_that_causes_an_outage_may_be_a_short_delay(t, _):
+    """It exceeds a timeout in the service. A brief fault elsewhere lies within it, or another delay outlasts it."""
+    if t.real or t.s['family'] != 'sparse' or t.s['seed'] % 4:
+        return
+    for kind, at, length, after in ('partition', 5, 1, 0.4), ('delay', 10, 10, 5):
+        s = emptied(t.s, duration=28)
+        add_nodes(s, 2, 3)
+        add_workload(s, 'http', ['c1'], 'n1', rate=20)
+        add_fault(s, 'delay', 3, 9, source='n1', target='n2', latency=0.4)
+        add_fault(s, kind, at, length, sides=[['c2'], ['c3']] * (kind == 'partition'), source='c2', target='c3', latency=0.005)
+        add_episode(s, 'errors', ['n1'], 3, 12 + after, ratio=1)
+        summary = chaos.run_virtual(s)[1].summary
+        for path in 'recovery.time_s', 'availability.heal_tail_s':
+            low, high = reported(summary, path)
+            if not low - TOLERANCE < after < high + TOLERANCE:
+                yield f'{path} is {low} to {high}, not {after}'
+
+
 WORKLOAD = 'user/judge/analysis/workload/'
 defect('ranges: a dropped request proves an outage until its timeout', 'user/judge/analysis/recovery/cusum.c',
        'return w.end_ns - ns > IDLE_NS ?', 'return w.end_ns - ns > 99 * IDLE_NS ?',

@@ -338,6 +338,15 @@ static bool held_at_end(struct evaluations e, struct window w)
 	return end && e.v[end - 1].send_ns >= w.start_ns && !e.v[end - 1].error;
 }
 
+static bool was_true(struct evaluations e, struct window w)
+{
+	for (size_t i = LOWER_BOUND(e.n, k, e.v[k].t_ns < w.start_ns);
+	     i < e.n && e.v[i].t_ns < w.end_ns; i++)
+		if (!e.v[i].error && e.v[i].send_ns >= w.start_ns)
+			return true;
+	return false;
+}
+
 /* Like judge_inner_heal(), but the other faults may well be the cause, so the time is an upper bound. */
 static void bound_inner_heal(const struct history *h, const struct timing *t, struct invariant *inv,
 			     struct evaluations e, struct window w)
@@ -358,22 +367,45 @@ static void judge_overlapped_heal(const struct history *h, const struct timing *
 				  struct invariant *inv, struct evaluations e, struct window w)
 {
 	size_t i = LOWER_BOUND(e.n, k, e.v[k].t_ns < w.start_ns);
+	/* What makes it false after a fault has begun does not count, also if that began with the heal. */
+	int64_t onset_ns = timing__next_onset(t, w.start_ns - SIMULTANEOUS_NS);
 	int64_t seen_ns = w.start_ns;
 
-	for (;
-	     i < e.n && e.v[i].send_ns < w.end_ns && (e.v[i].error || e.v[i].send_ns < w.start_ns);
-	     i++)
+	for (; i < e.n && e.v[i].send_ns < w.end_ns; i++) {
+		if (!e.v[i].error && e.v[i].send_ns >= w.start_ns)
+			break;
 		seen_ns = MAX(seen_ns, e.v[i].t_ns);
+		if (e.v[i].send_ns >= w.start_ns)
+			onset_ns = timing__next_onset(t, e.v[i].send_ns);
+	}
 	if (i == e.n)
 		return;
 	if (e.v[i].send_ns < w.end_ns)
-		w.end_ns =
-			MIN(MAX(w.end_ns, e.v[i].t_ns + 1), timing__next_onset(t, e.v[i].t_ns + 1));
+		w.end_ns = MAX(MIN(w.end_ns, onset_ns), e.v[i].t_ns + 1);
 	else if (w.end_ns - seen_ns > NS_PER_S + inv->probe->every_ns && !e.v[i].error)
 		w.end_ns = e.v[i].t_ns + 1; /* It may have become true unseen. */
 	else
 		return;
 	bound_inner_heal(h, t, inv, e, w);
+}
+
+/* Mild faults that follow the heal @k do not restart `within`. */
+static void judge_before_mild_faults(const struct history *h, const struct timing *t,
+				     struct invariant *inv, struct evaluations e, size_t k)
+{
+	const struct windows *faults = &t->faults;
+	size_t end = k + 1;
+
+	if (end == faults->n || timing__is_mild(h, faults->v[k]) ||
+	    was_true(e, (struct window){faults->v[k].end_ns, faults->v[end].start_ns}))
+		return;
+	while (end < faults->n && timing__is_mild(h, faults->v[end]))
+		end++;
+	if (end > k + 1)
+		judge_overlapped_heal(
+			h, t, inv, e,
+			(struct window){faults->v[k].end_ns,
+					end < faults->n ? faults->v[end].start_ns : HISTORY_T_MAX});
 }
 
 /*
@@ -438,7 +470,8 @@ static void judge_within(const struct history *h, const struct timing *t, struct
 
 		if (x->outage && !held_at_end(e, x->before))
 			continue;
-		if (x->mild)
+		/* Even a short delay may exceed a timeout, unless the invariant became true under it. */
+		if (x->mild && was_true(e, (struct window){x->after.start_ns, x->clear_ns}))
 			judge_inner_heal(h, t, inv, e, x->after);
 		else
 			bound_inner_heal(h, t, inv, e, x->after);
@@ -451,6 +484,8 @@ static void judge_within(const struct history *h, const struct timing *t, struct
 		judge_heal(h, t, inv, e, &at, w);
 		*ARRAY_ADD(heals.v, heals.n) = w;
 	}
+	for (size_t i = 0; i < faults->n; i++)
+		judge_before_mild_faults(h, t, inv, e, i);
 	for (size_t i = 0; i < t->overlapped_heals.n; i++)
 		judge_overlapped_heal(h, t, inv, e, t->overlapped_heals.v[i]);
 	windows__merge(&heals);

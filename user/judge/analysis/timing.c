@@ -164,7 +164,15 @@ bool timing__is_mild(const struct history *h, struct window w)
 	return true;
 }
 
-static void add_overlapped_heal(const struct history *h, struct timing *t,
+bool timing__has_onset(const struct timing *t, struct window w)
+{
+	for (size_t i = 0; i < t->onsets.n; i++)
+		if (window__length(window__intersect(t->onsets.v[i], w)) > SIMULTANEOUS_NS)
+			return true;
+	return false;
+}
+
+static void add_overlapped_heal(const struct history *h, struct timing *t, bool mild,
 				const struct windows *busy, struct window until_repeat)
 {
 	const size_t k = windows__after(busy, until_repeat.start_ns + SIMULTANEOUS_NS);
@@ -173,10 +181,10 @@ static void add_overlapped_heal(const struct history *h, struct timing *t,
 	if (k == busy->n || busy->v[k].start_ns > w.start_ns || w.start_ns >= t->end_ns)
 		return;
 	w.end_ns = busy->v[k].end_ns;
-	if (timing__is_mild(h, w))
+	if (!mild && timing__is_mild(h, w))
 		w.end_ns = k + 1 < busy->n ? busy->v[k + 1].start_ns : HISTORY_T_MAX;
 	w = window__intersect(until_repeat, (struct window){0, w.end_ns});
-	if (window__length(w) > SIMULTANEOUS_NS)
+	if (window__length(w) > SIMULTANEOUS_NS && !(mild && timing__has_onset(t, w)))
 		*ARRAY_ADD(t->overlapped_heals.v, t->overlapped_heals.n) = w;
 }
 
@@ -186,11 +194,11 @@ static void find_overlapped_heals(const struct history *h, struct timing *t)
 	struct windows *heals = &t->overlapped_heals;
 
 	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++)
-		for (size_t k = 0; k < f->actual.n && !f->mild; k++) {
+		for (size_t k = 0; k < f->actual.n; k++) {
 			const int64_t repeat_ns =
 				k + 1 < f->actual.n ? f->actual.v[k + 1].start_ns : INT64_MAX;
 
-			add_overlapped_heal(h, t, &busy,
+			add_overlapped_heal(h, t, f->mild, &busy,
 					    (struct window){f->actual.v[k].end_ns, repeat_ns});
 		}
 	if (heals->n)
@@ -401,9 +409,8 @@ void timing__compute(const struct history *h, struct timing *ret)
 	windows__merge(&ret->injected);
 	find_inner_heals(h, ret, false);
 	find_inner_heals(h, ret, true);
+	find_onsets(h, ret);
 	find_overlapped_heals(h, ret);
-	if (ret->overlapped_heals.n)
-		find_onsets(h, ret);
 	find_sides(h, ret);
 	find_recorded(h, ret);
 }

@@ -37,17 +37,18 @@ struct timing {
 	struct inner_heal *inner_heals;
 	size_t n_inner_heals;
 	/*
-	 * One window for each end of a fault, other than a mild one, while other faults go on or follow within
-	 * a second. It lasts until they have ended, or until the same fault begins again. If they are all mild, it
-	 * lasts beyond them, up to HISTORY_T_MAX. Whatever comes back in such a window did not need the end of the other faults, but
-	 * they may have delayed it. So the time from the start of the window is an upper bound of every time that
-	 * counts from a heal. The windows are sorted by their start, and may overlap.
+	 * One window for each end of a fault while other faults go on, or follow within a second. It
+	 * lasts until they have ended, or until the same fault begins again. If only they are mild,
+	 * it lasts beyond them, up to HISTORY_T_MAX. Whatever comes back in such a window did not
+	 * need the end of the other faults, but they may have delayed it. So the time from the start
+	 * of the window is an upper bound of every time that counts from a heal. A mild fault has no
+	 * window that one of @onsets overlaps. The windows are sorted by their start, and may overlap.
 	 */
 	struct windows overlapped_heals;
 	/*
-	 * The faults that explain an outage which follows their start, sorted by that. They are not mild, and
-	 * act on the observed system: on the nodes of the workloads and probes, or those that exchange packets with them.
-	 * The list is empty if there are no @overlapped_heals.
+	 * The faults that explain an outage which follows their start, sorted by that. They are not
+	 * mild, and act on the observed system: on the nodes of the workloads and probes, or on those
+	 * that exchange packets with them.
 	 */
 	struct windows onsets;
 	/*
@@ -114,6 +115,8 @@ static inline int64_t timing__first_foreground(const struct timing *t)
 }
 /* Returns whether a service normally works under all the faults that are active in @w. */
 bool timing__is_mild(const struct history *h, struct window w);
+/* Returns whether one of timing.onsets is active in @w. */
+bool timing__has_onset(const struct timing *t, struct window w);
 /* Returns the first of timing.onsets at or after @t_ns, or INT64_MAX. */
 int64_t timing__next_onset(const struct timing *t, int64_t t_ns);
 

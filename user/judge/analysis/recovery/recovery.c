@@ -312,14 +312,6 @@ static bool was_healthy(const struct goodput_bins *b, size_t i, int64_t t_ns)
 	return x.served && x.served + 0.5 > x.due && !goodput_bins__has_failures(b, i, w);
 }
 
-static bool has_onset(const struct timing *t, struct window w)
-{
-	for (size_t i = 0; i < t->onsets.n; i++)
-		if (window__length(window__intersect(t->onsets.v[i], w)) > SIMULTANEOUS_NS)
-			return true;
-	return false;
-}
-
 /* @w is one of timing.overlapped_heals. */
 static void check_overlapped_heal(const struct history *h, const struct timing *t,
 				  const struct goodput_bins *b, struct window w, struct recovery *r)
@@ -345,7 +337,7 @@ static void check_overlapped_heal(const struct history *h, const struct timing *
 		/* No later heal can show that the service would have recovered. */
 		if (x.ns == HISTORY_NEVER && lasts_to_the_end(h, t, w) &&
 		    !timing__is_mild(h, (struct window){w.start_ns + SIMULTANEOUS_NS, w.end_ns}) &&
-		    !has_onset(t, seen))
+		    !timing__has_onset(t, seen))
 			record_masked(r, i, w.start_ns, true);
 		if (!recovery__is_complete(x) || x.ns < IDLE_NS ||
 		    time__low(x) + b->v[i].usual_ns > window__length(w))

@@ -303,8 +303,8 @@ static void side_tail__add(struct side_tail *s, const struct history_op *o,
 }
 
 /*
- * Returns the part of @tail that no other fault explains: from when the last one stopped keeping a server down
- * or out of reach, until one began that still does at its end.
+ * Returns the part of @tail that no other fault explains: from the end of the last one, since even a delay
+ * may exceed a timeout, until one began that is not mild and still active at its end.
  */
 static struct window after_outages(const struct history *h, struct window tail)
 {
@@ -313,11 +313,11 @@ static struct window after_outages(const struct history *h, struct window tail)
 	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++) {
 		const size_t n = windows__after(&f->actual, tail.end_ns);
 
-		if (f->command || (!history_fault__is_outage(f) && !f->severe))
+		if (f->command)
 			continue;
 		if (n)
 			own.start_ns = max_ns(own.start_ns, f->actual.v[n - 1].end_ns);
-		if (n < f->actual.n && !f->clock)
+		if (n < f->actual.n && !f->mild)
 			own.end_ns = MIN(own.end_ns, f->actual.v[n].start_ns);
 	}
 	own.end_ns = max_ns(own.end_ns, own.start_ns);

@@ -319,17 +319,6 @@ static void add_convergence(struct estimate *e, int64_t heal, int64_t lagged, in
 	}
 }
 
-static bool may_block_replication(const struct history_fault *f)
-{
-	static const char *const types[] = {"loss", "corrupt", "rate", "reset", "reject"};
-
-	for (size_t i = 0; i < f->types.n; i++)
-		for (size_t k = 0; k < ARRAY_SIZE(types); k++)
-			if (!strcmp(f->types.v[i], types[k]))
-				return true;
-	return f->severe || (history_fault__is_outage(f) && !f->command);
-}
-
 /*
  * Returns from when on another fault may be why a replica converged only at @converged, or
  * HISTORY_NEVER. One that the replica has caught up under did not block it.
@@ -341,8 +330,7 @@ static int64_t blocked_from(const struct history *h, int64_t heal, int64_t conve
 	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++) {
 		const size_t k = windows__after(&f->actual, heal + SILENCE_NS);
 
-		if (k < f->actual.n && f->actual.v[k].end_ns <= converged &&
-		    may_block_replication(f))
+		if (k < f->actual.n && f->actual.v[k].end_ns <= converged && !f->command)
 			from_ns = MIN(from_ns, f->actual.v[k].start_ns);
 	}
 	return from_ns;
