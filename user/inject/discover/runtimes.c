@@ -256,7 +256,8 @@ void runtimes__parse_conmon(struct snapshot_builder *builder, const struct disco
 {
 	uint32_t k = find(&builder->containers, option_of(p, "-c"));
 
-	if (k == DISCOVER_NONE)
+	/* Each `podman exec` has a conmon too, with another directory and perhaps a lower PID. */
+	if (k == DISCOVER_NONE || option_of(p, "--exec-process-spec"))
 		return;
 	/* With CRI-O the name is k8s_CONTAINER_POD_...; its annotations have better names. */
 	if (builder->s->containers[k].runtime == RUNTIME_PODMAN)

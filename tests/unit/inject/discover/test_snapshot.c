@@ -190,6 +190,9 @@ static void podman(void **state)
 	const struct discover_cgroup *g;
 	struct snapshot s, later;
 
+	fake__add(f, .pid = 49, .comm = "conmon",
+		  .argv = "/usr/bin/conmon -c " ID_A " -n exec -b /srv/" ID_A
+			  "/1 -e --exec-process-spec x");
 	fake__add(f, .pid = 50, .comm = "conmon",
 		  .argv = "/usr/bin/conmon -c " ID_A " -n web -b /srv/" ID_A " -x");
 	fake__add(f, .pid = 51, .ppid = 50, .comm = "nginx",
