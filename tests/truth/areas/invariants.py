@@ -237,11 +237,13 @@ def a_delay_elsewhere_hides_no_time_of_within(t, _):
     """The rule turns false just after the heal at 7 s. It is true again during the delay, or only while the system settles."""
     if t.s['family'] != 'rules' or t.s['seed'] % 4 != 1:
         return
-    for false_from, true_from, within in (7.3, 13, 2), (4, 17.5, 10):
+    for false_from, true_from, within, at, wan in (7.3, 13, 2, 7.5, False), (4, 17.5, 10, 7.5, False), (4, 15.5, 3, 8.5, True):
         s = emptied(t.s, duration=16)
         add_nodes(s, 1, 3)
         add_fault(s, 'partition', 4, 3, sides=[['n1'], ['c1']])
-        add_fault(s, 'delay', 7.5, 7.5, source='c2', target='c3', latency=0.005)
+        add_fault(s, 'delay', at, 15 - at, source='c2', target='c3', latency=0.005)
+        if wan:
+            add_fault(s, 'delay', 0, 16, source='c1', target='n1', latency=0.01)
         s['invariants'] = [{'name': 'within', 'within': within, 'state': 'false', 'from': false_from, 'to': true_from, 'since': 7}]
         if (found := chaos.run_virtual(s)[1].summary['invariants'][0])['verdict'] == 'pass':
             yield f'false from {false_from} to {true_from} s: {found}'

@@ -286,6 +286,20 @@ def the_fault_that_causes_an_outage_may_be_a_short_delay(t, _):
                 yield f'{path} is {low} to {high}, not {after}'
 
 
+@prop
+def a_delay_hides_no_outage_in_which_requests_wait(t, _):
+    if t.real or t.s['family'] != 'sparse' or t.s['seed'] % 4 != 1:
+        return
+    s = emptied(t.s, duration=25)
+    add_nodes(s, 2, 1)
+    add_workload(s, 'http', ['c1'], 'n1', rate=10, clients=200, timeout=15)
+    add_fault(s, 'partition', 3, 3, sides=[['n1'], ['n2']])
+    add_fault(s, 'delay', 6, 5, source='n1', target='n2', latency=0.02)
+    add_episode(s, 'stall', ['n1'], 3, 12)
+    if (high := reported(chaos.run_virtual(s)[1].summary, 'recovery.time_s')[1]) < 6 - TOLERANCE:
+        yield f'recovery.time is at most {high}, but nothing was served for 6 s after the partition'
+
+
 WORKLOAD = 'user/judge/analysis/workload/'
 defect('ranges: a dropped request proves an outage until its timeout', 'user/judge/analysis/recovery/cusum.c',
        'return w.end_ns - ns > IDLE_NS ?', 'return w.end_ns - ns > 99 * IDLE_NS ?',

@@ -369,6 +369,7 @@ static void judge_overlapped_heal(const struct history *h, const struct timing *
 	size_t i = LOWER_BOUND(e.n, k, e.v[k].t_ns < w.start_ns);
 	/* What makes it false after a fault has begun does not count, also if that began with the heal. */
 	int64_t onset_ns = timing__next_onset(t, w.start_ns - SIMULTANEOUS_NS);
+	const int64_t unseen_ns = NS_PER_S + inv->probe->every_ns;
 	int64_t seen_ns = w.start_ns;
 
 	for (; i < e.n && e.v[i].send_ns < w.end_ns; i++) {
@@ -380,32 +381,33 @@ static void judge_overlapped_heal(const struct history *h, const struct timing *
 	}
 	if (i == e.n)
 		return;
+	/* If queries were waiting until the other faults had ended, the time counts from then. */
+	if (e.v[i].t_ns >= w.end_ns - SIMULTANEOUS_NS && e.v[i].send_ns - seen_ns <= unseen_ns)
+		return;
 	if (e.v[i].send_ns < w.end_ns)
 		w.end_ns = MAX(MIN(w.end_ns, onset_ns), e.v[i].t_ns + 1);
-	else if (w.end_ns - seen_ns > NS_PER_S + inv->probe->every_ns && !e.v[i].error)
+	else if (w.end_ns - seen_ns > unseen_ns && !e.v[i].error)
 		w.end_ns = e.v[i].t_ns + 1; /* It may have become true unseen. */
 	else
 		return;
 	bound_inner_heal(h, t, inv, e, w);
 }
 
-/* Mild faults that follow the heal @k do not restart `within`. */
+/* Mild faults that follow an end of @f do not restart `within`. */
 static void judge_before_mild_faults(const struct history *h, const struct timing *t,
-				     struct invariant *inv, struct evaluations e, size_t k)
+				     struct invariant *inv, struct evaluations e,
+				     const struct history_fault *f)
 {
-	const struct windows *faults = &t->faults;
-	size_t end = k + 1;
+	for (size_t k = 0; k < f->actual.n && !f->mild; k++) {
+		const int64_t heal_ns = f->actual.v[k].end_ns;
+		const struct window w = {heal_ns + SIMULTANEOUS_NS,
+					 heal_ns + inv->probe->within_ns};
 
-	if (end == faults->n || timing__is_mild(h, faults->v[k]) ||
-	    was_true(e, (struct window){faults->v[k].end_ns, faults->v[end].start_ns}))
-		return;
-	while (end < faults->n && timing__is_mild(h, faults->v[end]))
-		end++;
-	if (end > k + 1)
-		judge_overlapped_heal(
-			h, t, inv, e,
-			(struct window){faults->v[k].end_ns,
-					end < faults->n ? faults->v[end].start_ns : HISTORY_T_MAX});
+		if (window__exists(w) && windows__overlap(&t->foreground, w) &&
+		    timing__is_mild(h, w) && !was_true(e, (struct window){heal_ns, w.end_ns}))
+			judge_overlapped_heal(h, t, inv, e,
+					      (struct window){heal_ns, HISTORY_T_MAX});
+	}
 }
 
 /*
@@ -484,8 +486,8 @@ static void judge_within(const struct history *h, const struct timing *t, struct
 		judge_heal(h, t, inv, e, &at, w);
 		*ARRAY_ADD(heals.v, heals.n) = w;
 	}
-	for (size_t i = 0; i < faults->n; i++)
-		judge_before_mild_faults(h, t, inv, e, i);
+	for (size_t i = 0; i < h->n_faults; i++)
+		judge_before_mild_faults(h, t, inv, e, &h->faults[i]);
 	for (size_t i = 0; i < t->overlapped_heals.n; i++)
 		judge_overlapped_heal(h, t, inv, e, t->overlapped_heals.v[i]);
 	windows__merge(&heals);

@@ -312,6 +312,12 @@ static bool was_healthy(const struct goodput_bins *b, size_t i, int64_t t_ns)
 	return x.served && x.served + 0.5 > x.due && !goodput_bins__has_failures(b, i, w);
 }
 
+static bool is_served_from_start(const struct goodput_bins *b, size_t i, struct window w)
+{
+	w.end_ns = w.start_ns + window__length(w) / 2;
+	return goodput_bins__sum(b, &b->v[i], w).served > 0;
+}
+
 /* @w is one of timing.overlapped_heals. */
 static void check_overlapped_heal(const struct history *h, const struct timing *t,
 				  const struct goodput_bins *b, struct window w, struct recovery *r)
@@ -344,7 +350,8 @@ static void check_overlapped_heal(const struct history *h, const struct timing *
 			continue;
 		/* A delay lowers the goodput of a closed loop for as long as it lasts, which is no outage. */
 		down = (struct window){w.start_ns + SIMULTANEOUS_NS, w.start_ns + x.ns};
-		if (timing__is_mild(h, down) && !goodput_bins__has_failures(b, i, down) &&
+		if (is_served_from_start(b, i, down) && timing__is_mild(h, down) &&
+		    !goodput_bins__has_failures(b, i, down) &&
 		    !windows__overlap(&t->faults, (struct window){down.end_ns, down.end_ns + 1}))
 			continue;
 		record_recovery(r, i, time__between(0, time__high(x)), w.start_ns,
