@@ -82,6 +82,7 @@ struct audit {
 	struct acked_write missing;
 	size_t instance;    /* at which @missing was acknowledged */
 	int64_t missing_ns; /* as in struct position */
+	uint64_t skipped;   /* since the last sample that was recorded */
 };
 
 struct replica_reader {
@@ -414,7 +415,9 @@ static bool next_to_audit(struct replica_reader *r, size_t *ret_instance, struct
 	skip = total > capacity ? rng__below(&r->audit.rng, 2 * (total - capacity) / capacity + 1)
 				: 0;
 	p = &r->positions[*ret_instance];
-	p->audited += skip < backlog ? skip : backlog - 1;
+	skip = MIN(skip, backlog - 1);
+	p->audited += skip;
+	r->audit.skipped += skip;
 	*ret = ledger__write(g, *ret_instance, p->audited++);
 	return true;
 }
@@ -560,6 +563,8 @@ static void record(const struct replica_reader *r, int64_t start_ns, int64_t fou
 	if (r->uneven)
 		fields__bool(o, "uneven", true);
 	fields__int(o, "reads", r->reads);
+	if (a->skipped)
+		fields__int(o, "skipped", (int64_t)a->skipped);
 	journal__append(l->journal, EVENT_REPLICA, now, o);
 }
 
@@ -598,6 +603,7 @@ static bool sample(struct replica_reader *r, bool all)
 		value = NO_VALUE;
 	record(r, start, value, find_later_missing(r));
 	r->reads = 0;
+	r->audit.skipped = 0;
 	r->uneven = false;
 	return true;
 }
