@@ -192,6 +192,9 @@ def changed_by_unrelated(s):
         # Under other faults, a replica is back with its first refusal, and otherwise with its last.
         if ('heal_tail' in path or 'first_ack' in path) and before['requests']['declined']:
             continue
+        # After one of the further heals, several requests in a row may fail by chance.
+        if ('heal_tail' in path or 'first_ack' in path) and any(e.get('ratio', 1) < 1 and e['to'] == FOREVER for e in s['script']):
+            continue
         # Either fault may have destroyed a write that was lost between the two heals.
         if ('replicas_equal' in path or 'recovery' in path) and before['writes']['lost']:
             continue
@@ -298,6 +301,24 @@ def a_delay_hides_no_outage_in_which_requests_wait(t, _):
     add_episode(s, 'stall', ['n1'], 3, 12)
     if (high := reported(chaos.run_virtual(s)[1].summary, 'recovery.time_s')[1]) < 6 - TOLERANCE:
         yield f'recovery.time is at most {high}, but nothing was served for 6 s after the partition'
+
+
+@prop
+def a_final_delay_hides_no_relapse(t, _):
+    """The service fails for good 4 s after a partition. Delays that do it no harm began earlier, and last until the end."""
+    if t.real or t.s['family'] != 'sparse' or t.s['seed'] % 4 != 2:
+        return
+    for delays in [(8, 16)], [(at, 2) for at in range(5, 23, 2)] + [(23.1, 0.9)]:
+        s = emptied(t.s, duration=24)
+        add_nodes(s, 1, 1)
+        add_workload(s, 'http', ['c1'], 'n1', rate=20)
+        add_fault(s, 'partition', 3, 3, sides=isolate(s, 'n1'))
+        for at, length in delays:
+            add_fault(s, 'delay', at, length, source='c1', target='n1', latency=0.002)
+        add_episode(s, 'errors', ['n1'], 10, ratio=0.5)
+        summary = chaos.run_virtual(s)[1].summary
+        if summary['verdict'] == 'pass' or reported(summary, 'recovery.time_s')[1] < 5:
+            yield f"{summary['verdict']} and a recovery.time of {reported(summary, 'recovery.time_s')} with the delays {delays}"
 
 
 WORKLOAD = 'user/judge/analysis/workload/'

@@ -340,11 +340,6 @@ static void check_overlapped_heal(const struct history *h, const struct timing *
 		if (is_followed && was_healthy(b, i, w.start_ns))
 			continue;
 		x = cusum__first_recovery(h, t, b, i, seen);
-		/* No later heal can show that the service would have recovered. */
-		if (x.ns == HISTORY_NEVER && lasts_to_the_end(h, t, w) &&
-		    !timing__is_mild(h, (struct window){w.start_ns + SIMULTANEOUS_NS, w.end_ns}) &&
-		    !timing__has_onset(t, seen))
-			record_masked(r, i, w.start_ns, true);
 		if (!recovery__is_complete(x) || x.ns < IDLE_NS ||
 		    time__low(x) + b->v[i].usual_ns > window__length(w))
 			continue;
@@ -356,55 +351,6 @@ static void check_overlapped_heal(const struct history *h, const struct timing *
 			continue;
 		record_recovery(r, i, time__between(0, time__high(x)), w.start_ns,
 				RECOVERY_OBSERVED);
-	}
-}
-
-/*
- * Returns the time from the last heal until the end of the run, if faults on packets mask that heal
- * and were never active alone before it, so that analyze_inner_heal() has nothing to compare with.
- */
-static struct window masked_tail(const struct history *h, const struct timing *t)
-{
-	struct window tail = {0, t->end_ns};
-	int64_t began_ns = INT64_MIN;
-
-	for (size_t i = 0; i < h->n_faults; i++)
-		for (size_t k = 0; k < h->faults[i].actual.n; k++) {
-			const struct history_fault *f = &h->faults[i];
-			const struct window *w = &f->actual.v[k];
-
-			if (!lasts_to_the_end(h, t, *w))
-				tail.start_ns =
-					w->end_ns > tail.start_ns ? w->end_ns : tail.start_ns;
-			else if (history_fault__is_outage(f))
-				return (struct window){0, 0};
-			else if (w->start_ns > began_ns)
-				began_ns = w->start_ns;
-		}
-	for (size_t k = 0; k < t->n_inner_heals; k++)
-		if (t->inner_heals[k].after.start_ns == tail.start_ns &&
-		    window__length(t->inner_heals[k].before) >= HEALTHY_NS)
-			return (struct window){0, 0};
-	return began_ns > INT64_MIN && began_ns < tail.start_ns ? tail : (struct window){0, 0};
-}
-
-/* Such faults may explain errors, but a service that serves nothing may not have survived the others. */
-static void check_masked_heal(const struct history *h, const struct timing *t,
-			      const struct goodput_bins *b, struct recovery *r)
-{
-	const struct window w = masked_tail(h, t);
-
-	for (size_t i = 0; i < b->n && window__length(w) >= RECOVERY_NEVER_NS; i++) {
-		const struct goodput_series *s = &b->v[i];
-		double due = 0, served = 0;
-
-		for (int64_t at = w.end_ns - RECOVERY_NEVER_NS; s->bins && at < w.end_ns;
-		     at += b->width_ns) {
-			due += s->bins[at / b->width_ns].due;
-			served += s->bins[at / b->width_ns].served;
-		}
-		if (due > LIMIT_REQUESTS && !served)
-			record_masked(r, i, w.start_ns, true);
 	}
 }
 
@@ -534,60 +480,76 @@ static bool is_as_under_background(const struct history *h, const struct timing 
 	return false;
 }
 
-/*
- * If the last fault begins before series @i has recovered from the heal before it, and leaves it
- * failing, nothing shows that the service would have recovered.
- */
-static void check_adjacent_fault(const struct history *h, const struct timing *t,
-				 const struct goodput_bins *b, size_t i, struct recovery *r)
+/* Returns the latest end of a fault up to @until_ns that is not the end of the run, or HISTORY_NONE. */
+static int64_t last_heal(const struct history *h, const struct timing *t, int64_t until_ns)
 {
 	int64_t heal_ns = HISTORY_NONE;
-	struct window rest;
 
-	if (!t->faults.n)
-		return;
-	for (size_t f = 0; f < h->n_faults; f++)
-		for (size_t k = 0; k < h->faults[f].actual.n; k++) {
-			const struct window w = h->faults[f].actual.v[k];
-
-			if (window__exists(w) && !lasts_to_the_end(h, t, w) && w.end_ns > heal_ns)
-				heal_ns = w.end_ns;
-		}
-	if (heal_ns == HISTORY_NONE || r->time.ns == HISTORY_NEVER ||
-	    (r->by_workload[i / 2].ns != HISTORY_NONE &&
-	     (r->end != RECOVERY_NEXT_FAULT || r->heal_ns != heal_ns)))
-		return;
-	rest = window__intersect((struct window){heal_ns, t->end_ns}, timing__active(h, t, i / 2));
-	if (window__length(rest) < DOWN_MIN_NS ||
-	    !lasts_to_the_end(h, t, t->faults.v[t->faults.n - 1]) ||
-	    !ends_failing(h, t, b, i, rest) || is_as_under_background(h, t, b, i, rest))
-		return;
-	record_masked(r, i, heal_ns, true);
+	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++)
+		for (const struct window *w = f->actual.v; w && w < f->actual.v + f->actual.n; w++)
+			if (window__exists(*w) && !lasts_to_the_end(h, t, *w) &&
+			    w->end_ns <= until_ns)
+				heal_ns = MAX(heal_ns, w->end_ns);
+	return heal_ns;
 }
 
-/* The recovery from an earlier fault is only a lower bound if a later one leaves series @i failing. */
-static void check_unhealed(const struct history *h, const struct timing *t,
-			   const struct goodput_bins *b, size_t i, struct recovery *r)
+/*
+ * Returns whether the last window of @f explains that series @i is failing at the end of the run: the
+ * series had recovered before it. Unless @f is among timing.onsets, it must also have failed at once.
+ */
+static bool explains_failures(const struct history *h, const struct timing *t,
+			      const struct goodput_bins *b, size_t i, const struct history_fault *f)
 {
-	const struct window active = timing__active(h, t, i / 2);
+	const struct window w = f->actual.v[f->actual.n - 1];
+	const int64_t heal_ns = last_heal(h, t, w.start_ns + SIMULTANEOUS_NS);
+	/* The requests that were in flight at its start may have failed because of it. */
+	const struct window at_once = {w.start_ns - b->v[i].usual_ns,
+				       MIN(w.start_ns + AT_ONCE_NS, t->end_ns)};
 
-	if (r->by_workload[i / 2].ns == HISTORY_NONE || r->time.ns == HISTORY_NEVER)
+	if (!lasts_to_the_end(h, t, w) || heal_ns == HISTORY_NONE)
+		return false;
+	if (!recovery__is_complete(
+		    cusum__recovery(h, t, b, i, (struct window){heal_ns, w.start_ns}, false)))
+		return false;
+	return timing__next_onset(t, w.start_ns) == w.start_ns ||
+	       goodput_bins__has_failures(b, i, at_once);
+}
+
+/*
+ * If series @i is failing under the faults that last until the end of the run, its recovery time is only
+ * a lower bound. Unless one of them explains that, nothing shows that it has survived the earlier faults.
+ */
+static void check_final_faults(const struct history *h, const struct timing *t,
+			       const struct goodput_bins *b, size_t i, struct recovery *r)
+{
+	const int64_t heal_ns = last_heal(h, t, INT64_MAX);
+	const struct window active = timing__active(h, t, i / 2);
+	const struct window rest = window__intersect((struct window){heal_ns, t->end_ns}, active);
+	struct window tail = rest;
+
+	if (heal_ns == HISTORY_NONE || r->time.ns == HISTORY_NEVER ||
+	    !lasts_to_the_end(h, t, t->faults.v[t->faults.n - 1]))
+		return;
+	/* Brief faults may follow each other until the end, so that the last heal is too late to tell. */
+	while (window__length(tail) < RECOVERY_NEVER_NS) {
+		const int64_t earlier_ns = last_heal(h, t, tail.start_ns - 1);
+
+		if (earlier_ns < active.start_ns || earlier_ns == HISTORY_NONE)
+			break;
+		tail.start_ns = earlier_ns;
+	}
+	if (window__length(tail) < DOWN_MIN_NS || !ends_failing(h, t, b, i, tail))
 		return;
 	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++) {
-		struct window w;
-
-		if (!f->actual.n)
-			continue;
-		w = f->actual.v[f->actual.n - 1];
-		if (w.start_ns < r->heal_ns || !lasts_to_the_end(h, t, w))
-			continue;
-		w = window__intersect(w, active);
-		if (window__length(w) < DOWN_MIN_NS || !ends_failing(h, t, b, i, w))
+		if (!f->actual.n || !explains_failures(h, t, b, i, f))
 			continue;
 		if (!r->time.open)
 			r->unhealed = f;
 		record_recovery(r, i, time__open(0), r->heal_ns, RECOVERY_OBSERVED);
+		return;
 	}
+	if (!is_as_under_background(h, t, b, i, rest))
+		record_masked(r, i, heal_ns, true);
 }
 
 /* ---- other reasons to doubt a recovery ---- */
@@ -796,7 +758,6 @@ void recovery__compute(const struct history *h, const struct timing *t, const st
 		analyze_inner_heal(h, t, &b, &t->inner_heals[k], ret);
 	for (size_t k = 0; k < t->overlapped_heals.n; k++)
 		check_overlapped_heal(h, t, &b, t->overlapped_heals.v[k], ret);
-	check_masked_heal(h, t, &b, ret);
 	for (size_t i = 0; i < b.n; i++) {
 		if (b.v[i].bins && recovery__stops_early(h, t, i / 2))
 			check_early_stop(h, t, &b, i, ret);
@@ -814,8 +775,7 @@ void recovery__compute(const struct history *h, const struct timing *t, const st
 		if (!b.v[i].bins)
 			continue;
 		ret->censored_baseline |= x->series[i].censored;
-		check_adjacent_fault(h, t, &b, i, ret);
-		check_unhealed(h, t, &b, i, ret);
+		check_final_faults(h, t, &b, i, ret);
 		check_late_slowdown(h, t, &b, i, ret);
 		check_after_end(h, t, x, i, ret);
 	}
