@@ -321,6 +321,22 @@ def a_final_delay_hides_no_relapse(t, _):
             yield f"{summary['verdict']} and a recovery.time of {reported(summary, 'recovery.time_s')} with the delays {delays}"
 
 
+@prop
+def a_slow_closed_loop_has_no_goodput_of_zero(t, _):
+    """Four clients get their responses together every 3 s, so the last fifth of the time after the heal may have none."""
+    if t.real or t.s['family'] != 'sparse' or t.s['seed'] % 4 != 3:
+        return
+    s = emptied(t.s, duration=random.Random(t.s['seed']).randrange(26, 30))
+    add_nodes(s, 1, 1)
+    add_workload(s, 'http', ['c1'], 'n1', mode='closed', clients=4, think=0, timeout=10)
+    add_episode(s, 'slow', ['n1'], seconds=3)
+    add_fault(s, 'delay', 16, 3, source='c1', target='n1', latency=0.002)
+    summary = chaos.run_virtual(s)[1].summary
+    low, high = reported(summary, 'recovery.goodput_after_per_s')
+    if not low <= 4 / 3 <= high or any('at the end' in text for text in summary['findings']):
+        yield f"the goodput at the end is {low} to {high}: {summary['findings']}"
+
+
 WORKLOAD = 'user/judge/analysis/workload/'
 defect('ranges: a dropped request proves an outage until its timeout', 'user/judge/analysis/recovery/cusum.c',
        'return w.end_ns - ns > IDLE_NS ?', 'return w.end_ns - ns > 99 * IDLE_NS ?',

@@ -204,6 +204,7 @@ static void recovered(struct finding *f)
 	const double after = finding__has(f, "recovery.goodput_after_per_s")
 				     ? finding__number(f, "recovery.goodput_after_per_s")
 				     : baseline;
+	const double at_most = after + f->a->goodput.after_resolution;
 	const int64_t ns = finding__ns(f, "recovery.time_s");
 
 	if (ns == HISTORY_NEVER || r->time.open || baseline <= 0)
@@ -247,7 +248,7 @@ static void recovered(struct finding *f)
 			"The workloads that were still running had their baseline goodput %s after the heal",
 			ns < IMMEDIATE_NS ? "immediately"
 					  : finding__seconds(f, "recovery.time_s").v);
-	if (all_are_closed(f->h) && after < 0.9 * baseline)
+	if (all_are_closed(f->h) && at_most < 0.9 * baseline)
 		return finding__add(
 			f,
 			"Goodput was within 20 %% of its baseline of %s%s %s after the heal, but it was %s/s at the end",
@@ -262,7 +263,7 @@ static void recovered(struct finding *f)
 		finding__add(f, "Goodput returned to its baseline of %s%s %s after the heal",
 			     as_rate(baseline).v, goodput_unit(f->h),
 			     finding__seconds(f, "recovery.time_s").v);
-	if (after < 0.6 * baseline && f->a->requests.excess.rate > 0)
+	if (at_most < 0.6 * baseline && f->a->requests.excess.rate > 0)
 		finding__add(f, ", but it was %s/s at the end", as_rate(after).v);
 }
 

@@ -487,6 +487,15 @@ static struct metric_value consumer_outage(const struct metric_at *at)
 	return is_masked ? seconds_at_most(x->max_outage_ns) : seconds(x->outage_ns);
 }
 
+static struct metric_value goodput_after(const struct metric_at *at)
+{
+	const struct goodput *g = &at->a->goodput;
+
+	return (struct metric_value){
+		g->after_per_s < 0 ? VALUE_UNKNOWN : VALUE_EXACT, g->after_per_s,
+		.under = fmin(g->after_resolution, g->after_per_s), .over = g->after_resolution};
+}
+
 /* ---- herds ---- */
 
 static size_t n_loads(const struct metric_at *outer)
@@ -1728,8 +1737,8 @@ const struct metric metric_table[] = {
 	{.path = "recovery.goodput_after_per_s",
 	 .performance = true,
 	 .unit = UNIT_PER_S,
-	 .field = OF(goodput.after_per_s),
-	 .help = "The same rate as the baseline goodput, in the last fifth of the time after the faults.",
+	 .get = goodput_after,
+	 .help = "The same rate as the baseline goodput, in the last fifth of the time after the faults. Its range is one request more or less in that time; for a slow closed loop, one for each client.",
 	 .needs = {&need_workloads},
 	 .if_absent = "no request followed the last heal",
 	 .worse = WORSE_LOWER,

@@ -428,8 +428,9 @@ static struct burst find_burst(const struct history *h, const struct timing *t, 
 	if (!is_burst(&c, peak_in(&c.herd, e->heal)) || herd_metric__is_bystander(h, x, c.m, e))
 		return b;
 	b.heal = own_heal(h, x, c.m, e);
-	b.usual_per_s =
-		window__exists(baseline) ? c.baseline * NS_PER_S / (double)c.all.width_ns : -1;
+	b.usual_per_s = window__length(baseline) >= HERD_BASELINE_MIN_NS
+				? c.baseline * NS_PER_S / (double)c.all.width_ns
+				: -1;
 	peak = peak_in(&c.herd, b.heal);
 	if (!is_burst(&c, peak) || !exceeds(peak, level_in(&c, fault), 1.5, 4) ||
 	    recurs(&c, b.heal, peak))

@@ -732,10 +732,10 @@ static struct bounded_time caused_by(const struct disruption *d, const struct fa
 
 	/* The leader may not have noticed the faults before the one that hit it again. */
 	if (time__is_finite(x) && d->hit_again_ns && x.ns > again_ns && !x.at_least)
-		return time__between(max_ns(time__low(x) - again_ns, 0), x.ns);
+		return time__between(max_ns(time__low(x) - again_ns, 0), time__high(x));
 	if (!time__is_finite(x) || (!may_be_unrelated(d, v) && !may_have_later_cause(d, x.ns)))
 		return x;
-	return (struct bounded_time){x.ns, max_ns(x.ns, 0), .at_most = true};
+	return (struct bounded_time){time__high(x), max_ns(time__high(x), 0), .at_most = true};
 }
 
 static void find_failovers(const struct history *h, const struct timing *t, const struct claims *c,

@@ -135,6 +135,22 @@ static bool is_superseded(const struct history *h, const struct timing *t, const
 	return false;
 }
 
+/*
+ * Adds the goodput of @workload in @w, which ends its load. The window may just miss a response, and one for
+ * each client of a closed loop that has not had time for two requests of each.
+ */
+static void add_final_rate(const struct history_workload *workload, const struct arrivals *good,
+			   struct window baseline, struct window w, struct goodput *g)
+{
+	const double length_s = SECONDS(window__length(w));
+	const double usual = arrivals__per_s(good, baseline) * length_s;
+	const double clients = workload->closed ? fmax((double)workload->clients, 1) : 1;
+
+	add_rate(arrivals__per_s(good, w), &g->after_per_s);
+	if (length_s > 0 && usual > 0)
+		g->after_resolution += (usual < 2 * clients ? clients : 1) / length_s;
+}
+
 void goodput__compute(const struct history *h, const struct timing *t, const struct writes *w,
 		      const struct outcomes *x, const struct demands *d, struct goodput *g)
 {
@@ -145,7 +161,7 @@ void goodput__compute(const struct history *h, const struct timing *t, const str
 				  (h->duration_ns > 0 && heal >= h->duration_ns);
 	const struct window after = {no_time_left ? t->end_ns : heal, t->end_ns};
 
-	g->baseline_per_s = g->after_per_s = -1;
+	*g = (struct goodput){.baseline_per_s = -1, .after_per_s = -1};
 	for (size_t i = 0; i < h->n_workloads && (w->attempted || w->requests); i++) {
 		const struct time_source good = {h->n_ops, goodput_time, h, w, (int)i};
 		const struct window active = timing__active(h, t, i);
@@ -162,8 +178,8 @@ void goodput__compute(const struct history *h, const struct timing *t, const str
 				 &g->baseline_per_s);
 		/* For a guard, the run has no last fifth yet. */
 		if (history__clients_stopped(h) && !is_superseded(h, t, d, i, after))
-			add_rate(arrivals__per_s(&a, last_fifth(window__intersect(served, after))),
-				 &g->after_per_s);
+			add_final_rate(&h->workloads[i], &a, window__intersect(served, before),
+				       last_fifth(window__intersect(served, after)), g);
 		if (x->series[2 * i].censored)
 			g->why_no_baseline = BASELINE_CENSORED;
 	}

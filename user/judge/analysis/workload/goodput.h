@@ -11,7 +11,8 @@
 
 struct goodput {
 	double baseline_per_s, after_per_s; /* -1 if unknown */
-	const char *why_no_baseline;	    /* or NULL */
+	double after_resolution; /* by how much the place of its window alone can change @after_per_s */
+	const char *why_no_baseline; /* or NULL */
 };
 
 /* Returns the duration of the fastest successful write or request, or 0 if that is below 100 ms. */
