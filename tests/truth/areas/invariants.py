@@ -218,6 +218,20 @@ def a_delay_that_outlasts_a_partition_does_not_extend_within(t, _):
 
 
 @prop
+def a_delay_hides_no_relapse_that_began_before_it(t, _):
+    if t.s['family'] != 'rules' or t.s['seed'] % 4 != 2:
+        return
+    s = emptied(t.s, duration=24)
+    add_nodes(s, 1, 1)
+    add_workload(s, 'http', ['c1'], 'n1', rate=20)
+    add_fault(s, 'partition', 3, 3, sides=[['n1'], ['c1']])
+    add_fault(s, 'delay', 9, 10, source='c1', target='n1', latency=0.005)
+    s['invariants'] = [{'name': 'within', 'within': 4, 'state': 'false', 'from': 8, 'to': 19.5, 'since': 6}]
+    if (found := chaos.run_virtual(s)[1].summary['invariants'][0])['verdict'] == 'pass':
+        yield f'{found}'
+
+
+@prop
 def faults_elsewhere_do_not_extend_within(t, _):
     """They follow each other from before the heal at 7 s, or from just after it, until well after the rule is true."""
     if t.s['family'] != 'rules' or t.s['seed'] % 4 != 3:

@@ -337,6 +337,88 @@ def a_slow_closed_loop_has_no_goodput_of_zero(t, _):
         yield f"the goodput at the end is {low} to {high}: {summary['findings']}"
 
 
+DAMAGES = 'errors', 'few errors', 'shed', 'hang', 'slow', 'no leader', 'invariant'
+
+
+def add_damage(s, damage, at):
+    """From `at` on, the service stays broken."""
+    if damage == 'no leader':
+        s['roles'] = 0.1
+        add_episode(s, 'lead', ['n1'], 0, at, epoch=1)
+    elif damage == 'invariant':
+        s['invariants'] = [{'name': 'within', 'within': 3, 'state': 'false', 'from': at + 2, 'to': s['duration'], 'since': 0}]
+    else:
+        more = {'few errors': {'ratio': 0.08}, 'shed': {'status': 429}, 'slow': {'seconds': 0.3}}.get(damage, {})
+        add_episode(s, damage if damage in ('hang', 'slow') else 'errors', ['n1'], at, **more)
+
+
+@prop
+def a_harmless_final_delay_hides_no_damage(t, _):
+    """The second of two partitions breaks the service for good. The delay begins at any time before its heal."""
+    if t.real or t.s['family'] not in ('sparse', 'comeback'):
+        return
+    rng, s = random.Random(t.s['seed']), emptied(t.s, duration=32, invariants=[])
+    damage, at = rng.choice(DAMAGES), uniform(rng, 0, 12)
+    add_nodes(s, 1, 1)
+    closed = damage == 'slow' or damage != 'few errors' and rng.random() < 0.5
+    if damage != 'no leader':
+        add_workload(s, 'http', ['c1'], 'n1', rate=30, clients=4 if closed else 60, mode='closed' if closed else 'open', think=0.05,
+                     timeout=rng.choice([1, 25]) if closed else 1)['expect_status'] = 429
+    for start in 3, 10:
+        add_fault(s, 'partition', start, 2, sides=isolate(s, 'n1'))
+    add_fault(s, 'delay', at, s['duration'] - at, source='c1', target='n1', latency=0.002)
+    for is_broken in False, True:
+        if is_broken:
+            add_damage(s, damage, 11)
+        summary = chaos.run_virtual(s)[1].summary
+        reasons = [reason for reason in summary['verdict_reasons'] if 'hit no packet' not in reason]
+        if bool(reasons) != is_broken:
+            yield f"{damage if is_broken else 'no damage'}, closed: {closed}, a delay from {at} s: {summary['verdict']}, {reasons}"
+
+
+@prop
+def the_failover_under_a_background_fault_is_no_baseline(t, _):
+    """n2 dies for good, which takes 6 s to get over. A later partition leaves half of the requests failing."""
+    if t.real or t.s['family'] != 'sparse' or t.s['seed'] % 4 != 1:
+        return
+    s = emptied(t.s, duration=26)
+    add_nodes(s, 2, 1)
+    add_workload(s, 'http', ['c1'], 'n1', rate=20)
+    add_fault(s, 'kill', 2, 24, target='n2')
+    add_fault(s, 'partition', 12, 3, sides=isolate(s, 'c1'))
+    add_episode(s, 'errors', ['n1'], 2, 8, ratio=1)
+    add_episode(s, 'errors', ['n1'], 15, ratio=0.5)
+    if chaos.run_virtual(s)[1].summary['verdict'] == 'pass':
+        yield 'pass'
+
+
+def staged(t, *, closed):
+    """Returns a scenario with a kill from 4 to 6 s, and a second workload that takes over at 8 s."""
+    s = emptied(t.s, duration=26)
+    add_nodes(s, 1, 1)
+    for times in {'for': 8}, {'at': 8}:
+        add_workload(s, 'http', ['c1'], 'n1', clients=4, mode='closed' if closed else 'open', think=0.02, **times)
+    add_fault(s, 'kill', 4, 2, target='n1')
+    return s
+
+
+@prop
+def a_step_of_the_load_ends_no_outage_and_no_slowdown(t, _):
+    if t.real or t.s['family'] != 'sparse' or t.s['seed'] % 4:
+        return
+    s = staged(t, closed=False)
+    add_episode(s, 'errors', ['n1'], 6, 11, ratio=1)
+    low, high = reported(chaos.run_virtual(s)[1].summary, 'availability.outage_s')
+    if not low - TOLERANCE < 5 < high + TOLERANCE:
+        yield f'the outage is {low} to {high}, not 5'
+    for until, passes in (FOREVER, False), (16, True):
+        s = staged(t, closed=True)
+        add_episode(s, 'slow', ['n1'], 6, until, seconds=0.08)
+        summary = chaos.run_virtual(s)[1].summary
+        if (summary['verdict'] == 'pass') != passes or reported(summary, 'recovery.time_s')[1] < min(until - 6, 99) - 1:
+            yield f"{summary['verdict']} and {reported(summary, 'recovery.time_s')} for a server that is slow until {until}"
+
+
 WORKLOAD = 'user/judge/analysis/workload/'
 defect('ranges: a dropped request proves an outage until its timeout', 'user/judge/analysis/recovery/cusum.c',
        'return w.end_ns - ns > IDLE_NS ?', 'return w.end_ns - ns > 99 * IDLE_NS ?',

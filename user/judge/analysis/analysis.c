@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /* analysis.c: the order in which the analyzers run. */
 #include "judge/analysis/analysis.h"
+#include "judge/analysis/final_faults.h"
 #include "judge/analysis/herd/herd.h"
 #include "judge/analysis/leadership/claims.h"
 #include "judge/analysis/leadership/split_brain.h"
@@ -56,6 +57,7 @@ void analysis__run(const struct history *h, struct analysis *a)
 {
 	analysis__start(h, a);
 	analysis__finish(a);
+	final_faults__allow_for(a);
 }
 
 void analysis__free(struct analysis *a)

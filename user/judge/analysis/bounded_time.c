@@ -33,3 +33,12 @@ struct bounded_time time__max(struct bounded_time a, struct bounded_time b)
 		.at_most = longer.at_most &&
 			   (low_ns == time__low(longer) || time__is_coarse(low_ns, longer.ns))};
 }
+
+void time__allow_for(struct bounded_time *x, struct bounded_time other)
+{
+	if (other.ns == HISTORY_NEVER || other.at_least)
+		time__raise(x, time__at_least(0));
+	else if (other.ns != HISTORY_NONE && x->ns != HISTORY_NEVER &&
+		 time__low(other) > MAX(time__high(*x), 0))
+		time__raise(x, time__between(0, time__high(other)));
+}

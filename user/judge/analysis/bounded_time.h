@@ -62,6 +62,9 @@ struct bounded_time time__between(int64_t low_ns, int64_t ns);
  */
 struct bounded_time time__max(struct bounded_time a, struct bounded_time b);
 
+/* Extends the range of @x upwards to that of @other, which may be the true time instead. */
+void time__allow_for(struct bounded_time *x, struct bounded_time other);
+
 /* Makes @longest cover @x too. Returns whether @x was longer. */
 static inline bool time__raise(struct bounded_time *longest, struct bounded_time x)
 {

@@ -402,9 +402,19 @@ static void judge_before_mild_faults(const struct history *h, const struct timin
 		const int64_t heal_ns = f->actual.v[k].end_ns;
 		const struct window w = {heal_ns + SIMULTANEOUS_NS,
 					 heal_ns + inv->probe->within_ns};
+		const size_t next = windows__after(&t->foreground, w.start_ns);
+		const int64_t next_ns = next < t->foreground.n ? t->foreground.v[next].start_ns : 0;
+		const bool is_late = window__exists(w) && windows__overlap(&t->foreground, w) &&
+				     timing__is_mild(h, w) &&
+				     !was_true(e, (struct window){heal_ns, w.end_ns});
+		const bool has_relapsed =
+			next_ns > w.start_ns &&
+			timing__is_mild(h,
+					(struct window){w.start_ns, next_ns + SIMULTANEOUS_NS}) &&
+			was_true(e, (struct window){heal_ns, next_ns}) &&
+			!held_at_end(e, (struct window){heal_ns, next_ns});
 
-		if (window__exists(w) && windows__overlap(&t->foreground, w) &&
-		    timing__is_mild(h, w) && !was_true(e, (struct window){heal_ns, w.end_ns}))
+		if (is_late || has_relapsed)
 			judge_overlapped_heal(h, t, inv, e,
 					      (struct window){heal_ns, HISTORY_T_MAX});
 	}
@@ -585,6 +595,29 @@ void invariants__compute(const struct history *h, const struct timing *t, struct
 		inv = ARRAY_ADD(ret->v, ret->n);
 		*inv = (struct invariant){.probe = &h->probes[i], .time = TIME_NONE};
 		judge_invariant(h, t, inv);
+	}
+}
+
+static bool has_passed(const struct invariant *inv)
+{
+	return inv->verdict && !inv->violations;
+}
+
+void invariants__allow_for(struct invariants *x, const struct invariants *other)
+{
+	for (size_t i = 0; i < x->n; i++) {
+		struct invariant *inv = &x->v[i];
+
+		if (inv->probe->purpose != PURPOSE_WITHIN)
+			continue;
+		time__allow_for(&inv->time, other->v[i].time);
+		if (!has_passed(inv) || !other->v[i].violations || !other->v[i].verdict)
+			continue;
+		inv->verdict = NULL;
+		inv->violations = HISTORY_NONE;
+		inv->why = xasprintf(
+			"invariant `%s` was false for over %s after a heal, but another fault was still active; end that fault earlier",
+			inv->probe->name, as_seconds(inv->probe->within_ns).v);
 	}
 }
 

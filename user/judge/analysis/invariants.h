@@ -28,6 +28,8 @@ struct invariants {
 };
 
 void invariants__compute(const struct history *h, const struct timing *t, struct invariants *ret);
+/* A pass in @x becomes unknown if it is none in @other, which was computed without a fault. */
+void invariants__allow_for(struct invariants *x, const struct invariants *other);
 void invariants__free(struct invariants *x);
 
 #endif

@@ -137,9 +137,6 @@ static void find_inner_heals(const struct history *h, struct timing *t, bool out
 	}
 }
 
-/* A shorter time between two faults is too short to show a recovery, so it is as if they overlapped. */
-#define ADJACENT_NS NS_PER_S
-
 ORDER_BY(by_start, struct window, start_ns);
 
 /* Returns when faults in the foreground were active, with the pauses that are too short. */
@@ -258,9 +255,11 @@ static void find_onsets(const struct history *h, struct timing *t)
 {
 	_cleanup_free_ bool *observed = find_observed(h);
 
+	t->is_onset = xcalloc(h->n_faults + 1, sizeof(*t->is_onset));
 	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++) {
 		if (f->mild || !acts_on_any(h, f, observed))
 			continue;
+		t->is_onset[f - h->faults] = true;
 		for (size_t k = 0; k < f->actual.n; k++)
 			*ARRAY_ADD(t->onsets.v, t->onsets.n) = f->actual.v[k];
 	}
@@ -514,5 +513,6 @@ void timing__free(struct timing *t)
 	free(t->inner_heals);
 	free(t->overlapped_heals.v);
 	free(t->onsets.v);
+	free(t->is_onset);
 	free(t->cut.v);
 }

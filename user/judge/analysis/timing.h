@@ -25,6 +25,8 @@ struct inner_heal {
 
 /* Faults that are planned for the same time are armed within this time of each other. */
 #define SIMULTANEOUS_NS (50 * NS_PER_MS)
+/* A shorter time between two faults is too short to show a recovery, so it is as if they overlapped. */
+#define ADJACENT_NS NS_PER_S
 
 #define ALL_WORKLOADS (-1) /* instead of the index of one */
 
@@ -51,6 +53,7 @@ struct timing {
 	 * that exchange packets with them.
 	 */
 	struct windows onsets;
+	bool *is_onset; /* by fault */
 	/*
 	 * The cut is the time in which a partition was active, or any fault if the run had no
 	 * partition. cut_ns is the start of its first window, and heal_ns is the end of its last

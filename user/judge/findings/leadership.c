@@ -363,7 +363,8 @@ static void leaderless(struct finding *f)
 	int64_t ns = finding__ns(f, ".leaderless_s");
 	int64_t from = f->a->failovers[f->index].leaderless_from_ns;
 
-	if (!ns || !timing__knows_faults(f->h, from + ns))
+	/* So short a time is the edge of a fault, or lies between two. */
+	if (ns < SIMULTANEOUS_NS || !timing__knows_faults(f->h, from + ns))
 		return;
 	describe_no_leader(f, ".leaderless_s", from);
 	finding__add(f, " from %s%s, while no fault of this run was active", as_time(from).v,

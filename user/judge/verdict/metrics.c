@@ -1378,6 +1378,7 @@ const struct metric metric_table[] = {
 	 .help = "Longest time after the first claim in which no leader was seen while no fault was active. The times before and after an action add up. Less than 0.5 s counts only after a leader has stepped down.",
 	 .needs = {&need_roles, &need_leaders},
 	 .if_absent = "a fault was active whenever there was a leader",
+	 .if_at_least = "a node was not sampled, or there was no leader at the end of the run, which a fault that lasted until then does not excuse",
 	 .optional = true,
 	 .worse = WORSE_HIGHER,
 	 .by_default = "<= 10s"},
@@ -1571,7 +1572,7 @@ const struct metric metric_table[] = {
 	 .if_absent =
 		 "every request was hit by a fault, or requests failed after a heal and the next fault or the end came within 5 to 10 s",
 	 .if_at_least =
-		 "requests were not sent because all clients were busy (see `max_clients`) or one of a closed loop hung (see `timeout`), were already overdue when a fault began, or were still failing when the run ended or the next faults began; failures count only from 5 to 10 s after a heal, so a longer `duration` or more time between the faults may decide it",
+		 "requests were not sent because all clients were busy (see `max_clients`) or one of a closed loop hung (see `timeout`), were already overdue when a fault began, or were still failing when the run ended or the next faults began, or under a fault that lasted until the end; failures count only from 5 to 10 s after a heal, so a longer `duration` or more time between the faults may decide it",
 	 .optional = true,
 	 .worse = WORSE_HIGHER,
 	 .why_no_phase = "it covers the time outside of the faults",
@@ -1714,7 +1715,7 @@ const struct metric metric_table[] = {
 		 "It is a lower bound if the next fault began first, at least 1 s after the heal, and an upper bound if requests are too rare or the clients could not run. "
 		 "It is `never` if goodput was still lower at the end of the run, after at least 5 s without a fault; intervals of 2 s or more between faults add up.",
 	 .needs = {&need_faults, &need_workloads},
-	 .if_absent = "no workload sent requests both before and after a heal",
+	 .if_absent = "no workload sent requests both at a heal and for a second after it",
 	 .optional = true,
 	 .worse = WORSE_HIGHER,
 	 .why_no_phase = AGAINST_BASELINE,
@@ -1822,7 +1823,7 @@ const struct metric metric_table[] = {
 	 .worse = WORSE_HIGHER},
 	{LOAD("recovery_s"), .unit = UNIT_SECONDS, OF_WORKLOAD(recovery_time),
 	 .help = "The same as recovery.time, for one workload.",
-	 .if_absent = "no workload sent requests both before and after a heal",
+	 .if_absent = "no workload sent requests both at a heal and for a second after it",
 	 .worse = WORSE_HIGHER},
 	{LOAD("metastable"), .unit = UNIT_BOOL, .field = OF_LOAD(metastable),
 	 .needs = {&need_herd_load}, .why = OF_LOAD(metastable_unknown),

@@ -69,6 +69,40 @@ static void only_a_replica_may_refuse(void **state)
 	}
 }
 
+/* Without a check there are no reads, so only a role tells a standby from a broken server. */
+static void a_standby_may_refuse_plain_requests(void **state)
+{
+	enum { NO_ROLES = -1, FOLLOWER, LEADER };
+
+	(void)state;
+	for (int role = NO_ROLES; role <= LEADER; role++) {
+		_cleanup_json_ json_t *s = NULL;
+		struct ev_record e;
+
+		ev__open(&e);
+		ev__line(&e,
+			 "{\"t_ns\":0,\"type\":\"run\",\"version\":2,\"name\":\"test\","
+			 "\"duration_ns\":5000000000,\"traffic_bin_ns\":100000000,"
+			 "\"nodes\":[\"n1\",\"n2\"],\"resources\":[%s],\"workloads\":[{"
+			 "\"name\":\"set\",\"system\":\"own\",\"check\":\"none\",\"writes\":true,"
+			 "\"nodes\":[\"n1\",\"n2\"],\"clients\":2}]}",
+			 role == NO_ROLES ? "" : ROLES);
+		if (role != NO_ROLES)
+			ev__roles(&e, "n2", 0, 5000, role, -1);
+		for (int ms = 100; ms <= 4000; ms += 100) {
+			ev__line(
+				&e,
+				"{\"t_ns\":%d000001,\"type\":\"op\",\"workload\":\"set\",\"client\":0,"
+				"\"node\":\"n1\",\"op\":\"request\",\"intended_ns\":%d000000,"
+				"\"invoke_ns\":%d000000,\"return_ns\":%d000001,\"outcome\":\"ok\"}",
+				ms, ms, ms, ms);
+			refuse(&e, "request", ms + 10, "error_response");
+		}
+		s = ev__complete(&e, 5000);
+		assert_number(s, "requests.declined", role == FOLLOWER ? 40 : 0);
+	}
+}
+
 /* The clients at the follower n2 never learn a value to compare with, so they send only reads. */
 static void a_follower_may_refuse_the_reads_of_a_cas(void **state)
 {
@@ -1124,6 +1158,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(only_a_replica_may_refuse),
+		cmocka_unit_test(a_standby_may_refuse_plain_requests),
 		cmocka_unit_test(a_follower_may_refuse_the_reads_of_a_cas),
 		cmocka_unit_test(a_follower_that_served_reads_may_not_refuse_them),
 		cmocka_unit_test(reads_under_a_lease_are_not_those_of_a_follower),

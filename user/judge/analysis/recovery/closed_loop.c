@@ -5,6 +5,7 @@
  */
 #include "judge/analysis/recovery/closed_loop.h"
 #include "judge/analysis/intervals.h"
+#include "judge/analysis/workload/stages.h"
 #include "lib/algo/binary_search.h"
 #include "lib/compare.h"
 
@@ -351,4 +352,56 @@ bool closed_loop__ends_slow(const struct history *h, const struct goodput_bins *
 			return false;
 	}
 	return true;
+}
+
+/* Returns the reads and the writes of @workload that were served in @w. */
+static double count_served(const struct goodput_bins *b, size_t workload, struct window w)
+{
+	double n = 0;
+
+	for (size_t i = 2 * workload; i < 2 * workload + 2; i++)
+		n += b->v[i].bins ? goodput_bins__sum(b, &b->v[i], w).served : 0;
+	return n;
+}
+
+double closed_loop__inherited_rate(const struct history *h, const struct timing *t,
+				   const struct goodput_bins *b, size_t workload)
+{
+	const struct history_workload *own = &h->workloads[workload];
+
+	for (int k = stages__previous(h, workload); k >= 0; k = stages__previous(h, (size_t)k)) {
+		const struct window baseline = window__intersect(
+			timing__active(h, t, (size_t)k), (struct window){0, t->first_fault_ns});
+		double cycle_ns;
+
+		if (window__length(baseline) < DOWN_MIN_NS)
+			continue;
+		cycle_ns = workload__mean_latency_ns(h, (size_t)k, baseline) +
+			   fmax((double)own->think_ns, 0) + 1;
+		return fmin(count_served(b, (size_t)k, baseline) /
+				    SECONDS(window__length(baseline)),
+			    (double)own->clients * NS_PER_S / cycle_ns);
+	}
+	return 0;
+}
+
+int64_t closed_loop__slow_until(const struct goodput_bins *b, size_t workload, double per_s,
+				struct window w)
+{
+	const int64_t min_ns =
+		(int64_t)fmax(NS_PER_S, RATE_REQUESTS / fmax(per_s, 1e-3) * NS_PER_S);
+	const int64_t n = window__length(w) / min_ns;
+	int64_t until_ns = HISTORY_NONE;
+
+	for (int64_t k = n; k > 0; k--) {
+		const int64_t end_ns = w.end_ns - (k - 1) * (window__length(w) / n);
+		const struct window part = {end_ns - window__length(w) / n, end_ns};
+		const double needed = RECOVERED_CLOSED * per_s * SECONDS(window__length(part));
+
+		if (part.start_ns - MAX(until_ns, w.start_ns) >= FINAL_NS)
+			break;
+		if (count_served(b, workload, part) < needed - SIGNIFICANT * sqrt(needed))
+			until_ns = end_ns;
+	}
+	return until_ns;
 }

@@ -21,6 +21,7 @@
 #include "judge/analysis/recovery/command_rate.h"
 #include "judge/analysis/recovery/cusum.h"
 #include "judge/analysis/recovery/open_loop.h"
+#include "judge/analysis/workload/stages.h"
 #include "lib/algo/fisher.h"
 #include "lib/cleanup.h"
 #include "lib/memory.h"
@@ -356,25 +357,6 @@ static void check_overlapped_heal(const struct history *h, const struct timing *
 
 /* ---- workloads that end before the run ---- */
 
-/*
- * The record does not have the URL of an HTTP workload. One that runs beside @a probably has another,
- * so only one that follows it counts.
- */
-static bool same_service(const struct history_workload *a, const struct history_workload *b)
-{
-	size_t shared = 0;
-
-	if (!a->system || !b->system || strcmp(a->system, b->system) != 0 ||
-	    a->target != b->target || b->command.exists)
-		return false;
-	if (!strcmp(a->system, "http") && b->active.start_ns < a->active.end_ns)
-		return false;
-	for (size_t i = 0; i < a->nodes.n; i++)
-		for (size_t k = 0; k < b->nodes.n; k++)
-			shared += a->nodes.v[i] == b->nodes.v[k];
-	return shared >= a->nodes.n;
-}
-
 /* Returns from when on the reads and the writes of @workload were served in @w, or HISTORY_NONE. */
 static int64_t served_from(const struct history *h, const struct timing *t,
 			   const struct goodput_bins *b, size_t workload, struct window w)
@@ -400,7 +382,7 @@ static int64_t recovery_seen_by_other(const struct history *h, const struct timi
 			const struct window w = window__intersect(after_fault(t, k), later);
 			int64_t at;
 
-			if (!same_service(&h->workloads[workload], &h->workloads[i]))
+			if (!stages__same_service(&h->workloads[workload], &h->workloads[i]))
 				continue;
 			at = served_from(h, t, b, i, w);
 			if (at != HISTORY_NONE && (first == HISTORY_NONE || at < first))
@@ -448,6 +430,38 @@ static void check_early_stop(const struct history *h, const struct timing *t,
 				RECOVERY_WORKLOAD_ENDED);
 }
 
+/* A closed loop without a baseline succeeds however slow the service is, so it needs that of an earlier stage. */
+static void check_later_stage(const struct history *h, const struct timing *t,
+			      const struct goodput_bins *b, size_t workload, struct recovery *r)
+{
+	const struct window active = timing__active(h, t, workload);
+	const int64_t end_ns = timing__load_end(h, t, workload);
+	double per_s;
+
+	if (!h->workloads[workload].closed || active.start_ns + HEALTHY_NS < t->first_fault_ns)
+		return;
+	per_s = closed_loop__inherited_rate(h, t, b, workload);
+	for (size_t k = 0; k < t->faults.n && per_s > 0; k++) {
+		const int64_t heal_ns = t->faults.v[k].end_ns;
+		const struct window w = window__intersect(after_fault(t, k),
+							  (struct window){active.start_ns, end_ns});
+		const int64_t until_ns = closed_loop__slow_until(b, workload, per_s, w);
+
+		if (until_ns == HISTORY_NONE)
+			continue;
+		if (until_ns < w.end_ns) {
+			record_recovery(r, 2 * workload, time__between(0, until_ns - heal_ns),
+					heal_ns, RECOVERY_OBSERVED);
+		} else if (w.end_ns < end_ns) {
+			record_recovery(r, 2 * workload, time__at_least(0), heal_ns,
+					RECOVERY_NEXT_FAULT);
+		} else {
+			r->degraded = "a closed loop that began later had a low goodput";
+			record_recovery(r, 2 * workload, time__open(0), heal_ns, RECOVERY_OBSERVED);
+		}
+	}
+}
+
 /* Returns whether the success ratio of @after is below that of a recovery, beyond chance. */
 static bool is_worse(struct goodput_sums before, struct goodput_sums after)
 {
@@ -469,13 +483,19 @@ static bool is_as_under_background(const struct history *h, const struct timing 
 
 	for (size_t k = 0; k < t->n_inner_heals && after.due && after.served; k++) {
 		const struct inner_heal *x = &t->inner_heals[k];
-		const struct window w = window__intersect(x->before, timing__active(h, t, i / 2));
-		struct goodput_sums before;
+		struct window w = window__intersect(x->before, timing__active(h, t, i / 2));
 
-		if (x->after.start_ns != rest.start_ns || window__length(w) < HEALTHY_NS)
+		if (x->after.start_ns != rest.start_ns || window__length(w) < HEALTHY_NS ||
+		    !goodput_bins__sum(b, &b->v[i], w).due)
 			continue;
-		before = goodput_bins__sum(b, &b->v[i], w);
-		return before.due && !is_worse(before, after);
+		/* That time may begin with a failover, so each later half of it counts too. */
+		for (; window__length(w) >= HEALTHY_NS; w.start_ns += window__length(w) / 2) {
+			const struct goodput_sums before = goodput_bins__sum(b, &b->v[i], w);
+
+			if (before.due && is_worse(before, after))
+				return false;
+		}
+		return true;
 	}
 	return false;
 }
@@ -494,25 +514,27 @@ static int64_t last_heal(const struct history *h, const struct timing *t, int64_
 }
 
 /*
- * Returns whether the last window of @f explains that series @i is failing at the end of the run: the
- * series had recovered before it. Unless @f is among timing.onsets, it must also have failed at once.
+ * Returns whether the last window of @f explains that series @i has a low goodput at the end of the run. It
+ * had recovered from all other faults before. Unless @f is among timing.onsets, goodput must also have fallen at once.
  */
-static bool explains_failures(const struct history *h, const struct timing *t,
-			      const struct goodput_bins *b, size_t i, const struct history_fault *f)
+static bool explains_end(const struct history *h, const struct timing *t,
+			 const struct goodput_bins *b, size_t i, const struct history_fault *f,
+			 int64_t heal_ns)
 {
 	const struct window w = f->actual.v[f->actual.n - 1];
-	const int64_t heal_ns = last_heal(h, t, w.start_ns + SIMULTANEOUS_NS);
 	/* The requests that were in flight at its start may have failed because of it. */
 	const struct window at_once = {w.start_ns - b->v[i].usual_ns,
 				       MIN(w.start_ns + AT_ONCE_NS, t->end_ns)};
+	struct goodput_sums x;
 
-	if (!lasts_to_the_end(h, t, w) || heal_ns == HISTORY_NONE)
-		return false;
-	if (!recovery__is_complete(
+	if (!lasts_to_the_end(h, t, w) || w.start_ns < heal_ns ||
+	    !recovery__is_complete(
 		    cusum__recovery(h, t, b, i, (struct window){heal_ns, w.start_ns}, false)))
 		return false;
-	return timing__next_onset(t, w.start_ns) == w.start_ns ||
-	       goodput_bins__has_failures(b, i, at_once);
+	if (t->is_onset[f - h->faults] || goodput_bins__has_failures(b, i, at_once))
+		return true;
+	x = goodput_bins__sum(b, &b->v[i], (struct window){w.start_ns, at_once.end_ns});
+	return RECOVERED_CLOSED * x.due - x.served > LIMIT_REQUESTS;
 }
 
 /*
@@ -525,6 +547,7 @@ static void check_final_faults(const struct history *h, const struct timing *t,
 	const int64_t heal_ns = last_heal(h, t, INT64_MAX);
 	const struct window active = timing__active(h, t, i / 2);
 	const struct window rest = window__intersect((struct window){heal_ns, t->end_ns}, active);
+	const struct history_fault *cause = NULL;
 	struct window tail = rest;
 
 	if (heal_ns == HISTORY_NONE || r->time.ns == HISTORY_NEVER ||
@@ -538,17 +561,17 @@ static void check_final_faults(const struct history *h, const struct timing *t,
 			break;
 		tail.start_ns = earlier_ns;
 	}
+	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults && !cause; f++)
+		if (f->actual.n && explains_end(h, t, b, i, f, heal_ns))
+			cause = f;
+	r->hit_by_last_fault[i / 2] |= cause && !t->is_onset[cause - h->faults];
 	if (window__length(tail) < DOWN_MIN_NS || !ends_failing(h, t, b, i, tail))
 		return;
-	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++) {
-		if (!f->actual.n || !explains_failures(h, t, b, i, f))
-			continue;
-		if (!r->time.open)
-			r->unhealed = f;
+	if (cause && !r->time.open)
+		r->unhealed = cause;
+	if (cause)
 		record_recovery(r, i, time__open(0), r->heal_ns, RECOVERY_OBSERVED);
-		return;
-	}
-	if (!is_as_under_background(h, t, b, i, rest))
+	else if (!is_as_under_background(h, t, b, i, rest))
 		record_masked(r, i, heal_ns, true);
 }
 
@@ -748,6 +771,7 @@ void recovery__compute(const struct history *h, const struct timing *t, const st
 	*ret = (struct recovery){.time = TIME_NONE, .unfinished = -1, .masked_ns = HISTORY_NONE};
 	ret->effect_end_ns = xcalloc(t->faults.n + 1, sizeof(*ret->effect_end_ns));
 	ret->by_workload = xcalloc(h->n_workloads + 1, sizeof(*ret->by_workload));
+	ret->hit_by_last_fault = xcalloc(h->n_workloads + 1, sizeof(*ret->hit_by_last_fault));
 	for (size_t i = 0; i < h->n_workloads; i++)
 		ret->by_workload[i] = ret->time;
 	if (t->faults.n && t->end_ns > 0)
@@ -779,11 +803,32 @@ void recovery__compute(const struct history *h, const struct timing *t, const st
 		check_late_slowdown(h, t, &b, i, ret);
 		check_after_end(h, t, x, i, ret);
 	}
+	for (size_t i = 0; i < b.n / 2; i++)
+		check_later_stage(h, t, &b, i, ret);
 	check_last_heal(h, t, ret);
+}
+
+void recovery__allow_for(struct recovery *r, const struct recovery *other, size_t n_workloads)
+{
+	const int64_t heal_ns = other->heal_ns == HISTORY_NONE ? r->heal_ns : other->heal_ns;
+
+	for (size_t w = 0; w < n_workloads && r->time.ns != HISTORY_NEVER && !other->unhealed;
+	     w++) {
+		const struct bounded_time x = other->by_workload[w];
+
+		if (x.ns == HISTORY_NONE || r->hit_by_last_fault[w])
+			continue;
+		if (!recovery__is_complete(x))
+			record_masked(r, 2 * w, heal_ns, true);
+		else if (time__low(x) > MAX(time__high(r->time), 0) + IDLE_NS)
+			record_recovery(r, 2 * w, time__between(0, time__high(x)), heal_ns,
+					RECOVERY_OBSERVED);
+	}
 }
 
 void recovery__free(struct recovery *r)
 {
 	free(r->by_workload);
+	free(r->hit_by_last_fault);
 	free(r->effect_end_ns);
 }

@@ -59,6 +59,8 @@ struct recovery {
 	bool trend; /* a closed loop stayed slow, but had been slowing down before the faults */
 	/* A fault that lasted until the end of the run, with requests still failing, or NULL. */
 	const struct history_fault *unhealed;
+	/* By workload: it had recovered, and its goodput fell as a mild fault began that lasted until the end. */
+	bool *hit_by_last_fault;
 	struct bounded_time *by_workload;
 	/* by window of timing.faults: until when failed requests are an effect of that fault */
 	int64_t *effect_end_ns;
@@ -68,6 +70,8 @@ void recovery__compute(const struct history *h, const struct timing *t, const st
 		       const struct outcomes *x, const struct demands *d, struct recovery *ret);
 /* Returns whether @workload stopped well before the end of the run. */
 bool recovery__stops_early(const struct history *h, const struct timing *t, size_t workload);
+/* Makes @r allow for @other, which was computed without a fault that lasted until the end of the run. */
+void recovery__allow_for(struct recovery *r, const struct recovery *other, size_t n_workloads);
 void recovery__free(struct recovery *r);
 
 #endif

@@ -14,7 +14,7 @@
  *                Clients that set their own pace have one only if a request failed or stalled.
  *                If a fault begins or the load ends after 5 s or more of an outage, the result is
  *                a lower bound, because that hides the rest. Closer faults act as one, because a
- *                healthy service may need that long to recover
+ *                healthy service may need that long to recover. An outage goes on in a later stage (stages.h)
  *   interrupted  the fraction of its fault-free time that the worst workload spent in repeated
  *                outages of at least a second. The longest outage is excluded, and so are those
  *                that directly follow a fault or the start, or have fewer than ten requests
@@ -25,6 +25,7 @@
 #include "judge/analysis/workload/clients.h"
 #include "judge/analysis/intervals.h"
 #include "judge/analysis/workload/goodput.h"
+#include "judge/analysis/workload/stages.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 #include "lib/compare.h"
@@ -56,6 +57,9 @@ struct outage_state {
 	int64_t took_ns;     /* the duration of the last success */
 	bool tail;	     /* the current gap is the first, or is_latency_tail() */
 	bool last;	     /* no success ends the current gap */
+	/* Until its first success, and since its last one: the time nearest to another stage in which requests went unserved. */
+	struct window first_gap, last_gap;
+	bool succeeded;
 };
 
 /* Accounts for the fault-free parts of [@from, @to), in which nothing succeeded. */
@@ -93,6 +97,10 @@ static void add_outage(const struct windows *faults, int workload, int64_t from,
 			x->last || (fault && window__length(demand__observed(
 						     x->demand, (struct window){until, to})) > 0);
 
+		if (x->tried && ns && !x->succeeded && !window__exists(x->first_gap))
+			x->first_gap = u.certain;
+		if (x->tried && ns && x->last)
+			x->last_gap = u.certain;
 		if (counts && is_cut && ns >= RECOVERY_NEVER_NS && !s->outage_cut_ns)
 			s->outage_cut_ns = u.certain.end_ns;
 		if (counts && ns > s->outage_ns) {
@@ -218,6 +226,42 @@ static int64_t fault_free_time(const struct windows *faults, struct window w)
 	return ns;
 }
 
+static bool follows_success(const struct history *h, const struct outage_state *state, size_t w)
+{
+	for (int k = stages__previous(h, w); k >= 0; k = stages__previous(h, (size_t)k))
+		if (state[k].succeeded)
+			return true;
+	return false;
+}
+
+/* An outage at the start of workload @w continues one with which the earlier stages ended. */
+static void join_stages(const struct history *h, const struct windows *faults,
+			const struct outage_state *state, size_t w, struct clients *s)
+{
+	struct window gap = state[w].first_gap;
+
+	for (size_t own = w; window__exists(gap) && (own == w || !state[own].succeeded);) {
+		const int k = stages__previous(h, own);
+
+		if (k < 0 || !window__exists(state[k].last_gap) ||
+		    h->workloads[own].active.start_ns - h->workloads[k].active.end_ns >
+			    HANDOVER_NS ||
+		    windows__overlap(faults,
+				     (struct window){state[k].last_gap.start_ns, gap.end_ns}))
+			break;
+		own = (size_t)k;
+		gap.start_ns = state[own].last_gap.start_ns;
+		if (window__length(gap) <= s->outage_ns)
+			continue;
+		s->outage_ns = window__length(gap);
+		s->outage_from_ns = gap.start_ns;
+		s->outage_workload = (int)w;
+		/* The end of an earlier stage hides nothing. */
+		if (s->outage_cut_ns == state[own].last_gap.end_ns)
+			s->outage_cut_ns = state[w].succeeded ? 0 : gap.end_ns;
+	}
+}
+
 static void find_outages(const struct history *h, const struct timing *t,
 			 const struct outcomes *outcomes, const struct demands *demands,
 			 bool with_reads, struct clients *s)
@@ -276,7 +320,11 @@ static void find_outages(const struct history *h, const struct timing *t,
 		if (state[o->workload].took_ns < NS_PER_S)
 			state[o->workload].current_ns = 0;
 		last[o->workload] = o->return_ns;
+		state[o->workload].succeeded = true;
 	}
+	for (size_t w = 0; w < h->n_workloads; w++)
+		if (last[w] == HISTORY_NONE && follows_success(h, state, w))
+			last[w] = h->workloads[w].active.start_ns;
 	for (size_t w = 0; w < h->n_workloads; w++) {
 		const struct outage_state *x = &state[w];
 		const int64_t end_ns =
@@ -297,6 +345,8 @@ static void find_outages(const struct history *h, const struct timing *t,
 		s->interrupted = (double)(x->sum_ns - x->longest_ns) / (double)fault_free_ns;
 		s->interrupted_workload = (int)w;
 	}
+	for (size_t w = 0; w < h->n_workloads; w++)
+		join_stages(h, faults, state, w, s);
 }
 
 /* Writes may be rare, or wait behind reads that hang. So a second or more in which nothing at all succeeded counts too. */

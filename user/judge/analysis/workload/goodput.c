@@ -10,6 +10,7 @@
 #include "judge/analysis/workload/goodput.h"
 #include "judge/analysis/arrivals.h"
 #include "judge/analysis/timing.h"
+#include "judge/analysis/workload/stages.h"
 #include "judge/analysis/workload/writes.h"
 #include "record/reader/history.h"
 #include "lib/cleanup.h"
@@ -115,9 +116,6 @@ static int64_t load_end(const struct history *h, const struct timing *t, const s
 		return load.end_ns;
 	return demand__observed(demand, load).end_ns;
 }
-
-/* Workloads whose times overlap by less than this follow each other. */
-#define HANDOVER_NS (500 * NS_PER_MS)
 
 /* Returns whether another workload runs after @workload within @w. Their rates must not be added. */
 static bool is_superseded(const struct history *h, const struct timing *t, const struct demands *d,

@@ -121,7 +121,8 @@ struct classifier {
 	struct ack_gaps *gaps;		   /* by workload */
 	int64_t baseline_end_ns;	   /* HISTORY_NONE if there is no baseline */
 	bool *has_refusals;		   /* by workload: one of its sites has_refused */
-	bool *typed; /* by workload: its driver has a typed error for read-only replicas */
+	bool *typed;	    /* by workload: its driver has a typed error for read-only replicas */
+	bool *needs_leader; /* by workload: see sends_to_leader() */
 	int64_t *last_write_ns; /* by workload: when a write may last have succeeded */
 };
 
@@ -137,6 +138,7 @@ static void cleanup_classifier(struct classifier *c)
 	free(c->baseline);
 	free(c->has_refusals);
 	free(c->typed);
+	free(c->needs_leader);
 	free(c->last_write_ns);
 }
 
@@ -145,12 +147,18 @@ static struct site *site_of(const struct classifier *c, const struct history_op 
 	return &c->sites[(size_t)o->workload * c->h->nodes.n + (size_t)o->node];
 }
 
+/* Returns whether @o is an operation that only a primary may accept. */
+static bool is_write(const struct classifier *c, const struct history_op *o)
+{
+	return o->kind == OP_ADD || (o->kind == OP_REQUEST && c->needs_leader[o->workload]);
+}
+
 /* Records of earlier versions have CAUSE_OTHER for the error messages of servers. */
 static bool is_refused(const struct classifier *c, const struct history_op *o, enum op_kind kind)
 {
 	const bool error = o->cause == CAUSE_ERROR_RESPONSE || o->cause == CAUSE_OTHER;
 
-	return o->kind == kind &&
+	return (kind == OP_ADD ? is_write(c, o) : o->kind == kind) &&
 	       (o->cause == CAUSE_READ_ONLY || (error && !c->typed[o->workload]));
 }
 
@@ -159,6 +167,23 @@ static bool has_role(const struct history *h, const struct history_op *o, size_t
 {
 	return resource__serves(h, (size_t)o->workload, r) &&
 	       !system__only_monitors(h->resources[r].system);
+}
+
+/*
+ * Returns whether the requests of @workload, which has no check, count as writes. Without reads, only a
+ * role tells a standby from a broken server.
+ */
+static bool sends_to_leader(const struct history *h, size_t workload)
+{
+	const struct history_workload *w = &h->workloads[workload];
+
+	if (w->command.exists || !w->system || system__find(w->system) ||
+	    !strcmp(w->system, "http") || !(w->writes || w->opaque))
+		return false;
+	for (size_t r = 0; r < h->n_resources; r++)
+		if (resource__serves(h, workload, r))
+			return true;
+	return false;
 }
 
 static bool is_member(const struct history *h, size_t r, int server)
@@ -212,6 +237,8 @@ static bool may_be_replica(const struct classifier *c, const struct history_op *
 	}
 	if (o->kind == OP_READ)
 		return known_follower && !serves_reads;
+	if (o->kind == OP_REQUEST)
+		return known_follower && o->outcome == OP_FAIL;
 	if (known_follower)
 		return true;
 	return o->outcome == OP_FAIL && (serves_reads || s->refused_reads <= READS_IN_FLIGHT);
@@ -336,7 +363,7 @@ static void find_failing_primaries(struct classifier *c)
 		const int64_t sent_ns = o.invoke_ns == HISTORY_NONE ? o.scheduled_ns : o.invoke_ns;
 		struct ack_gap *g = ack_gap_at(&c->gaps[o.workload], sent_ns);
 
-		if (!g || g->node != o.node || o.kind != OP_ADD || o.cause == CAUSE_STALLED)
+		if (!g || g->node != o.node || !is_write(c, &o) || o.cause == CAUSE_STALLED)
 			continue;
 		if (request__is_served(&o)) {
 			g->slow |= o.return_ns - o.invoke_ns > RECENT_NS / 2;
@@ -354,7 +381,7 @@ static bool accepts_next(const struct classifier *c, struct site *s, size_t i)
 	for (s->lookahead = MAX(s->lookahead, i); s->lookahead < c->h->n_ops; s->lookahead++) {
 		const struct history_op o = history__op(c->h, s->lookahead);
 
-		if (site_of(c, &o) == s && o.kind == OP_ADD &&
+		if (site_of(c, &o) == s && is_write(c, &o) &&
 		    (o.outcome == OP_OK || is_refused(c, &o, OP_ADD)))
 			return o.outcome == OP_OK;
 	}
@@ -418,10 +445,10 @@ static void find_replicas(struct classifier *c)
 			s->acked = true;
 		}
 		/* A replica also reports a conflict, if it compares before it tries to write. */
-		if (o.kind == OP_ADD && request__is_served(&o) &&
+		if (is_write(c, &o) && request__is_served(&o) &&
 		    (o.outcome == OP_OK || (s->acked && s->refusing_ns == HISTORY_NONE)))
 			next_ack_gap(&c->gaps[o.workload], o.return_ns, o.node);
-		if (o.kind != OP_ADD || o.outcome != OP_OK)
+		if (!is_write(c, &o) || o.outcome != OP_OK)
 			continue;
 		if (is_baseline_write(c, &o))
 			note_baseline_write(&c->baseline[o.workload], s, &o);
@@ -553,7 +580,7 @@ static enum request_result classify(struct classifier *c, const struct history_o
 		return REQUEST_FAILED;
 	if (is_conflict_at_replica(c, o))
 		return has_primary(c, o) ? REQUEST_REPLICA_REFUSED : REQUEST_FAILED;
-	if (o->kind == OP_ADD && request__is_served(o) &&
+	if (is_write(c, o) && request__is_served(o) &&
 	    (o->outcome == OP_OK || !is_replica_at(s, o->return_ns)))
 		note_write(&c->writers[o->workload], o);
 	if (request__is_served(o))
@@ -564,7 +591,7 @@ static enum request_result classify(struct classifier *c, const struct history_o
 		return s->last_failure_ns >= o->scheduled_ns ? REQUEST_FAILED
 							     : REQUEST_NO_FREE_CLIENT;
 	if (is_refused_by_replica(c, o)) {
-		if (o->kind == OP_ADD)
+		if (is_write(c, o))
 			note_step_down(&c->writers[o->workload], o);
 		if (has_primary(c, o))
 			return REQUEST_REPLICA_REFUSED;
@@ -1121,8 +1148,11 @@ void outcomes__compute(const struct history *h, const struct timing *t, struct o
 	c.last_write_ns = xcalloc(h->n_workloads + 1, sizeof(*c.last_write_ns));
 	c.has_refusals = xcalloc(h->n_workloads + 1, sizeof(*c.has_refusals));
 	c.typed = xcalloc(h->n_workloads + 1, sizeof(*c.typed));
-	for (size_t w = 0; w < h->n_workloads; w++)
+	c.needs_leader = xcalloc(h->n_workloads + 1, sizeof(*c.needs_leader));
+	for (size_t w = 0; w < h->n_workloads; w++) {
 		c.typed[w] = h->version > 1 && system__find(h->workloads[w].system);
+		c.needs_leader[w] = sends_to_leader(h, w);
+	}
 	c.gaps = xcalloc(h->n_workloads + 1, sizeof(*c.gaps));
 	find_replicas(&c);
 	find_failing_primaries(&c);
