@@ -131,6 +131,7 @@ static const struct field_spec workload_plan[] = {
 	{"writes", BOOL, SINCE(2), .help = "Its HTTP requests may change the state of the server, as their method says."},
 	{"opaque", BOOL, SINCE(2), .help = "Nothing shows whether its requests change the state, as with gRPC or a program."},
 	{"method", STRING, SINCE(2), .help = "That method."},
+	{"path", STRING, SINCE(2), .help = "The path in the URL of an HTTP workload."},
 	{"wants_rejections", BOOL, SINCE(2), .help = "It expects only statuses of errors, as a client that must stay banned."},
 	{"total", COUNT, SINCE(2), .help = "The sum of the balances of a bank."},
 	{"ordered", BOOL, .help = "The queue must be FIFO."},

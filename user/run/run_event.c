@@ -370,6 +370,16 @@ static bool wants_rejections(const struct http_workload *w)
 	return first >= first_error && first <= STATUS_MAX;
 }
 
+/* Returns @url without its host and its query, which may have secrets (new reference). */
+static json_t *url_path(const char *url)
+{
+	const char *scheme_end = strstr(url, "://");
+	const char *host = scheme_end ? scheme_end + strlen("://") : url;
+	const char *path = host + strcspn(host, "/?");
+
+	return json_stringn(path, strcspn(path, "?"));
+}
+
 /* Says in @o what is known about the effect of the requests of @w, if no check defines that. */
 static void add_effect(const struct experiment *e, const struct workload *w, json_t *o)
 {
@@ -377,6 +387,8 @@ static void add_effect(const struct experiment *e, const struct workload *w, jso
 	const struct custom_exchange *x = c ? custom__request(c) : NULL;
 	const char *method = NULL;
 
+	if (w->http.url)
+		json_object_set_new(o, "path", url_path(w->http.url));
 	if (w->http.url && wants_rejections(&w->http))
 		json_object_set_new(o, "wants_rejections", json_true());
 	if (w->http.url && !w->http.grpc)

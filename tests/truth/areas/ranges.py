@@ -337,7 +337,7 @@ def a_slow_closed_loop_has_no_goodput_of_zero(t, _):
         yield f"the goodput at the end is {low} to {high}: {summary['findings']}"
 
 
-DAMAGES = 'errors', 'few errors', 'shed', 'hang', 'slow', 'no leader', 'invariant'
+DAMAGES = 'errors', 'few errors', 'shed', 'hang', 'slow', 'slow open loop', 'stalls', 'no leader', 'invariant'
 
 
 def add_damage(s, damage, at):
@@ -347,6 +347,11 @@ def add_damage(s, damage, at):
         add_episode(s, 'lead', ['n1'], 0, at, epoch=1)
     elif damage == 'invariant':
         s['invariants'] = [{'name': 'within', 'within': 3, 'state': 'false', 'from': at + 2, 'to': s['duration'], 'since': 0}]
+    elif damage == 'stalls':
+        for start in range(at + 3, s['duration'] - 3, 4):
+            add_episode(s, 'stall', ['n1'], start, start + 2.5)
+    elif damage == 'slow open loop':
+        add_episode(s, 'slow', ['n1'], at, seconds=0.7)
     else:
         more = {'few errors': {'ratio': 0.08}, 'shed': {'status': 429}, 'slow': {'seconds': 0.3}}.get(damage, {})
         add_episode(s, damage if damage in ('hang', 'slow') else 'errors', ['n1'], at, **more)
@@ -360,10 +365,10 @@ def a_harmless_final_delay_hides_no_damage(t, _):
     rng, s = random.Random(t.s['seed']), emptied(t.s, duration=32, invariants=[])
     damage, at = rng.choice(DAMAGES), uniform(rng, 0, 12)
     add_nodes(s, 1, 1)
-    closed = damage == 'slow' or damage != 'few errors' and rng.random() < 0.5
+    closed = damage == 'slow' or damage not in ('few errors', 'slow open loop', 'stalls') and rng.random() < 0.5
     if damage != 'no leader':
-        add_workload(s, 'http', ['c1'], 'n1', rate=30, clients=4 if closed else 60, mode='closed' if closed else 'open', think=0.05,
-                     timeout=rng.choice([1, 25]) if closed else 1)['expect_status'] = 429
+        add_workload(s, 'http', ['c1'], 'n1', rate=30, clients=4 if closed else 100, mode='closed' if closed else 'open', think=0.05,
+                     timeout=rng.choice([1, 25]) if closed else 5 if damage == 'stalls' else 1)['expect_status'] = 429
     for start in 3, 10:
         add_fault(s, 'partition', start, 2, sides=isolate(s, 'n1'))
     add_fault(s, 'delay', at, s['duration'] - at, source='c1', target='n1', latency=0.002)
@@ -392,12 +397,12 @@ def the_failover_under_a_background_fault_is_no_baseline(t, _):
         yield 'pass'
 
 
-def staged(t, *, closed):
-    """Returns a scenario with a kill from 4 to 6 s, and a second workload that takes over at 8 s."""
+def staged(t, *, closed, at=8, think=0.02):
+    """Returns a scenario with a kill from 4 to 6 s, and a second workload that takes over at `at`."""
     s = emptied(t.s, duration=26)
     add_nodes(s, 1, 1)
-    for times in {'for': 8}, {'at': 8}:
-        add_workload(s, 'http', ['c1'], 'n1', clients=4, mode='closed' if closed else 'open', think=0.02, **times)
+    for times in {'for': at}, {'at': at}:
+        add_workload(s, 'http', ['c1'], 'n1', clients=4 if closed else 30, mode='closed' if closed else 'open', think=think, **times)
     add_fault(s, 'kill', 4, 2, target='n1')
     return s
 
@@ -417,6 +422,25 @@ def a_step_of_the_load_ends_no_outage_and_no_slowdown(t, _):
         summary = chaos.run_virtual(s)[1].summary
         if (summary['verdict'] == 'pass') != passes or reported(summary, 'recovery.time_s')[1] < min(until - 6, 99) - 1:
             yield f"{summary['verdict']} and {reported(summary, 'recovery.time_s')} for a server that is slow until {until}"
+    for closed, seconds in (False, 0.7), (True, 0.1):
+        s = staged(t, closed=closed, at=5, think=0.1)
+        add_episode(s, 'slow', ['n1'], 6, seconds=seconds)
+        if chaos.run_virtual(s)[1].summary['verdict'] == 'pass':
+            yield f'pass for responses of {seconds} s in the second stage, closed: {closed}'
+
+
+@prop
+def a_restart_hides_no_hang_in_the_baseline(t, _):
+    if t.real or t.s['family'] != 'sparse' or t.s['seed'] % 4 != 2:
+        return
+    for mode, expression in ('closed', 'latency.intended.max in baseline <= 500ms'), ('open', 'requests.error_rate in baseline <= 1%'):
+        s = emptied(t.s, duration=20, expect=[expression])
+        add_nodes(s, 1, 1)
+        add_workload(s, 'http', ['c1'], 'n1', mode=mode, clients=4 if mode == 'closed' else 150, timeout=8)
+        add_episode(s, 'hang', ['n1'], 3, 6, ratio=1)
+        add_fault(s, 'kill', 6, 1, target='n1')
+        if (found := chaos.run_virtual(s)[1].summary['expectations'][0])['verdict'] == 'pass':
+            yield f'{found}'
 
 
 WORKLOAD = 'user/judge/analysis/workload/'

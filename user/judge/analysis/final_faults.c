@@ -11,6 +11,7 @@
 #include "lib/cleanup.h"
 #include "lib/memory.h"
 
+#include <math.h>
 #include <string.h>
 #include <sys/param.h>
 
@@ -180,6 +181,7 @@ static void allow_for_requests(struct analysis *a, const struct view *v, int64_t
 	_cleanup_(recovery__free) struct recovery recovery = {0};
 	struct writes writes = a->writes;
 	struct clients clients = {0};
+	struct slowdown slowdown;
 	int64_t effect_end_ns;
 
 	writes.op_lost = v->op_lost ?: writes.op_lost;
@@ -189,13 +191,24 @@ static void allow_for_requests(struct analysis *a, const struct view *v, int64_t
 	recovery__compute(&v->h, &t, &writes, &outcomes, &demands, &recovery);
 	clients__compute(&v->h, &t, &outcomes, &demands, &recovery, &clients);
 	recovery__allow_for(&a->recovery, &recovery, a->h->n_workloads);
-	if (clients.outage_ns > MAX(a->clients.max_outage_ns, NS_PER_S) && !a->recovery.hit_by_last_fault[clients.outage_workload]) {
+	if (clients.outage_ns > MAX(a->clients.max_outage_ns, NS_PER_S) &&
+	    !a->recovery.hit_by_last_fault[clients.outage_workload]) {
 		a->clients.max_outage_ns = clients.outage_ns;
 		a->clients.max_outage_from_ns = clients.outage_from_ns;
 	}
-	/* If they began later, the time before them shows which errors the other faults have left. */
+	/* If they began later, the time before them shows in which state the other faults have left the service. */
 	effect_end_ns = t.faults.n ? recovery.effect_end_ns[t.faults.n - 1] : INT64_MIN;
-	for (size_t i = 0; i < 2 * a->h->n_workloads && from_ns < effect_end_ns; i++)
+	if (from_ns >= effect_end_ns)
+		return;
+	slowdown__compute(&v->h, &t, &slowdown);
+	if (!a->recovery.hit_by_last_fault[slowdown.series / 2] && slowdown.time.ns > 0)
+		time__allow_for(&a->slowdown.time, slowdown.time);
+	if (!a->recovery.hit_by_last_fault[clients.interrupted_workload] &&
+	    clients.interrupted > fmax(a->clients.interrupted, 0)) {
+		a->clients.interrupted = fmax(a->clients.interrupted, 0);
+		a->clients.interrupted_under_fault = true;
+	}
+	for (size_t i = 0; i < 2 * a->h->n_workloads; i++)
 		if (!a->recovery.hit_by_last_fault[i / 2] && a->requests.excess.rate <= 0 &&
 		    has_new_failures(&v->h, &t, &outcomes, i, effect_end_ns))
 			a->requests.excess = (struct error_excess){.at_least = true};

@@ -563,15 +563,15 @@ static void slowdown(struct finding *f)
 }
 
 /* The metrics of availability leave out the reads of a store, which may well have succeeded. */
-static const char *success_name(const struct history *h, int workload)
+static const char *request_name(const struct history *h, int workload)
 {
 	for (size_t i = 0; i < h->n_ops; i++) {
 		const struct history_op o = history__op(h, i);
 
 		if (o.workload == workload && o.kind == OP_READ)
-			return "acknowledged write";
+			return "write";
 	}
-	return "successful response";
+	return "request";
 }
 
 static void missing_at_end(struct finding *f)
@@ -588,7 +588,8 @@ static void missing_at_end(struct finding *f)
 		finding__add(f, "The success rate of %s was %.1f %% below its baseline", name,
 			     100 * missing);
 	else
-		finding__add(f, "The clients of %s got no %s", name, success_name(f->h, workload));
+		finding__add(f, "No %s of %s succeeded that was due", request_name(f->h, workload),
+			     name);
 	finding__add(f,
 		     " at the end of the run (%s to %s), although no fault of this run was active",
 		     as_time(f->a->clients.missing_in.start_ns).v,

@@ -356,7 +356,7 @@ static struct metric_value of_failures(const struct request_counts *c, double x)
 {
 	if (!c->due)
 		return count(HISTORY_NONE);
-	if (requests__are_pending(c) && !requests__are_stalled(c))
+	if ((requests__are_pending(c) || requests__are_overdue(c)) && !requests__are_stalled(c))
 		return (struct metric_value){VALUE_AT_LEAST, x};
 	return (struct metric_value){requests__are_stalled(c) ? VALUE_AT_MOST : VALUE_EXACT, x};
 }
@@ -812,7 +812,7 @@ static const struct metric_list links = {.names = NAMES_EDGES}; /* see explore/l
 /* ---- the table ---- */
 
 #define PENDING \
-	"a fault held requests until the run ended; end it earlier, or give them a shorter `timeout`"
+	"requests were overdue when the next fault began, or a fault held them until the run ended; end it earlier, or give them a shorter `timeout`"
 
 /* Related columns share a line. */
 /* clang-format off */
@@ -1335,6 +1335,8 @@ const struct metric metric_table[] = {
 	 .unit = UNIT_RATIO,
 	 .max = 1,
 	 .field = OF(clients.interrupted),
+	 .at_least = OF(clients.interrupted_under_fault),
+	 .if_at_least = "there were repeated outages under a mild fault that lasted until the end of the run; end it earlier",
 	 .at_most = OF(clients.stalled),
 	 .help = "Fraction of the fault-free time that a workload spent in repeated outages. "
 		 "An outage counts if it lasted at least 1 s and ten requests were due in it. "
@@ -1361,7 +1363,7 @@ const struct metric metric_table[] = {
 	 .performance = true,
 	 .unit = UNIT_SECONDS,
 	 .field = OF(slowdown.time),
-	 .if_at_least = "the clients at one node waited over 10 s for a response without a fault, or the run needs more time without a fault: responses were still slow after the last heal, or too few came before the first fault",
+	 .if_at_least = "responses were still slow after the last heal, too few came before the first fault, or the clients at one node waited over 10 s for one; give the run more time without a fault",
 	 .help = "Longest slowdown: a time in which the median service time of a workload, or of its clients at one node, was ten times its baseline, and at least 100 ms above it. "
 		 "Faults, the 5 s after each, and shed requests are excluded. Timeouts extend a slowdown of 3 s or more that they adjoin. "
 		 "It needs 1 s, significantly more slow responses than are usual, and five of them, or three that are each 1 s above the baseline.",
@@ -1446,7 +1448,7 @@ const struct metric metric_table[] = {
 	 .field = OF(replication.convergence),
 	 .help = "Longest time from a heal until every replica had all writes that were acknowledged before it; `never` if one still lacks such a write after settling, or if they differ then. The replicas are the servers that the clients use. With a check other than `set`, only the final reads show it, which gives an upper bound. " SAMPLED_WRITES,
 	 .needs = {&need_workloads, &need_checked_workloads, &need_faults},
-	 .if_absent = "no fault has ended, no write was acknowledged, or no replica was read; clients with a `target` read only that server, and those of a bank only its total",
+	 .if_absent = "no fault has ended, no write was acknowledged, or no replica was read, as with `check: session`; clients with a `target` read only that server, and those of a bank only its total",
 	 .worse = WORSE_HIGHER,
 	 .why_no_phase = FROM_FAULT},
 

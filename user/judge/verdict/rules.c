@@ -80,7 +80,7 @@ static const struct {
 	/* test: short_faults_do_not_explain_all_failures */
 	{.rule = "If requests fail until the next fault begins, in intervals that add up to more than 10 s, the run is unknown."},
 	/* test: only_a_replica_may_refuse */
-	{.rule = "A write that a read-only replica refuses is not an error while another node accepts writes. A custom system has no typed errors: there, a node that refuses all writes counts as a replica unless it claims leadership, accepted writes alongside another node in the baseline, or has no role probe and either refuses reads too or gives an error that `fail` does not match. With a role probe, such an error is no refusal either if `fail` matches those of another node, or several nodes accept writes. With `check: none`, only an error that `fail` matches, at a node that a role probe shows not to lead, is a refusal."},
+	{.rule = "A write that a read-only replica refuses is not an error while another node accepts writes. A custom system has no typed errors: there, a node that refuses all writes counts as a replica unless it claims leadership, accepted writes alongside another node in the baseline, or has no role probe and either refuses reads too or gives an error that `fail` does not match. With a role probe, such an error is no refusal either if `fail` matches those of another node, or several nodes accept writes. With `check: none`, only an error that `fail` matches, at a node that a role probe shows not to lead, is a refusal, and never that of a GET."},
 	/* test: a_server_that_exits */
 	{.rule = "No server exits unexpectedly, by a signal or with a non-zero status."},
 	{.heading = "What makes a result unknown"},

@@ -209,16 +209,27 @@ static void slice_ops(const struct analysis *a, const struct windows *s, bool by
 	p->h.n_ops = n;
 }
 
+/* A request that counts for the next fault has still waited in the phase, if it was overdue by then. */
 static void add_censored(const struct analysis *whole, const struct history_slice *p,
-			 struct requests *r)
+			 struct analysis *part)
 {
+	struct latency *l = &part->latency;
+
 	for (size_t i = 0; i < p->n_censored; i++) {
 		const struct history_op o = history__op(whole->h, p->censored[i]);
+		const int64_t age_ns = outcomes__overdue_age(&whole->outcomes, &whole->timing, &o);
 
-		requests__add_censored(
-			whole->h, &o, outcomes__awaited_error(&whole->outcomes, &whole->timing, &o),
-			r);
+		requests__add_censored(whole->h, &whole->timing, &whole->outcomes, &o,
+				       &part->requests);
+		if (!age_ns)
+			continue;
+		latencies__add(&l->response, age_ns, true, p->h.n_ops);
+		if (o.invoke_ns != HISTORY_NONE && o.invoke_ns - o.scheduled_ns < age_ns)
+			latencies__add(&l->service, age_ns - (o.invoke_ns - o.scheduled_ns), true,
+				       p->h.n_ops);
 	}
+	latencies__sort(&l->response);
+	latencies__sort(&l->service);
 }
 
 static bool may_be_diluted(const struct history_slice *p)
@@ -375,7 +386,7 @@ static void analyze(const struct analysis *whole, const struct windows *s, struc
 	/* Whether a server was a replica shows only in the whole run. */
 	outcomes__slice(&whole->outcomes, &p->h, &a->outcomes);
 	analysis__finish(a);
-	add_censored(whole, p, &a->requests);
+	add_censored(whole, p, a);
 	replication__compute(whole->h, &whole->timing, &whole->writes, s, &a->replication);
 	consumers__free(a->consumers, p->h.n_consumers);
 	a->consumers = consumers__compute(whole->h, &whole->timing, &whole->writes, s);
@@ -472,8 +483,8 @@ void windowed__requests(const struct analysis *a, const struct request_filter *f
 	slice_ops(a, f->times, true, &p);
 	outcomes__slice(&a->outcomes, &p.h, &part.outcomes);
 	requests__count(&p.h, &a->timing, &part.outcomes, &part.requests);
-	add_censored(a, &p, &part.requests);
 	latency__compute(&p.h, &part.outcomes, &part.latency);
+	add_censored(a, &p, &part);
 	fn(&part, arg);
 	latency__free(&part.latency);
 	requests__free(&part.requests);

@@ -175,6 +175,7 @@ struct history_workload {
 	bool writes;	       /* its HTTP requests have a method that may change the state */
 	bool opaque;	       /* nothing shows whether its requests change the state */
 	const char *method;    /* of those requests, or NULL */
+	const char *path;      /* in their URL, or NULL */
 	bool wants_rejections; /* it expects only statuses of errors */
 	bool ordered;	       /* a queue that must be FIFO */
 	bool closed;  /* closed loop: a client waits for the response, then for its think time */

@@ -338,6 +338,7 @@ static void parse_workload(struct event_parser *ep, struct history *h, const jso
 	x->writes = event__bool(ep, o, "writes");
 	x->wants_rejections = event__bool(ep, o, "wants_rejections");
 	x->method = event__string(ep, o, "method");
+	x->path = event__string(ep, o, "path");
 	x->ordered = event__bool(ep, o, "ordered");
 	parse_node_list(ep, event__json(ep, o, "nodes"), &x->nodes);
 	x->clients = event__int(ep, o, "clients");

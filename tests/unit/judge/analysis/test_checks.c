@@ -435,6 +435,55 @@ static void a_message_may_be_redelivered(void **state)
 	}
 }
 
+/* One pop times out. While no fault is active, another finds nothing although one or two messages wait. */
+static void one_timeout_hides_one_message(void **state)
+{
+	(void)state;
+	for (int waiting = 1; waiting <= 2; waiting++) {
+		_cleanup_json_ json_t *s = NULL;
+		struct ev_record e;
+
+		start(&e, WORKLOAD("queue"), NULL);
+		op(&e, 1, 1000, 1001, "push", "1", "ok", "");
+		op(&e, 1, 1002, 1003, "push", "2", waiting == 2 ? "ok" : "fail", "");
+		op(&e, 1, 2000, 2500, "pop", "null", "fail", ",\"cause\":\"timeout\"");
+		op(&e, 2, 8000, 8001, "pop", "null", "ok", "");
+		op(&e, 2, 9000, 9001, "pop", "1", "ok", "");
+		if (waiting == 2)
+			op(&e, 2, 9002, 9003, "pop", "2", "ok", "");
+		final_read(&e, "n1", "");
+		final_read(&e, "n2", "");
+		s = finish(&e);
+		assert_string_at(s, "checks.0.verdict", waiting == 2 ? "unknown" : "pass");
+	}
+}
+
+/* A guard sees the record up to some time. The write that explains the slow conflict began after that. */
+static void a_conflict_in_flight_is_no_violation(void **state)
+{
+	(void)state;
+	for (int last_ms = 4000; last_ms < 9000; last_ms += 250) {
+		_cleanup_json_ json_t *s = NULL;
+		struct ev_record e;
+
+		ev__run(&e,
+			(struct ev_run){
+				.workloads =
+					"{\"name\":\"w\",\"system\":\"redis\",\"check\":\"cas\","
+					"\"timeout_ns\":1000000000,\"nodes\":[\"n1\",\"n2\"]}"});
+		op(&e, 1, 1000, 1001, "cas", "1", "ok", ",\"key\":0,\"expect\":null");
+		op(&e, 1, 3600, 3601, "cas", "2", "ok", ",\"key\":0,\"expect\":1");
+		op(&e, 2, 3000, 3900, "cas", "3", "fail",
+		   ",\"key\":0,\"expect\":1,\"cause\":\"conflict\"");
+		op(&e, 1, last_ms, last_ms, "read", "2", "ok", ",\"key\":0");
+		s = ev__summary(&e);
+		assert_string_not_equal(
+			json_string_value(json_object_get(
+				json_array_get(json_object_get(s, "checks"), 0), "verdict")),
+			"fail");
+	}
+}
+
 /* Five messages are gone. Each pop without a response may have removed one of them. */
 static void lost_messages_are_counted(void **state)
 {
@@ -1085,6 +1134,8 @@ int main(void)
 		cmocka_unit_test(queues),
 		cmocka_unit_test(a_duplicate_needs_no_final_read),
 		cmocka_unit_test(a_message_may_be_redelivered),
+		cmocka_unit_test(one_timeout_hides_one_message),
+		cmocka_unit_test(a_conflict_in_flight_is_no_violation),
 		cmocka_unit_test(lost_messages_are_counted),
 		cmocka_unit_test(fifo_order_is_optional),
 		cmocka_unit_test(a_failed_final_pop_may_take_a_message),

@@ -585,7 +585,7 @@ static void an_outage_until_the_end(void **state)
 	assert_string_at(s, "verdict", "fail");
 	assert_true(ev__has_finding(
 		s,
-		"The clients of set got no successful response at the end of the run (+25.0 s to +29.0 s)"));
+		"No request of set succeeded that was due at the end of the run (+25.0 s to +29.0 s)"));
 	assert_default(after, "availability.missing_at_end <= 50%", "pass");
 	/* the longest gap counts even if it is unrelated to the fault */
 	assert_number(later, "availability.gap_s", 6.1);

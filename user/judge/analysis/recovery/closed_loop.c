@@ -368,40 +368,39 @@ double closed_loop__inherited_rate(const struct history *h, const struct timing 
 				   const struct goodput_bins *b, size_t workload)
 {
 	const struct history_workload *own = &h->workloads[workload];
+	struct window baseline;
+	const int k = stages__baseline(h, t, workload, &baseline);
+	double cycle_ns;
 
-	for (int k = stages__previous(h, workload); k >= 0; k = stages__previous(h, (size_t)k)) {
-		const struct window baseline = window__intersect(
-			timing__active(h, t, (size_t)k), (struct window){0, t->first_fault_ns});
-		double cycle_ns;
-
-		if (window__length(baseline) < DOWN_MIN_NS)
-			continue;
-		cycle_ns = workload__mean_latency_ns(h, (size_t)k, baseline) +
-			   fmax((double)own->think_ns, 0) + 1;
-		return fmin(count_served(b, (size_t)k, baseline) /
-				    SECONDS(window__length(baseline)),
-			    (double)own->clients * NS_PER_S / cycle_ns);
-	}
-	return 0;
+	if (k < 0 || !own->closed)
+		return 0;
+	cycle_ns = workload__mean_latency_ns(h, (size_t)k, baseline) +
+		   fmax((double)own->think_ns, 0) + 1;
+	return fmin(count_served(b, (size_t)k, baseline) / SECONDS(window__length(baseline)),
+		    (double)own->clients * NS_PER_S / cycle_ns);
 }
 
+/* This is a cumulative sum of the missing successes, as in cusum.c, but its limit grows with their noise. */
 int64_t closed_loop__slow_until(const struct goodput_bins *b, size_t workload, double per_s,
 				struct window w)
 {
-	const int64_t min_ns =
-		(int64_t)fmax(NS_PER_S, RATE_REQUESTS / fmax(per_s, 1e-3) * NS_PER_S);
-	const int64_t n = window__length(w) / min_ns;
+	const int64_t n = window__length(w) / NS_PER_S;
 	int64_t until_ns = HISTORY_NONE;
+	double deficit = 0, highest = 0, needed = 0;
 
-	for (int64_t k = n; k > 0; k--) {
-		const int64_t end_ns = w.end_ns - (k - 1) * (window__length(w) / n);
-		const struct window part = {end_ns - window__length(w) / n, end_ns};
-		const double needed = RECOVERED_CLOSED * per_s * SECONDS(window__length(part));
+	for (int64_t k = 0; k < n; k++) {
+		const struct window part = {w.start_ns + window__length(w) / n * k,
+					    w.start_ns + window__length(w) / n * (k + 1)};
+		const double more = RECOVERED_CLOSED * per_s * SECONDS(window__length(part));
 
-		if (part.start_ns - MAX(until_ns, w.start_ns) >= FINAL_NS)
+		if (!deficit && part.start_ns - MAX(until_ns, w.start_ns) >= FINAL_NS)
 			break;
-		if (count_served(b, workload, part) < needed - SIGNIFICANT * sqrt(needed))
-			until_ns = end_ns;
+		deficit = fmax(0, deficit + more - count_served(b, workload, part));
+		needed = deficit ? needed + more : 0;
+		if (deficit > highest && deficit > SIGNIFICANT * sqrt(needed))
+			until_ns = part.end_ns;
+		highest = deficit ? fmax(highest, deficit) : 0;
 	}
-	return until_ns;
+	/* A few good seconds at the end may be chance. */
+	return until_ns > w.end_ns - RECOVERY_NEVER_NS ? w.end_ns : until_ns;
 }

@@ -436,11 +436,8 @@ static void check_later_stage(const struct history *h, const struct timing *t,
 {
 	const struct window active = timing__active(h, t, workload);
 	const int64_t end_ns = timing__load_end(h, t, workload);
-	double per_s;
+	const double per_s = closed_loop__inherited_rate(h, t, b, workload);
 
-	if (!h->workloads[workload].closed || active.start_ns + HEALTHY_NS < t->first_fault_ns)
-		return;
-	per_s = closed_loop__inherited_rate(h, t, b, workload);
 	for (size_t k = 0; k < t->faults.n && per_s > 0; k++) {
 		const int64_t heal_ns = t->faults.v[k].end_ns;
 		const struct window w = window__intersect(after_fault(t, k),

@@ -125,6 +125,7 @@ struct checks {
 	struct final_keys key_map; /* for registers: the keys of the final values */
 	struct renewal *renewals;  /* for a lock: sorted; see find_renewals() */
 	size_t n_renewals;
+	bool stuck;	    /* for a queue: see is_stuck() */
 	int64_t offset;	    /* for a segment of a counter's history: the value at its start */
 	int64_t decided_ns; /* for a segment: the history is valid up to this time */
 	bool is_segment;    /* @ops is only the segment of the history that failed */
@@ -186,6 +187,9 @@ static bool read_op(const struct checks *c, size_t i, struct history_op *ret)
 		return false;
 	if (ret->return_ns > c->until_ns && ret->outcome == OP_OK)
 		ret->outcome = OP_UNKNOWN;
+	/* The write that has caused a conflict may have begun later too. */
+	if (ret->return_ns > c->until_ns && ret->cause == CAUSE_CONFLICT)
+		ret->cause = CAUSE_OTHER;
 	/* A part of a response can match the patterns too, as with some of a bank's accounts. */
 	if (ret->unframed && ret->verb == VERB_READ && ret->outcome == OP_OK &&
 	    request__may_be_truncated(c->h, i, ret))
@@ -799,6 +803,15 @@ static void drop_unwritten_reads(struct checks *c)
 ORDER_BY(by_op_value, struct check_op, value);
 ORDER_BY(by_completion, struct check_op, complete_ns);
 
+/* A broker that recovers from a fault may find its queue empty for this long. */
+#define REDELIVERY_NS (5 * NS_PER_S)
+
+static bool is_unanswered_pop(const struct history_op *o)
+{
+	return o->verb == VERB_POP && o->invoke_ns != HISTORY_NONE &&
+	       (o->outcome == OP_UNKNOWN || cause__is_no_response(o->cause));
+}
+
 /*
  * A broker hides a message that it has sent to a client until that acknowledges it, and otherwise
  * delivers it again. Returns the times in which a pop without a response may have hidden a value.
@@ -815,8 +828,7 @@ static struct windows find_hidden(const struct checks *c)
 			*ARRAY_ADD(pushes, n_pushes) = *o;
 	/* A pop that has not acknowledged its message has certainly failed, and is not among @c->ops. */
 	for (size_t i = 0; i < c->n_attempts; i++)
-		if (read_op(c, i, &op) && op.verb == VERB_POP && op.invoke_ns != HISTORY_NONE &&
-		    (op.outcome == OP_UNKNOWN || cause__is_no_response(op.cause)))
+		if (read_op(c, i, &op) && is_unanswered_pop(&op))
 			*ARRAY_ADD(unknown, n_unknown) = to_check_op(c->h, &op);
 	if (!n_pushes || !n_unknown)
 		return hidden;
@@ -838,19 +850,64 @@ static struct windows find_hidden(const struct checks *c)
 	return hidden;
 }
 
-/* Removes the pops of clients that found nothing while a value may have been hidden. */
+/* Returns whether operation @i is a pop of a client that found nothing while a value may have been hidden. */
+static bool may_have_missed(const struct checks *c, size_t i, const struct windows *hidden)
+{
+	const struct check_op *o = &c->ops[i];
+
+	return o->kind == CHECK_POP && o->outcome == CHECK_OK && o->value == CHECK_NIL &&
+	       c->from[i] >= 0 &&
+	       windows__overlap(hidden, (struct window){o->invoke_ns, o->complete_ns + 1});
+}
+
+static bool follows_fault(const struct history *h, int64_t t_ns)
+{
+	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++)
+		if (!f->mild &&
+		    windows__overlap(&f->actual, (struct window){t_ns - REDELIVERY_NS, t_ns}))
+			return true;
+	return false;
+}
+
+/*
+ * Returns whether, well after the faults, the last such pop missed more messages than there were pops
+ * without a response. That is no proof, since a broker may prefetch, or hold back those behind a hidden one.
+ */
+static bool is_stuck(const struct checks *c, const struct windows *hidden)
+{
+	_cleanup_free_ struct check_op *pushes = NULL;
+	const struct check_op *empty = NULL;
+	size_t n_pushes = 0;
+	int64_t missed = 0;
+	struct history_op op;
+
+	for (size_t i = 0; i < c->n; i++)
+		if (may_have_missed(c, i, hidden) && !follows_fault(c->h, c->ops[i].invoke_ns) &&
+		    (!empty || c->ops[i].invoke_ns > empty->invoke_ns))
+			empty = &c->ops[i];
+	for (const struct check_op *o = c->ops; empty && o < c->ops + c->n; o++)
+		if (o->kind == CHECK_PUSH && o->outcome == CHECK_OK &&
+		    o->complete_ns < empty->invoke_ns)
+			*ARRAY_ADD(pushes, n_pushes) = *o;
+	if (!n_pushes)
+		return false;
+	qsort(pushes, n_pushes, sizeof(*pushes), by_op_value);
+	for (const struct check_op *o = c->ops; o < c->ops + c->n; o++)
+		missed += o->kind == CHECK_POP && o->invoke_ns > empty->complete_ns &&
+			  bsearch(o, pushes, n_pushes, sizeof(*o), by_op_value);
+	for (size_t i = 0; i < c->n_attempts; i++)
+		missed -= read_op(c, i, &op) && is_unanswered_pop(&op);
+	return missed > 0;
+}
+
 static void drop_empty_pops(struct checks *c, const struct windows *hidden)
 {
 	size_t m = 0;
 
 	for (size_t i = 0; i < c->n; i++) {
-		const struct check_op *o = &c->ops[i];
-		const size_t k = windows__after(hidden, o->invoke_ns);
-
-		if (o->kind == CHECK_POP && o->outcome == CHECK_OK && o->value == CHECK_NIL &&
-		    c->from[i] >= 0 && k < hidden->n && hidden->v[k].start_ns <= o->complete_ns)
+		if (may_have_missed(c, i, hidden))
 			continue;
-		c->ops[m] = *o;
+		c->ops[m] = c->ops[i];
 		c->from[m++] = c->from[i];
 	}
 	c->n = c->n_from = m;
@@ -1405,6 +1462,7 @@ static void collect(struct checks *c, enum checker checker)
 
 		add_final_queue(c);
 		hidden = find_hidden(c);
+		c->stuck = is_stuck(c, &hidden);
 		drop_empty_pops(c, &hidden);
 	}
 }
@@ -1528,6 +1586,21 @@ static const char *why_session_unknown(const struct checks *c)
 	return tested ? NULL : "no client read a key after it had written or read a value of it";
 }
 
+static bool has_verdict(const json_t *result, const char *verdict)
+{
+	return !strcmp(json_string_value(json_object_get(result, "verdict")), verdict);
+}
+
+/* Makes @result unknown if it is a pass. */
+static void withdraw_pass(json_t *result, const char *why)
+{
+	if (!result || !has_verdict(result, "pass"))
+		return;
+	json_object_set_new(result, "verdict", json_string("unknown"));
+	json_object_set_new(result, "violations", json_null());
+	json_object_set_new(result, "words", json_string(why));
+}
+
 /* @settled: the final reads show all that the system will ever have. */
 static void run_checks(const struct history *h, size_t w, const struct finals *finals, bool settled,
 		       json_t *out)
@@ -1541,12 +1614,11 @@ static void run_checks(const struct history *h, size_t w, const struct finals *f
 	c.only_present = !settled;
 	collect(&c, checker);
 	run_checker(&c, checker, "", h->workloads[w].check, out);
+	if (c.stuck)
+		withdraw_pass(
+			json_array_get(out, json_array_size(out) - 1),
+			"long after the faults, a pop found nothing although more messages were waiting than pops had timed out; if the broker holds them until a redelivery, set a longer `duration`");
 	check_additional(&c, checker, out);
-}
-
-static bool has_verdict(const json_t *result, const char *verdict)
-{
-	return !strcmp(json_string_value(json_object_get(result, "verdict")), verdict);
 }
 
 static bool any_failed(const json_t *results)
@@ -1596,16 +1668,6 @@ static void run_checks_on_each_clock(const struct history *h, size_t w, const st
 			json_array_extend(out, results);
 		}
 	}
-}
-
-/* Makes @result unknown if it is a pass. */
-static void withdraw_pass(json_t *result, const char *why)
-{
-	if (!result || !has_verdict(result, "pass"))
-		return;
-	json_object_set_new(result, "verdict", json_string("unknown"));
-	json_object_set_new(result, "violations", json_null());
-	json_object_set_new(result, "words", json_string(why));
 }
 
 /* Returns why a violation in the final reads would be no proof, or NULL. */

@@ -239,19 +239,24 @@ static void join_stages(const struct history *h, const struct windows *faults,
 			const struct outage_state *state, size_t w, struct clients *s)
 {
 	struct window gap = state[w].first_gap;
+	bool paused = false; /* the service may have been up between two stages */
 
 	for (size_t own = w; window__exists(gap) && (own == w || !state[own].succeeded);) {
 		const int k = stages__previous(h, own);
 
 		if (k < 0 || !window__exists(state[k].last_gap) ||
-		    h->workloads[own].active.start_ns - h->workloads[k].active.end_ns >
-			    HANDOVER_NS ||
 		    windows__overlap(faults,
 				     (struct window){state[k].last_gap.start_ns, gap.end_ns}))
 			break;
+		paused |= h->workloads[own].active.start_ns - h->workloads[k].active.end_ns >
+			  HANDOVER_NS;
 		own = (size_t)k;
 		gap.start_ns = state[own].last_gap.start_ns;
-		if (window__length(gap) <= s->outage_ns)
+		if (window__length(gap) > s->max_outage_ns) {
+			s->max_outage_ns = window__length(gap);
+			s->max_outage_from_ns = gap.start_ns;
+		}
+		if (paused || window__length(gap) <= s->outage_ns)
 			continue;
 		s->outage_ns = window__length(gap);
 		s->outage_from_ns = gap.start_ns;

@@ -25,6 +25,7 @@ struct clients {
 	struct window missing_in; /* when the requests were due that count for it */
 	double interrupted;	  /* fraction of the time without a fault */
 	int interrupted_workload;
+	bool interrupted_under_fault; /* see final_faults.c; @interrupted is then a lower bound */
 	bool stalled; /* clients could not run, so times without a success are upper bounds */
 };
 

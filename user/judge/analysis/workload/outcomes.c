@@ -1269,6 +1269,18 @@ bool outcomes__is_cut_short(const struct outcomes *x, const struct timing *t,
 	return o->cause == CAUSE_CONNECTION || start_ns - o->scheduled_ns < o->return_ns - start_ns;
 }
 
+int64_t outcomes__overdue_age(const struct outcomes *x, const struct timing *t,
+			      const struct history_op *o)
+{
+	const size_t k = windows__after(&t->faults, o->scheduled_ns);
+	int64_t age_ns;
+
+	if (!outcomes__is_cut_short(x, t, o))
+		return 0;
+	age_ns = t->faults.v[k].start_ns - o->scheduled_ns;
+	return age_ns > outcomes__max_in_flight_at(x, o, k) ? age_ns : 0;
+}
+
 int64_t outcomes__time(const struct outcomes *x, const struct timing *t, const struct history_op *o)
 {
 	const size_t i = windows__after(&t->faults, o->scheduled_ns);

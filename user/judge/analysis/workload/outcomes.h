@@ -167,6 +167,9 @@ bool outcomes__awaited_error(const struct outcomes *x, const struct timing *t,
  */
 bool outcomes__is_cut_short(const struct outcomes *x, const struct timing *t,
 			    const struct history_op *o);
+/* Returns the age of @o at the start of the fault if it was cut short, and older than any success by then; or 0. */
+int64_t outcomes__overdue_age(const struct outcomes *x, const struct timing *t,
+			      const struct history_op *o);
 /*
  * Returns the time that decides in which window @o is: when it was due or, if it was in flight at
  * the start of a fault and was affected or is within hit_age_ns, that start.

@@ -23,6 +23,7 @@
 #include "judge/analysis/format.h"
 #include "judge/analysis/intervals.h"
 #include "lib/algo/binary_search.h"
+#include "lib/array.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 #include "lib/memory.h"
@@ -78,13 +79,23 @@ static void censoring__add(struct censoring *c, bool would_fail)
 	c->would_fail += would_fail;
 }
 
-void requests__add_censored(const struct history *h, const struct history_op *o, bool would_fail,
+void requests__add_censored(const struct history *h, const struct timing *t,
+			    const struct outcomes *x, const struct history_op *o,
 			    struct requests *r)
 {
 	const int target = h->workloads[o->workload].target;
+	struct request_counts *counts[] = {&r->all, &r->by_endpoint[target < 0 ? o->node : target]};
+	const bool would_fail = outcomes__awaited_error(x, t, o);
 
-	censoring__add(&r->all.censored, would_fail);
-	censoring__add(&r->by_endpoint[target < 0 ? o->node : target].censored, would_fail);
+	for (size_t i = 0; i < ARRAY_SIZE(counts); i++) {
+		censoring__add(&counts[i]->censored, would_fail);
+		counts[i]->censored.overdue += !would_fail && outcomes__overdue_age(x, t, o);
+	}
+}
+
+bool requests__are_overdue(const struct request_counts *c)
+{
+	return c->censored.overdue > TOLERATED * (double)c->due;
 }
 
 static void add_response_time(struct censoring *c, const struct history_op *o, bool failed)
@@ -145,9 +156,7 @@ static void count_all(const struct history *h, const struct timing *t, const str
 		} else if (!h->workloads[o.workload].command.junit &&
 			   o.scheduled_ns < t->first_fault_ns) {
 			censoring__add(&r->baseline.censored, outcomes__awaited_error(x, t, &o));
-			r->baseline_may_have_failed |= outcomes__is_cut_short(x, t, &o) &&
-						       t->first_fault_ns - o.scheduled_ns >
-							       outcomes__max_in_flight_at(x, &o, 0);
+			r->baseline_may_have_failed |= outcomes__overdue_age(x, t, &o) > 0;
 		}
 		r->all.has_unknown_causes |=
 			request__has_failed(x->result[i]) && h->workloads[o.workload].command.junit;

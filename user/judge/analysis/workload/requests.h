@@ -16,6 +16,7 @@ enum { HTTP_STATUSES = 1000 };
 struct censoring {
 	double n;	   /* those that count for that fault instead */
 	double would_fail; /* further ones, of outcomes__awaited_error() */
+	double overdue; /* among @n: those with an outcomes__overdue_age(), which may have failed anyway */
 	/* The sum of the response times of the others, and of their failures. */
 	double response_ns, failed_ns;
 };
@@ -64,8 +65,11 @@ void requests__compute(const struct history *h, const struct timing *t, const st
 void requests__count(const struct history *h, const struct timing *t, const struct outcomes *x,
 		     struct requests *ret);
 /* Notes that @o was due in the phase of @r, but counts for the fault that followed. */
-void requests__add_censored(const struct history *h, const struct history_op *o, bool would_fail,
+void requests__add_censored(const struct history *h, const struct timing *t,
+			    const struct outcomes *x, const struct history_op *o,
 			    struct requests *r);
+/* Returns whether so many requests of a phase were overdue at its end that its failures are a lower bound. */
+bool requests__are_overdue(const struct request_counts *c);
 /* Returns the error rate of @c, from 0 to 1. */
 double requests__error_rate(const struct request_counts *c);
 /*

@@ -20,6 +20,7 @@
 #include "judge/analysis/workload/slowdown.h"
 #include "judge/analysis/intervals.h"
 #include "judge/analysis/workload/outcomes.h"
+#include "judge/analysis/workload/stages.h"
 #include "lib/algo/fisher.h"
 #include "lib/algo/hist.h"
 #include "lib/array.h"
@@ -490,7 +491,8 @@ static int64_t median_of(const struct samples *s, const struct slow_episode *e)
 	_cleanup_free_ struct hist *times = xcalloc(1, sizeof(*times));
 
 	for (const struct request_sample *x = &s->v[e->first]; x <= &s->v[e->last]; x++)
-		if (x->accepted || (x->timed_out && e->has_timeouts))
+		if ((x->accepted || (x->timed_out && e->has_timeouts)) &&
+		    (x->sent_ns >= e->w.start_ns || s->v[e->last].sent_ns < e->w.start_ns))
 			hist__add(times, x->ns);
 	return hist__quantile(times, 0.5);
 }
@@ -660,6 +662,24 @@ static bool has_stall(const struct samples *s)
 	return false;
 }
 
+/* The higher load of a later stage may slow the service down, so the baseline of an earlier one proves nothing. */
+static bool is_slower_than_earlier_stage(const struct history *h, const struct samples *s,
+					 size_t series)
+{
+	_cleanup_(cleanup_samples) struct samples earlier = {s->t};
+	struct slowdown unused = {TIME_NONE};
+	struct window baseline;
+	const int k = stages__baseline(h, s->t, series / 2, &baseline);
+	int64_t baseline_ns;
+
+	if (k < 0)
+		return false;
+	collect(h, 2 * (size_t)k + series % 2, -1, h->n_ops, &earlier);
+	baseline_ns = median_in(&earlier, baseline, MIN_SAMPLES);
+	return baseline_ns != NO_BASELINE &&
+	       find_slowdowns(s, series, baseline_ns, &unused) >= AFTER_NS;
+}
+
 static void add_clients(const struct history *h, const struct timing *t, size_t series, int node,
 			size_t n_ops, struct slowdown *ret)
 {
@@ -668,7 +688,8 @@ static void add_clients(const struct history *h, const struct timing *t, size_t 
 	collect(h, series, node, n_ops, &s);
 	mark_reference(&s);
 	add_series(h, &s, series, ret);
-	ret->time.at_least |= node >= 0 && has_stall(&s);
+	ret->time.at_least |=
+		node >= 0 ? has_stall(&s) : is_slower_than_earlier_stage(h, &s, series);
 }
 
 /* A slowdown at one node replaces that of all clients only if it is clearly longer, and else widens its range. */

@@ -1,11 +1,14 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * stages.c: the record does not have the URL of an HTTP workload. One that runs beside another probably has
- * a different one, so only one that follows it counts as the same service.
+ * stages.c: HTTP workloads that run beside each other probably use different parts of a service, so only one
+ * that follows another counts as the same service.
  */
 #include "judge/analysis/workload/stages.h"
+#include "judge/analysis/intervals.h"
 
 #include <string.h>
+
+#define BASELINE_MIN_NS NS_PER_S
 
 bool stages__same_service(const struct history_workload *a, const struct history_workload *b)
 {
@@ -34,4 +37,21 @@ int stages__previous(const struct history *h, size_t workload)
 		    (!found || a->active.end_ns > found->active.end_ns))
 			found = a;
 	return found ? (int)(found - h->workloads) : -1;
+}
+
+int stages__baseline(const struct history *h, const struct timing *t, size_t workload,
+		     struct window *ret)
+{
+	const struct history_workload *own = &h->workloads[workload];
+
+	if (!t->faults.n || own->active.start_ns + BASELINE_MIN_NS <= t->first_fault_ns)
+		return -1;
+	for (int k = stages__previous(h, workload); k >= 0; k = stages__previous(h, (size_t)k)) {
+		*ret = window__intersect(timing__active(h, t, (size_t)k),
+					 (struct window){0, t->first_fault_ns});
+		if (window__length(*ret) >= BASELINE_MIN_NS &&
+		    !strcmp(own->path ?: "", h->workloads[k].path ?: ""))
+			return k;
+	}
+	return -1;
 }
