@@ -377,6 +377,7 @@ static const struct field_spec setting[] = {
 static const struct field_spec stall[] = {
 	{"workload", NAME("workload"), REQUIRED, .help = "The workload."},
 	{"from_ns", TIME, REQUIRED, .help = "When its clients should have run. They ran again at the time of the event."},
+	{"restart", BOOL, SINCE(2), .help = "Instead, one client waited for 100 ms or more until its `session` program had restarted."},
 	{0},
 };
 

@@ -181,6 +181,7 @@ struct store {
 	int64_t deadline_ns;	/* of the current operation (CLOCK_MONOTONIC) */
 	/* The producers have stopped: a list is final, and a poll reports whether it has drained. */
 	bool draining;
+	int64_t start_wait_ns; /* operations have waited this long for a `session` program; the caller resets it */
 };
 
 struct store_ops {

@@ -12,6 +12,8 @@
 #include "judge/analysis/workload/writes.h"
 #include "record/reader/history.h"
 
+#include <sys/param.h>
+
 void analysis__start(const struct history *h, struct analysis *a)
 {
 	a->h = h;
@@ -27,6 +29,21 @@ void analysis__start(const struct history *h, struct analysis *a)
 static void allow_for_stall(const struct analysis *a, struct bounded_time *x)
 {
 	x->at_most |= a->clients.stalled && time__is_finite(*x) && !x->at_least;
+}
+
+/* If @x, which counts from a heal, ends as a client has restarted, the service may have been back all the while. */
+static void allow_for_restarts(const struct analysis *a, struct bounded_time *x)
+{
+	for (size_t i = 0; i < a->h->n_restarts && time__is_finite(*x) && !x->at_least; i++) {
+		const struct window w = a->h->restarts[i].during;
+		const int64_t heal_ns = a->recovery.heal_ns;
+
+		if (heal_ns == HISTORY_NONE || w.end_ns - heal_ns < x->ns - IDLE_NS ||
+		    w.start_ns - heal_ns > x->ns)
+			continue;
+		x->under_ns = MAX(x->under_ns, MIN(x->ns, heal_ns + x->ns - w.start_ns));
+		x->at_most |= time__is_coarse(time__low(*x), x->ns);
+	}
 }
 
 void analysis__finish(struct analysis *a)
@@ -48,6 +65,9 @@ void analysis__finish(struct analysis *a)
 	allow_for_stall(a, &a->availability.heal_tail);
 	if (a->recovery.time.ns > 0)
 		allow_for_stall(a, &a->recovery.time);
+	allow_for_restarts(a, &a->recovery.time);
+	allow_for_restarts(a, &a->availability.first_ack);
+	allow_for_restarts(a, &a->availability.heal_tail);
 	a->consumers = consumers__compute(a->h, &a->timing, &a->writes, NULL);
 	herd__compute(a->h, &a->timing, &a->recovery, &a->herd);
 	invariants__compute(a->h, &a->timing, &a->invariants);

@@ -812,7 +812,7 @@ static const struct metric_list links = {.names = NAMES_EDGES}; /* see explore/l
 /* ---- the table ---- */
 
 #define PENDING \
-	"requests were overdue when the next fault began, or a fault held them until the run ended; end it earlier, or give them a shorter `timeout`"
+	"requests were overdue when the next fault began, or a fault held requests until the run ended; end it earlier, or give them a shorter `timeout`"
 
 /* Related columns share a line. */
 /* clang-format off */

@@ -208,6 +208,24 @@ void object__choose(struct load_client *c, struct operation *op, struct request 
 		ret->action == ACTION_READ || (ret->object == OBJECT_SET && !c->load->ops->appends);
 }
 
+/* A shorter wait is within the resolution of the times that it could prolong. */
+#define RECORDED_RESTART_NS (100 * NS_PER_MS)
+
+static void record_restart(const struct load *l, struct store *s)
+{
+	const int64_t now = clock__now();
+
+	if (s->start_wait_ns >= RECORDED_RESTART_NS && l->journal) {
+		json_t *o = json_object();
+
+		fields__string(o, "workload", l->cfg.w.name);
+		fields__int(o, "from_ns", now - s->start_wait_ns - journal__shared_t0(l->journal));
+		fields__bool(o, "restart", true);
+		journal__append(l->journal, EVENT_STALL, now, o);
+	}
+	s->start_wait_ns = 0;
+}
+
 void object__attempt(struct load_client *c, struct operation *op, const struct request *rq)
 {
 	const bool on_aux = rq->action == ACTION_USE || (rq->action == ACTION_READ && c->aux_store);
@@ -221,6 +239,7 @@ void object__attempt(struct load_client *c, struct operation *op, const struct r
 	op->invoke_ns = clock__now();
 	op->response = store__execute(s, rq, op->invoke_ns + c->load->cfg.w.timeout_ns);
 	op->return_ns = op->response.ended_ns ?: clock__now();
+	record_restart(c->load, s);
 	/* A resource may compare tokens in floating point, as the scripts of Redis do. */
 	if (rq->action == ACTION_ACQUIRE && c->aux_store && op->response.outcome == OUTCOME_OK &&
 	    op->response.token > VALUE_MAX)

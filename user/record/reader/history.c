@@ -73,6 +73,7 @@ void history__free(struct history *h)
 	free(h->settings);
 	free(h->finals);
 	free(h->stalls);
+	free(h->restarts);
 	free(h->replica_samples);
 	free(h->consumers);
 	free(h->consumer_events);

@@ -670,6 +670,8 @@ struct history {
 	size_t n_finals;
 	struct history_stall *stalls;
 	size_t n_stalls;
+	struct history_stall *restarts; /* a client waited for its `session` program */
+	size_t n_restarts;
 	struct history_replica_sample *replica_samples;
 	size_t n_replica_samples;
 	int64_t last_sampling_reads; /* those that failed after the last sample of each replica */

@@ -1039,7 +1039,9 @@ static void parse_setting(struct event_parser *ep, struct history *h, const json
 
 static void parse_stall(struct event_parser *ep, struct history *h, const json_t *o)
 {
-	struct history_stall *s = ARRAY_ADD(h->stalls, h->n_stalls);
+	struct history_stall *s = event__bool(ep, o, "restart")
+					  ? ARRAY_ADD(h->restarts, h->n_restarts)
+					  : ARRAY_ADD(h->stalls, h->n_stalls);
 
 	s->workload = event__name(ep, &ep->workloads, o, "workload");
 	s->during = (struct window){event__int(ep, o, "from_ns"), ep->t_ns};

@@ -294,6 +294,8 @@ static bool ensure_connected(struct custom_store *s, struct response *resp)
 		return true;
 	resp->outcome = OUTCOME_OK;
 	r = connect_and_wait(s, resp);
+	if (s->started_ns)
+		s->store.start_wait_ns += clock__now() - from_ns;
 	if (!r) {
 		/* Otherwise each timeout could cause a restart that causes the next timeout. */
 		if (s->started_ns)
@@ -330,6 +332,7 @@ bool custom__start_session(void *store)
 		custom__close_stream(s);
 	if (started_ns && ensure_connected(s, &resp) && clock__now() - started_ns > usual_start_ns)
 		usual_start_ns = clock__now() - started_ns;
+	s->store.start_wait_ns = 0;
 	return !s->started_ns;
 }
 

@@ -345,6 +345,27 @@ static void requests_that_are_pending_at_the_end(void **state)
 	}
 }
 
+/* Requests fail for 2 s after the heal. The client may have been restarting for all that time. */
+static void the_restart_of_a_client_is_no_slow_recovery(void **state)
+{
+	(void)state;
+	for (int restarts = 0; restarts < 2; restarts++) {
+		struct ev_record e;
+
+		start_expecting(&e, WEB, "\"recovery.time <= 500ms\"", "", 20000);
+		operations(&e, 0, 10000, 100, NULL);
+		operations(&e, 10000, 22000, 100, "status 500");
+		if (restarts)
+			ev__line(&e,
+				 "{\"t_ns\":22000000000,\"type\":\"stall\",\"workload\":\"web\","
+				 "\"from_ns\":19900000000,\"restart\":true}");
+		operations(&e, 22000, 30000, 100, NULL);
+		ev__phase(&e, 30010, "final");
+		assert_verdict(ev__complete(&e, 30100), restarts ? "unknown" : "fail",
+			       "Goodput returned");
+	}
+}
+
 static void failures_are_listed_by_cause(void **state)
 {
 	struct ev_record e;
@@ -1148,6 +1169,7 @@ int main(void)
 		cmocka_unit_test(a_command_may_declare_a_response_wrong),
 		cmocka_unit_test(a_slow_service_has_no_outage_after_the_heal),
 		cmocka_unit_test(requests_that_are_pending_at_the_end),
+		cmocka_unit_test(the_restart_of_a_client_is_no_slow_recovery),
 		cmocka_unit_test(failures_are_listed_by_cause),
 		cmocka_unit_test(results_without_a_status_show_outages),
 		cmocka_unit_test(failed_tests_are_named),
