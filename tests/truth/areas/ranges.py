@@ -382,6 +382,25 @@ def a_harmless_final_delay_hides_no_damage(t, _):
 
 
 @prop
+def a_slower_closed_loop_explains_only_its_rate(t, _):
+    """A delay slows it down until the end. That explains no errors, and does not hide its recovery before a final kill."""
+    if t.real or t.s['family'] != 'sparse' or t.s['seed'] % 4 != 3:
+        return
+    for delay_at, passes in (9, False), (1, True):
+        s = emptied(t.s, duration=24)
+        add_nodes(s, 1, 1)
+        add_workload(s, 'http', ['c1'], 'n1', mode='closed', clients=4, think=0.02)
+        add_fault(s, 'partition', 4, 2, sides=isolate(s, 'n1'))
+        add_fault(s, 'delay', delay_at, 24 - delay_at, source='c1', target='n1', latency=0.03)
+        if passes:
+            add_fault(s, 'kill', 16, 8, target='n1')
+        else:
+            add_episode(s, 'errors', ['n1'], 15, ratio=1)
+        if ((summary := chaos.run_virtual(s)[1].summary)['verdict'] == 'pass') != passes:
+            yield f"{summary['verdict']} with a delay from {delay_at} s: {summary['verdict_reasons']}"
+
+
+@prop
 def the_failover_under_a_background_fault_is_no_baseline(t, _):
     """n2 dies for good, which takes 6 s to get over. A later partition leaves half of the requests failing."""
     if t.real or t.s['family'] != 'sparse' or t.s['seed'] % 4 != 1:

@@ -181,7 +181,7 @@ static void allow_for_requests(struct analysis *a, const struct view *v, int64_t
 	_cleanup_(recovery__free) struct recovery recovery = {0};
 	struct writes writes = a->writes;
 	struct clients clients = {0};
-	struct slowdown slowdown;
+	struct slowdown slowdown = {TIME_NONE};
 	int64_t effect_end_ns;
 
 	writes.op_lost = v->op_lost ?: writes.op_lost;
@@ -200,8 +200,10 @@ static void allow_for_requests(struct analysis *a, const struct view *v, int64_t
 	effect_end_ns = t.faults.n ? recovery.effect_end_ns[t.faults.n - 1] : INT64_MIN;
 	if (from_ns >= effect_end_ns)
 		return;
-	slowdown__compute(&v->h, &t, &slowdown);
-	if (!a->recovery.hit_by_last_fault[slowdown.series / 2] && slowdown.time.ns > 0)
+	/* A second suffices to see the usual response time. */
+	if (from_ns < t.faults.v[t.faults.n - 1].end_ns + ADJACENT_NS)
+		slowdown__compute(&v->h, &t, &slowdown);
+	if (slowdown.time.ns > 0)
 		time__allow_for(&a->slowdown.time, slowdown.time);
 	if (!a->recovery.hit_by_last_fault[clients.interrupted_workload] &&
 	    clients.interrupted > fmax(a->clients.interrupted, 0)) {

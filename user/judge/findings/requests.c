@@ -376,7 +376,7 @@ static void recovery_unfinished(struct finding *f)
 	else if (r->time.open && r->unfinished < 0 && r->masked_ns != HISTORY_NONE)
 		finding__add(
 			f,
-			"Goodput stayed below its baseline after the heal at %s, but another fault was still active; end both together to measure the recovery",
+			"Goodput was below its baseline after the heal at %s, but only while another fault was active; end both together to measure the recovery",
 			as_time(r->masked_ns).v);
 	else if (r->time.open && r->unfinished >= 0)
 		finding__add(f, "Workload %s ended at %s, before its goodput had recovered",

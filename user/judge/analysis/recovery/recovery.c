@@ -510,6 +510,22 @@ static int64_t last_heal(const struct history *h, const struct timing *t, int64_
 	return heal_ns;
 }
 
+/* Returns whether series @i was back in @w, which begins at a heal, at its baseline or at its goodput under the background. */
+static bool has_recovered_in(const struct history *h, const struct timing *t,
+			     const struct goodput_bins *b, size_t i, struct window w)
+{
+	for (const struct inner_heal *x = t->inner_heals;
+	     x && x < t->inner_heals + t->n_inner_heals; x++) {
+		const struct window before =
+			window__intersect(x->before, timing__active(h, t, i / 2));
+
+		if (x->after.start_ns == w.start_ns && window__length(before) >= HEALTHY_NS &&
+		    recovery__is_complete(cusum__recovery_under(h, t, b, i, before, w)))
+			return true;
+	}
+	return recovery__is_complete(cusum__recovery(h, t, b, i, w, false));
+}
+
 /*
  * Returns whether the last window of @f explains that series @i has a low goodput at the end of the run. It
  * had recovered from all other faults before. Unless @f is among timing.onsets, goodput must also have fallen at once.
@@ -525,13 +541,14 @@ static bool explains_end(const struct history *h, const struct timing *t,
 	struct goodput_sums x;
 
 	if (!lasts_to_the_end(h, t, w) || w.start_ns < heal_ns ||
-	    !recovery__is_complete(
-		    cusum__recovery(h, t, b, i, (struct window){heal_ns, w.start_ns}, false)))
+	    !has_recovered_in(h, t, b, i, (struct window){heal_ns, w.start_ns}))
 		return false;
 	if (t->is_onset[f - h->faults] || goodput_bins__has_failures(b, i, at_once))
 		return true;
 	x = goodput_bins__sum(b, &b->v[i], (struct window){w.start_ns, at_once.end_ns});
-	return RECOVERED_CLOSED * x.due - x.served > LIMIT_REQUESTS;
+	/* That a delay slows a closed loop down explains no later failure. */
+	return RECOVERED_CLOSED * x.due - x.served > LIMIT_REQUESTS &&
+	       !goodput_bins__has_failures(b, i, (struct window){w.start_ns, t->end_ns});
 }
 
 /*

@@ -39,6 +39,12 @@ int stages__previous(const struct history *h, size_t workload)
 	return found ? (int)(found - h->workloads) : -1;
 }
 
+static bool same_requests(const struct history_workload *a, const struct history_workload *b)
+{
+	return !strcmp(a->path ?: "", b->path ?: "") && !strcmp(a->method ?: "", b->method ?: "") &&
+	       !strcmp(a->check ?: "", b->check ?: "");
+}
+
 int stages__baseline(const struct history *h, const struct timing *t, size_t workload,
 		     struct window *ret)
 {
@@ -49,8 +55,7 @@ int stages__baseline(const struct history *h, const struct timing *t, size_t wor
 	for (int k = stages__previous(h, workload); k >= 0; k = stages__previous(h, (size_t)k)) {
 		*ret = window__intersect(timing__active(h, t, (size_t)k),
 					 (struct window){0, t->first_fault_ns});
-		if (window__length(*ret) >= BASELINE_MIN_NS &&
-		    !strcmp(own->path ?: "", h->workloads[k].path ?: ""))
+		if (window__length(*ret) >= BASELINE_MIN_NS && same_requests(own, &h->workloads[k]))
 			return k;
 	}
 	return -1;
