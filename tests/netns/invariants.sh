@@ -276,8 +276,9 @@ sed '/faults:/d; s/duration: 11s/duration: 1s/; s/-mmin +0.15 -mmin -0.267/-mmin
 touch "$tmp/start"
 "$CHAOS" run control.yaml --out control >out 2>&1
 is "without a fault, \`within\` counts from the start" pass "$(jq -r '.invariants[0].verdict' control/summary.json)" || diag "$(cat out)"
-sed -i 's/within: 10s/within: 500ms/; s/-mmin -0.12/-mmin -0.05/' control.yaml
-touch "$tmp/start"
+# The rule is false for 3 s from its first evaluation, however long chaos takes to start.
+sed -i "s/within: 10s/within: 500ms/; s/-mmin -0.12/-mmin -0.05/; s,'test -z,'test -e $tmp/start || touch $tmp/start; test -z," control.yaml
+rm "$tmp/start"
 "$CHAOS" run control.yaml --out too-slow >out 2>&1
 is "and is a limit" fail "$(jq -r '.invariants[0].verdict' too-slow/summary.json)" || diag "$(cat out)"
 sed 's/duration: 1s/duration: 7s/; s/within: 500ms/within: 5s/; s/-mmin -0.05/-false/' control.yaml >steady.yaml
