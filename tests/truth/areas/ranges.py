@@ -382,6 +382,30 @@ def a_harmless_final_delay_hides_no_damage(t, _):
 
 
 @prop
+def a_workload_that_the_final_fault_hits_hides_no_other(t, _):
+    """The final delay fails the requests to n1 at once. Those to n2 stall again and again, or begin to fail, by themselves."""
+    if t.real or t.s['family'] != 'sparse' or t.s['seed'] % 4:
+        return
+    for damage in None, 'stalls', 'few errors':
+        s = emptied(t.s, duration=34)
+        add_nodes(s, 2, 1)
+        for target in 'n2', 'n1':
+            add_workload(s, 'http', ['c1'], target, rate=30, clients=200, timeout=5)
+        add_fault(s, 'partition', 5, 2, sides=isolate(s, 'c1'))
+        add_fault(s, 'delay', 10, 24, source='c1', target='n1', latency=0.002)
+        for start in 10, 17, 24, 31:
+            add_episode(s, 'errors', ['n1'], start, start + 6.5, ratio=1)
+        if damage == 'stalls':
+            for start in range(14, 31, 4):
+                add_episode(s, 'stall', ['n2'], start, start + 2.5)
+        elif damage:
+            add_episode(s, 'errors', ['n2'], 13, ratio=0.08)
+        summary = chaos.run_virtual(s)[1].summary
+        if bool(reasons := [reason for reason in summary['verdict_reasons'] if 'hit no packet' not in reason]) != bool(damage):
+            yield f"{damage or 'no damage'}: {summary['verdict']}, {reasons}"
+
+
+@prop
 def a_slower_closed_loop_explains_only_its_rate(t, _):
     """A delay slows it down until the end. That explains no errors, and does not hide its recovery before a final kill."""
     if t.real or t.s['family'] != 'sparse' or t.s['seed'] % 4 != 3:

@@ -19,8 +19,7 @@
 #define TAIL_NS (EFFECT_MAX_NS + 2 * NS_PER_S)
 /* A background fault must have been alone for this long to give a baseline. */
 #define BASELINE_MIN_NS NS_PER_S
-/* The default of requests.failed_excess. Fewer failures, or a less significant rise, may be chance. */
-#define ERROR_RATE_MAX 0.01
+/* Fewer failures, or a less significant rise, may be chance. */
 #define FAILURES_MIN 10
 #define P_VALUE 0.01
 
@@ -112,8 +111,11 @@ static int64_t next_fault(const struct view *v, int64_t from_ns)
 	return next_ns;
 }
 
-/* Omits the faults and the requests of @v before @from_ns, so that its baseline begins then. */
-static void begin_at(const struct analysis *a, int64_t from_ns, struct view *v)
+/*
+ * Omits the faults and the requests of @v before @from_ns, so that its baseline begins then. It also omits
+ * the workloads that the final faults were seen to hit, so that they cannot hide the results of another.
+ */
+static void select_requests(const struct analysis *a, int64_t from_ns, struct view *v)
 {
 	const struct history *h = a->h;
 
@@ -131,7 +133,9 @@ static void begin_at(const struct analysis *a, int64_t from_ns, struct view *v)
 	v->op_lost = xcalloc(h->n_ops + 1, sizeof(*v->op_lost));
 	v->h.n_ops = 0;
 	for (size_t i = 0; i < h->n_ops; i++) {
-		if (history__op(h, i).scheduled_ns < from_ns)
+		const struct history_op o = history__op(h, i);
+
+		if (o.scheduled_ns < from_ns || a->recovery.hit_by_last_fault[o.workload])
 			continue;
 		v->op_lost[v->h.n_ops] = a->writes.op_lost[i];
 		v->ops[v->h.n_ops++] = (uint32_t)i;
@@ -168,7 +172,7 @@ static bool has_new_failures(const struct history *h, const struct timing *t,
 		c->n++;
 		c->failed += x->result[i] == REQUEST_FAILED;
 	}
-	return after.failed > ERROR_RATE_MAX * after.n && after.failed >= FAILURES_MIN &&
+	return after.failed > TOLERATED_ERROR_RATE * after.n && after.failed >= FAILURES_MIN &&
 	       (!before.failed || fisher__test(after, before) < P_VALUE);
 }
 
@@ -184,15 +188,14 @@ static void allow_for_requests(struct analysis *a, const struct view *v, int64_t
 	struct slowdown slowdown = {TIME_NONE};
 	int64_t effect_end_ns;
 
-	writes.op_lost = v->op_lost ?: writes.op_lost;
+	writes.op_lost = v->op_lost;
 	timing__compute(&v->h, &t);
 	outcomes__compute(&v->h, &t, &outcomes);
 	demands__compute(&v->h, &t, &outcomes, &demands);
 	recovery__compute(&v->h, &t, &writes, &outcomes, &demands, &recovery);
 	clients__compute(&v->h, &t, &outcomes, &demands, &recovery, &clients);
 	recovery__allow_for(&a->recovery, &recovery, a->h->n_workloads);
-	if (clients.outage_ns > MAX(a->clients.max_outage_ns, NS_PER_S) &&
-	    !a->recovery.hit_by_last_fault[clients.outage_workload]) {
+	if (clients.outage_ns > MAX(a->clients.max_outage_ns, NS_PER_S)) {
 		a->clients.max_outage_ns = clients.outage_ns;
 		a->clients.max_outage_from_ns = clients.outage_from_ns;
 	}
@@ -205,21 +208,23 @@ static void allow_for_requests(struct analysis *a, const struct view *v, int64_t
 		slowdown__compute(&v->h, &t, &slowdown);
 	if (slowdown.time.ns > 0)
 		time__allow_for(&a->slowdown.time, slowdown.time);
-	if (!a->recovery.hit_by_last_fault[clients.interrupted_workload] &&
-	    clients.interrupted > fmax(a->clients.interrupted, 0)) {
+	if (clients.interrupted > fmax(a->clients.interrupted, 0)) {
 		a->clients.interrupted = fmax(a->clients.interrupted, 0);
 		a->clients.interrupted_under_fault = true;
 	}
-	for (size_t i = 0; i < 2 * a->h->n_workloads; i++)
-		if (!a->recovery.hit_by_last_fault[i / 2] && a->requests.excess.rate <= 0 &&
-		    has_new_failures(&v->h, &t, &outcomes, i, effect_end_ns))
-			a->requests.excess = (struct error_excess){.at_least = true};
+	for (size_t i = 0; i < 2 * a->h->n_workloads; i++) {
+		if (!has_new_failures(&v->h, &t, &outcomes, i, effect_end_ns))
+			continue;
+		a->requests.excess.rate = fmax(a->requests.excess.rate, 0);
+		a->requests.excess.at_least = true;
+	}
 }
 
 void final_faults__allow_for(struct analysis *a)
 {
 	_cleanup_(cleanup_view) struct view v = {0};
 	int64_t from_ns, next_ns;
+	bool is_background;
 
 	/* To a guard, any active fault would seem to last until the end. */
 	if (a->h->n_faults < 2 || !history__clients_stopped(a->h))
@@ -232,7 +237,7 @@ void final_faults__allow_for(struct analysis *a)
 		return;
 	/* What a background fault did before the other faults, it may also do after them. */
 	next_ns = next_fault(&v, from_ns);
-	if (next_ns != INT64_MAX && next_ns - from_ns >= BASELINE_MIN_NS)
-		begin_at(a, from_ns, &v);
+	is_background = next_ns != INT64_MAX && next_ns - from_ns >= BASELINE_MIN_NS;
+	select_requests(a, is_background ? from_ns : INT64_MIN, &v);
 	allow_for_requests(a, &v, from_ns);
 }

@@ -418,7 +418,8 @@ struct history_consumer_event {
 
 /* How far a replica lagged behind the acknowledged writes to a set. In file order. */
 struct history_replica_sample {
-	bool uneven; /* an old write was found, and was missing again, as with several servers */
+	bool uneven;  /* an old write was found, and was missing again, as with several servers */
+	bool skipped; /* it was assumed to have some writes that were not read */
 	int64_t t_ns;
 	int workload, node;
 	int64_t has_until_ns; /* it had all writes that were acknowledged before this */

@@ -298,6 +298,38 @@ static void one_workload_does_not_converge_for_another(void **state)
 	assert_string_at(s, "availability.replicas_equal_s", "never");
 }
 
+/* n2 seems to have caught up 0.5 s after the heal at 20 s, but its samples skip writes. */
+static void few_reads_do_not_show_convergence(void **state)
+{
+	(void)state;
+	for (int reads = 2; reads <= 12; reads += 10) {
+		_cleanup_json_ json_t *s = NULL;
+		struct ev_record e;
+
+		ev__run(&e, (struct ev_run){.resources = "", .workloads = CLIENTS});
+		ev__armed(&e, "cut", 10000);
+		ev__cleared(&e, "cut", 20000, 1);
+		for (int k = 1; k < 300; k++) {
+			const bool lags = k > 100 && k < 205;
+
+			ev__add(&e, "n1", k, 100 * k, 100 * k + 1, "ok");
+			for (int node = 1; node <= 3; node++)
+				ev__line(
+					&e,
+					"{\"t_ns\":%d50000000,\"type\":\"replica\",\"workload\":\"set\","
+					"\"node\":\"n%d\",\"has_until_ns\":%d00000000,\"reads\":%d,\"skipped\":%d,"
+					"\"lacks_from_ns\":%s,\"lacked_ns\":%d40000000}",
+					k, node, lags && node == 2 ? 100 : k, reads,
+					node == 2 && k == 206 ? 90 : 0,
+					lags && node == 2 ? "10101000000" : "null", k);
+		}
+		s = ev__complete(&e, 30000);
+		assert_string_equal(json__text(json_object_get(s, "bounds"),
+					       "availability.replicas_equal_s", "exact"),
+				    reads == 2 ? "at least" : "exact");
+	}
+}
+
 /* Both accept writes until a fault at 10 s. From then on n2 refuses them. */
 static json_t *stops_accepting(const char *workload, const char *cause, int n1_from, int n1_to)
 {
@@ -1163,6 +1195,7 @@ int main(void)
 		cmocka_unit_test(a_follower_that_served_reads_may_not_refuse_them),
 		cmocka_unit_test(reads_under_a_lease_are_not_those_of_a_follower),
 		cmocka_unit_test(an_indeterminate_write_is_no_refusal),
+		cmocka_unit_test(few_reads_do_not_show_convergence),
 		cmocka_unit_test(one_of_several_writers_is_no_replica),
 		cmocka_unit_test(a_dead_node_is_not_where_requests_are_redirected),
 		cmocka_unit_test(a_primary_that_refuses_excuses_nobody),

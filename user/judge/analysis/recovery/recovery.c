@@ -830,7 +830,7 @@ void recovery__allow_for(struct recovery *r, const struct recovery *other, size_
 	     w++) {
 		const struct bounded_time x = other->by_workload[w];
 
-		if (x.ns == HISTORY_NONE || r->hit_by_last_fault[w])
+		if (x.ns == HISTORY_NONE)
 			continue;
 		if (!recovery__is_complete(x))
 			record_masked(r, 2 * w, heal_ns, true);

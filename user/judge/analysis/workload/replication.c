@@ -15,7 +15,8 @@
  * The samples of a cluster node cover only the writes of its own clients, so they give no upper
  * bound. Nor do those of a replica that lacks a lost write, since they show few of the later ones.
  * Nor do those of a target at which a client misses a write that they have found: it is several
- * servers, and they may reach only one.
+ * servers, and they may reach only one. Convergence has none either if a slow replica allowed
+ * only a few reads of the writes that it had to catch up on.
  * By SSH, a sample learns of the writes of other machines with a delay, and cannot see a shorter lag.
  * So a value is exact only if it exceeds this delay, and the delay is at most SILENCE_NS.
  * For other objects, only the final reads show when the replicas converged.
@@ -37,6 +38,8 @@
 #define RESOLUTION_NS NS_PER_S
 /* A replica that responds is sampled more often than this. */
 #define SILENCE_NS (250 * NS_PER_MS)
+/* With this many reads of random writes, a sixteenth of them escapes once in 60 times. */
+#define AUDIT_READS_MIN 64
 
 /* What one read or sample shows of a replica. */
 struct observation {
@@ -51,7 +54,8 @@ struct observation {
 	int64_t lacked_ns, lacks_from_ns;
 	int64_t stale_from_ns; /* like lacks_from_ns, but for the writes that are not lost */
 	int64_t relay_ns; /* the writes of other machines in this long before t_ns were unknown */
-	bool uneven;	  /* see struct history_replica_sample */
+	int reads;	  /* like the next two, from struct history_replica_sample */
+	bool uneven, skipped;
 };
 
 struct observations {
@@ -182,7 +186,9 @@ static struct observation observe_sample(const struct history *h, const struct f
 	return (struct observation){
 		.node = s->node,
 		.source = SEEN_BY_SAMPLE,
+		.reads = (int)CLAMP(s->reads, 0, AUDIT_READS_MIN),
 		.uneven = s->uneven,
+		.skipped = s->skipped,
 		.t_ns = s->t_ns,
 		.has_until_ns = covers_all ? s->has_until_ns - skew : HISTORY_NONE,
 		.lacked_ns = lacks ? s->lacked_ns : s->t_ns,
@@ -359,6 +365,20 @@ static size_t before_next_restart(const struct history *h, const struct observat
 	return n;
 }
 
+/* Returns whether the samples in @w skipped writes, and read too few to rule out a shard that lags. */
+static bool is_undersampled(const struct observation *v, size_t n, struct window w)
+{
+	bool skipped = false;
+	int reads = 0;
+
+	for (size_t i = LOWER_BOUND(n, k, v[k].t_ns < w.start_ns);
+	     i < n && v[i].t_ns <= w.end_ns && reads < AUDIT_READS_MIN; i++) {
+		skipped |= v[i].skipped;
+		reads += v[i].reads;
+	}
+	return skipped && reads < AUDIT_READS_MIN;
+}
+
 /* @v has the @n observations of one replica. @settled: what it lacks at the end will not arrive. */
 static void replica_convergence(const struct history *h, const struct observation *v, size_t n,
 				const struct heals *heals, bool settled, struct estimate *e)
@@ -372,7 +392,7 @@ static void replica_convergence(const struct history *h, const struct observatio
 	for (size_t k = 0; k < heals->n; k++) {
 		const int64_t heal = heals->v[k];
 		const size_t m = before_next_restart(h, v, n, heal);
-		int64_t converged;
+		int64_t lagged, converged;
 
 		if (m != end) {
 			end = m;
@@ -387,11 +407,13 @@ static void replica_convergence(const struct history *h, const struct observatio
 		while (has < n && v[has].has_until_ns < heal)
 			has++;
 		converged = has < n ? v[has].t_ns : HISTORY_NEVER;
-		add_convergence(
-			e, heal,
-			after ? MIN(v[after - 1].lacked_ns, blocked_from(h, heal, converged))
-			      : HISTORY_NONE,
-			converged);
+		lagged = after ? MIN(v[after - 1].lacked_ns, blocked_from(h, heal, converged))
+			       : HISTORY_NONE;
+		/* The audit follows the search by up to a second. */
+		if (has < n && lagged > heal - SILENCE_NS &&
+		    is_undersampled(v, n, (struct window){heal, converged + RESOLUTION_NS}))
+			converged = HISTORY_NEVER;
+		add_convergence(e, heal, lagged, converged);
 		if (has < n && v[has].source == SEEN_BY_FINAL_READ)
 			raise_to(&e->by_final_ns, v[has].t_ns - heal);
 		if (n && after == n && v[n - 1].source == SEEN_BY_FINAL_READ && settled)

@@ -35,8 +35,6 @@
 #include <string.h>
 #include <sys/param.h>
 
-/* The null hypothesis of the significance tests: the error rate that the default accepts. */
-#define TOLERATED 0.01
 #define BURST_SECONDS 10
 #define SECONDS_MAX 200000 /* of all series together; beyond that, the bins get wider */
 /* With more unsent requests than this fraction, the service was not given the requested load. */
@@ -95,7 +93,7 @@ void requests__add_censored(const struct history *h, const struct timing *t,
 
 bool requests__are_overdue(const struct request_counts *c)
 {
-	return c->censored.overdue > TOLERATED * (double)c->due;
+	return c->censored.overdue > TOLERATED_ERROR_RATE * (double)c->due;
 }
 
 static void add_response_time(struct censoring *c, const struct history_op *o, bool failed)
@@ -417,14 +415,15 @@ static void tally__add(struct tally *to, struct tally x, int sign)
 /* One test of a whole part of the run needs three standard deviations. */
 static bool is_significant(struct tally x)
 {
-	return x.failed > 3 * sqrt(TOLERATED * x.n) &&
+	return x.failed > 3 * sqrt(TOLERATED_ERROR_RATE * x.n) &&
 	       (x.failed > 2.5 || (x.failed > 1.5 && 2 * x.failed >= x.n));
 }
 
 /* A long run has many bursts to test, so each needs more. */
 static bool is_burst(struct tally x)
 {
-	return x.failed > 2.5 && x.failed > TOLERATED * x.n + 4 * sqrt(TOLERATED * x.n) + 1;
+	return x.failed > 2.5 &&
+	       x.failed > TOLERATED_ERROR_RATE * x.n + 4 * sqrt(TOLERATED_ERROR_RATE * x.n) + 1;
 }
 
 static void keep_worst(struct error_excess *e, size_t series, struct tally x, struct window when)
@@ -475,8 +474,8 @@ static void judge_series(const struct fault_free *s, size_t series, struct error
 {
 	const double due = s->part[0].n + s->part[1].n + s->dropped + s->stalled;
 	/* They would have failed the default if the service had caused them, which is not known. */
-	const bool many_dropped =
-		s->dropped > TOLERATED * due && is_significant((struct tally){due, s->dropped});
+	const bool many_dropped = s->dropped > TOLERATED_ERROR_RATE * due &&
+				  is_significant((struct tally){due, s->dropped});
 
 	if (due > 0 && e->rate < 0)
 		e->rate = 0;

@@ -10,6 +10,9 @@
 
 #include <jansson.h>
 
+/* The null hypothesis of the significance tests: the error rate that the default accepts. */
+#define TOLERATED_ERROR_RATE 0.01
+
 enum { HTTP_STATUSES = 1000 };
 
 /* What is needed to estimate the outcomes of the requests that were in flight when a fault began. */
