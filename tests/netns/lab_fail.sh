@@ -101,8 +101,9 @@ times_out "a service that does not respond with 2xx" \
 times_out "a readiness command that never succeeds" \
 	'`ls /none`: exit status 2; see .*/ready.log:\|  ls: .*/none' \
 	-n n1 -r 'sleep 1000' -c 'ls /none'
-times_out "a readiness command that hangs" '`sleep 999`: no response' \
-	-n n1 -r 'sleep 1000' -c 'sleep 999'
+times_out "a readiness command that hangs, with the end of its log" \
+	'`sh -c .*sleep 999.`: no response( yet)?; see .*/ready.log:\|  waiting\|' \
+	-n n1 -r 'sleep 1000' -c 'sh -c "echo waiting >&2; exec sleep 999"'
 
 lab_up -n n1 -r 'python3 -m http.server --bind ${ip} 8000' -u 'http://${ip}:8000/' -w 50000 \
 	-n n2 -s -r 'python3 -m http.server --bind ${ip6} 8000 & exit 0' -t 8000 -w 50000 \

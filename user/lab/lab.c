@@ -664,6 +664,7 @@ struct node_readiness {
 	int64_t deadline_ns, next_ns;
 	int failures_after_exit; /* of its check, since its last process was seen to be gone */
 	bool exited;
+	char failed_output[500]; /* of the last command that failed; each attempt empties the log */
 };
 
 struct readiness_wait {
@@ -812,6 +813,8 @@ static int timeout_error(const struct node_readiness *w, struct error *err)
 			       sizeof(limit));
 	if (ready->kind == READY_COMMAND)
 		lab_log__tail(w->attempt.node->ready.log, 5, "\n  ", tail, sizeof(tail));
+	if (!*tail)
+		snprintf(tail, sizeof(tail), "%s", w->failed_output);
 	if (!*tail && c)
 		lab_log__tail(c->log, 5, "\n  ", tail, sizeof(tail));
 	else
@@ -843,6 +846,9 @@ static int step(struct node_readiness *w, struct error *err)
 			w->next_ns = clock__now() + ATTEMPT_INTERVAL_NS;
 			w->failures_after_exit += w->exited;
 		}
+		if (result == ATTEMPT_FAILED && w->attempt.node->spec->ready.kind == READY_COMMAND)
+			lab_log__tail(w->attempt.node->ready.log, 5, "\n  ", w->failed_output,
+				      sizeof(w->failed_output));
 	}
 	return now >= w->deadline_ns ? timeout_error(w, err) : 0;
 }
