@@ -78,9 +78,9 @@ store crash set 'ln -f in out; until [ -s in ]; do sleep 0.1; done; sleep 8; exi
 duration=5s store behind set \
 	'until [ -s in ]; do sleep 0.1; done; n=0; while sleep 0.6; do n=$((n + 1)); head -$n in > next; mv next out; done' \
 	"$add, $list"
-# Every third list of the target comes from a server that lacks two writes.
-options='target: a' store balanced set 'sleep 1000' "${add/\/out/\/in}"', list: {sh: true, value: "^([0-9]+)$", ok: ^end,
-    command: "echo >> ${dir}/out; tail -n +$(($(wc -l < ${dir}/out) % 3 ? 1 : 3)) ${dir}/in; echo end"}'
+# Every third list of the target comes from a server that has only ten writes, which must not pass for one page of them.
+duration=4s options='target: a' store balanced set 'sleep 1000' "${add/\/out/\/in}"', list: {sh: true, value: "^([0-9]+)$", ok: ^end,
+    command: "echo >> ${dir}/out; head -n $(($(wc -l < ${dir}/out) % 3 ? 99 : 10)) ${dir}/in; echo end"}'
 store garbage set 'ln -f in out; sleep 1000' "${add/echo ok/'[ ${value} = 3 ] && echo NaN || echo ok'}, $list"
 for accounts in same:'130 70' differ:'60 140'; do
 	start "bank-${accounts%:*}" <<END
@@ -120,7 +120,7 @@ for what in set invariant; do
   lab:
     nodes:
       a: {sh: true, run: 'touch in out; $writer & tail -n +1 -f in | socat - TCP:\${b.ip}:7000,retry=100,interval=0.1 > out'}
-      b: {run: "socat TCP-LISTEN:7000,fork PIPE", ready: {tcp: 7000}}
+      b: {run: "socat TCP-LISTEN:7000,fork PIPE", ready: {tcp: 7000, within: 60s}}
   faults: [{at: 2s, for: 16s, partition: {isolate: b}}]
   $observed
 END
@@ -171,8 +171,9 @@ duration=15s store recent set 'ln -f in out; sleep 1000' \
 # The second write is lost, and those from the 11th on appear only with the 60th.
 duration=15s store masked set \
 	'while sleep 0.1; do head -$(($(wc -l < in) < 60 ? 10 : 999)) in | sed 2d > next; mv next out; done' "$add, $list"
-# The pause ends with the run, and the server drops two writes 1.5 s later.
-store rollback set 'ln -f in out; until [ $(wc -l < in) -gt 12 ]; do sleep 0.1; done; sleep 1.5; sed -i 1,2d out; sleep 1000' \
+# The pause ends with the run, and the server drops two writes 1.5 s later. It does not wait for the last writes, which a
+# stall may keep from being sent.
+store rollback set 'ln -f in out; until [ $(wc -l < in) -gt 8 ]; do sleep 0.1; done; sleep 1.5; sed -i 1,2d out; sleep 1000' \
 	"$add, $list" 'faults: [{at: 1s, to: a, pause: true}]'
 wait
 

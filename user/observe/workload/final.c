@@ -43,6 +43,7 @@
 #include <math.h>
 #include <string.h>
 #include <sys/mman.h>
+#include <sys/param.h>
 
 #define ATTEMPT_EVERY_NS (500 * NS_PER_MS)
 #define CONFIRM_NS NS_PER_S
@@ -75,8 +76,9 @@ struct read_report {
 	_Atomic bool hidden, may_lag; /* as in struct values */
 	_Atomic int64_t deadline_ns;  /* by which a driver must have returned, or INT64_MAX */
 	_Atomic int64_t max, missing;
-	_Atomic size_t listed;	   /* the values, including those of earlier runs */
-	_Atomic size_t duplicates; /* of those, the ones that it has more than once */
+	_Atomic size_t listed;	    /* the values, including those of earlier runs */
+	_Atomic size_t most_listed; /* by any read so far */
+	_Atomic size_t duplicates;  /* of those, the ones that it has more than once */
 	_Atomic uint64_t digest;
 	char why[sizeof(((struct response *)0)->error)];
 };
@@ -268,7 +270,8 @@ static bool is_page_size(size_t n)
 /*
  * The `list` of a custom system may return only the first page of the values, or an error that
  * no pattern matches. A read that finds a
- * missing one shows that, unless it comes from a cache; so the number of values must fit too.
+ * missing one shows that, unless it comes from a cache; so the number of values must fit too, and
+ * no earlier read may have had more.
  */
 static void check_pagination(struct final_reader *rd, struct store *s)
 {
@@ -277,7 +280,8 @@ static void check_pagination(struct final_reader *rd, struct store *s)
 	int64_t missing;
 
 	if (!l->cfg.custom || l->object != OBJECT_SET ||
-	    (rd->values.n && !is_page_size(rd->values.n)))
+	    (rd->values.n &&
+	     (!is_page_size(rd->values.n) || rd->values.n < rd->report->most_listed)))
 		return;
 	missing = ledger__missing(l->ledger, &rd->values);
 	/* Some may really be lost, so this tries the first, the middle and the last. */
@@ -326,6 +330,7 @@ static struct response read_store(struct final_reader *rd)
 	if (rd->popped_fd && share_popped(rd))
 		response__error(&resp, OUTCOME_FAIL, "cannot store the popped values");
 	rd->report->listed = rd->values.n;
+	rd->report->most_listed = MAX(rd->report->most_listed, rd->values.n);
 	rd->report->duplicates = count_duplicates(&rd->values);
 	values__drop_below(&rd->values, l->base);
 	if (rd->attempt && resp.outcome == OUTCOME_OK)
