@@ -766,7 +766,7 @@ static void failed_requests(struct finding *f)
 	if (f->a->requests.only_unmatched)
 		finding__add(
 			f,
-			". Output that matches no pattern may be an error message or wrong data; to rule it out, match the errors with `fail` and expect `requests.wrong == 0`");
+			". Output that matches no pattern may be an error message or wrong data; to rule it out, match the errors with `fail`, or with `unknown` if the operation may have taken effect, and expect `requests.wrong == 0`");
 }
 
 static void wrong_responses(struct finding *f)
