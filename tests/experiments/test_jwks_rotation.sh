@@ -6,6 +6,7 @@
 # After a key rotation, a service fetches the keys from a slow issuer either for every token with an unknown key, or
 # once for all of them (single flight).
 . "$(dirname "$0")/lib.sh"
+. "$(dirname "$0")/../lib/stalls.sh"
 
 run_experiment jwks-rotation
 is "its expectation fails, as intended" 1 "$status"

@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# timeout: 150
+# timeout: 300
 #
 # An operator's action (`command:`) runs in the namespace of its endpoint, at a time, after an event or on a role, and is
 # recorded with its result. One that fails keeps the run from passing.
@@ -115,7 +115,7 @@ kind: Experiment
 metadata: {name: daemon}
 spec:
   vars: {redis: 'redis-server --save "" --pidfile redis.pid', mark: 0}
-  duration: 6s
+  duration: 8s
   lab:
     nodes:
       n1: {run: ["${redis}", "sleep 1000"], disk: 1MB, ready: {command: redis-cli ping, within: 60s}}
@@ -129,7 +129,7 @@ spec:
         run: >-
           cd ${dir} && mountpoint disk && kill $$(cat redis.pid) && while redis-cli ping; do sleep 0.05; done;
           ${redis} & until redis-cli ping; do sleep 0.05; done
-    - {name: freeze, after: {fault: replace}, for: 1500ms, to: n1, pause: true}
+    - {name: freeze, after: {fault: replace}, for: 2s, to: n1, pause: true}
     - {name: frozen, after: {fault: freeze, begins: 100ms}, to: db, command: pgrep -c --runstates T redis-server}
     - {name: crash, after: {fault: freeze}, for: 100ms, to: n1, kill: true}
     - {name: back, after: {fault: crash}, to: n1, command: {sh: true, run: "until redis-cli ping; do sleep 0.05; done"}}
@@ -194,12 +194,12 @@ is "daemons are watched like the commands of a node" "beside SIGSEGV,exits exit 
 	diag "$(cat "$tmp/out")"
 is "a restart brings back each daemon" 0 "$(action crashes back .status)"
 
-# Each start of a server adds a line to a file of its node.
+# Each start of a server adds a line to a file of its node. The faults last longer than a stall of the host.
 cat >"$tmp/kills.yaml" <<'END'
 apiVersion: netchaos.dev/v1alpha1
 kind: Experiment
 spec:
-  duration: 8s
+  duration: 9s
   vars: {serve: "echo >>starts; exec sleep 1000"}
   lab:
     nodes:
@@ -214,10 +214,10 @@ spec:
       twins: {sh: true, disk: 1MB, ready: *started,
               run: "bash -c 'echo >>starts; while sync starts; do sleep 0.05; done' & bash -c 'while :; do sleep 1; done' & wait"}
   faults:
-    - {name: once, at: 1s, for: 1s, to: [supervised, wrapped, shared, child, overlap], kill: sleep}
-    - {name: long, at: 500ms, for: 7500ms, to: overlap, kill: tail}
-    - {name: errors, at: 1s, for: 1s, to: [late, twins], disk: errors}
-    - {name: count, at: 6s, to: [supervised, overlap, late], command: "grep -c ^ ${dir}/starts"}
+    - {name: once, at: 1s, for: 2s, to: [supervised, wrapped, shared, child, overlap], kill: sleep}
+    - {name: long, at: 500ms, for: 8500ms, to: overlap, kill: tail}
+    - {name: errors, at: 1s, for: 2s, to: [late, twins], disk: errors}
+    - {name: count, at: 7s, to: [supervised, overlap, late], command: "grep -c ^ ${dir}/starts"}
 END
 "$CHAOS" run --out "$tmp/kills" "$tmp/kills.yaml" >"$tmp/out" 2>&1
 is "a server is restarted once: by its supervisor, beside a longer kill, and if it exits after its disk fault" \

@@ -44,7 +44,7 @@ all_are_refused()
 		[[ -z ${patterns[i]} || $refused == *"row-$i-x "* ]] || return
 	done
 }
-wait_until 30 all_are_refused
+wait_until 90 all_are_refused
 for i in "${!specs[@]}"; do
 	if [ -n "${patterns[i]}" ]; then
 		check "refused: ${specs[i]}" grep -q "^row-$i-x " "$tmp/refused"

@@ -155,7 +155,8 @@ workflow()
 workflow crowded '{"namespaces": ["shop"]}' 600s
 check "a StatusCheck is refused if the faults select all pods" \
 	wait_until 60 status_reports crowded Refused 'spec.templates: a StatusCheck needs a pod'
-workflow short '{"labelSelectors": {"app": "web"}}' 1s
+# A fault that has ended when a stalled node learns of the start time is rightly not injected.
+workflow short '{"labelSelectors": {"app": "web"}}' 3s
 check "a Workflow that runs to its end is Accomplished" wait_until 120 condition short Accomplished True
 api POST "$objects" '{"metadata": {"name": "last"}, "spec": {"entry": "all", "templates": [
 	{"name": "all", "templateType": "Serial", "children": ["slow", "health"]},

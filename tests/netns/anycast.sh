@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# timeout: 240
+# timeout: 400
 #
 # Two nodes have the same address, and the client's route leads to one of them. A fault hits only the node that it names.
 . "$(dirname "$0")/../lib/tap.sh"

@@ -24,10 +24,10 @@ def echo(s):
     while True:
         s.sendto(*s.recvfrom(9))
 
-def round_trip(proto, address, port):
+def round_trip(proto, address, port, timeout):
     family = socket.AF_INET6 if ":" in address else socket.AF_INET
     with socket.socket(family, socket.SOCK_STREAM if proto == "tcp" else socket.SOCK_DGRAM) as s:
-        s.settimeout(0.7)
+        s.settimeout(float(timeout))
         start = time.monotonic()
         try:
             s.connect((address, int(port)))
@@ -49,7 +49,7 @@ for line in sys.stdin:
     print(first if first == 9999 else min(first, round_trip(*line.split())), flush=True)
 EOF
 
-# Only the client's process is selected. It answers each line "PROTO ADDRESS PORT" with a round-trip time in ms.
+# Only the client's process is selected. It answers each line "PROTO ADDRESS PORT TIMEOUT" with a round-trip time in ms.
 servers=()
 for ns in a b; do
 	ip netns exec $ns setpriv --pdeathsig KILL python3 "$work/peer.py" server >"$work/server.$ns" &
@@ -63,9 +63,11 @@ process=pid:$client_PID
 # takes NAME MIN_MS PROTO ADDRESS [PORT]: 9999 stands for a timeout.
 takes()
 {
-	local ms=0
+	local ms=0 timeout=0.7
 
-	echo "$3 $4 ${5:-5300}" >&"${client[1]}"
+	# A response that is expected may be late, because a stall of the host holds it in the delay line.
+	[ "$2" = 9999 ] || timeout=5
+	echo "$3 $4 ${5:-5300} $timeout" >&"${client[1]}"
 	read -r -t 60 ms <&"${client[0]}"
 	check "$how: $1, $3" test "$ms" -ge "$2" -a "$ms" -lt $(($2 + 500)) || diag "$ms ms"
 }

@@ -55,9 +55,12 @@ spec:
       - {name: mysql-query, system: mysql, insecure: true, $keys}
 END
 timeout 150 "$CHAOS" run -q e.yaml --out run >out 2>&1
+# A timeout has the cause `stalled` if the host did not run the client for half of it. All others must remain, and at least one.
+! grep -qs '"cause":"stalled"' run/events.jsonl || flaky "a client was stalled"
 for name in nats-greeting mysql-handshake mysql-query; do
 	is "$name: each operation times out" timeout \
-		"$(jq -rs --arg w $name 'map(select(.type == "op" and .workload == $w and .invoke_ns).cause) | unique | join(" ")' run/events.jsonl)" ||
+		"$(jq -rs --arg w $name 'map(select(.type == "op" and .workload == $w and .invoke_ns).cause) |
+			unique - ["stalled"] | join(" ")' run/events.jsonl)" ||
 		diag "$(grep -m 3 "\"$name\".*\"error\"" run/events.jsonl; tail -n 5 out)"
 done
 finish

@@ -173,7 +173,7 @@ spec:
   duration: 10m
   lab:
     nodes:
-      db: {run: 'socat TCP-LISTEN:7,fork EXEC:cat', ready: {tcp: 7}}
+      db: {run: 'socat TCP-LISTEN:7,fork EXEC:cat', ready: {tcp: 7, within: 60s}}
       app: {sh: true, run: 'while echo x; do sleep 0.1; done | socat - TCP:${db.ip}:7,retry=1000,interval=0.05'}
   faults: [{name: dead, at: 0s, for: 1s, every: 2s, from: app, to: db, match: {connections: existing}, loss: 100%}]
 END

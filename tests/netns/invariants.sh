@@ -25,11 +25,12 @@ echo 'host all all all trust' >>pg/pg_hba.conf
 as_postgres "$bin/postgres" --single -F -D pg >>initdb.log 2>&1 <<<'create table plain (id text); create table keyed (id text unique)'
 mkdir -p www/dir && : >www/empty && echo '{"pending": 0, "stuck": 2}' >www/state
 
+# The first evaluation of once-empty has no result. The second must precede the fault, even if the probes are slow to start.
 cat >e.yaml <<END
 apiVersion: netchaos.dev/v1alpha1
 kind: Experiment
 spec:
-  duration: 5s
+  duration: 6s
   lab:
     nodes:
       db:
@@ -44,7 +45,7 @@ spec:
           command: >-
             $bin/psql -h db -U postgres -c "insert into \${workload} values ('\${id}') on conflict do nothing" -c "select 1/0"
   faults:
-    - {name: slow, at: 1s, for: 1s, from: web, to: db, delay: 1ms}
+    - {name: slow, at: 2s, for: 1s, from: web, to: db, delay: 1ms}
   observe:
     workloads:
       - {name: plain, system: shop, check: none, rate: 1/s, for: 4s, timeout: 60s, retry: {policy: immediate, attempts: 2}}
@@ -260,7 +261,8 @@ END
 "$CHAOS" run overlap.yaml --out overlap >out 2>&1
 is "a query that hangs does not delay the first one after a heal" pass "$(jq -r '.invariants[0].verdict' overlap/summary.json)" || diag "$(cat out)"
 
-# The rule is false from 2 s before the clients stop until 5 s after, which is longer than an invariant of the end waits.
+# The rule is false from 3.5 s before the clients stop until 5 s after, which is longer than an invariant of the end waits.
+# A stall of 2 s at either end of that time leaves the measured time between 6 s and `within`.
 cat >relay.yaml <<END
 apiVersion: netchaos.dev/v1alpha1
 kind: Experiment
@@ -270,14 +272,14 @@ spec:
   systems: [{name: shop, workload: {request: {command: "true"}}}]
   faults: [{at: 0s, to: n1, command: touch $tmp/start}]
   observe: {workloads: [{name: w, system: shop, check: none, rate: 5/s}]}
-  invariants: [{name: empty, sh: true, command: 'test -z "\$(find $tmp/start -mmin +0.15 -mmin -0.267)"', within: 10s}]
+  invariants: [{name: empty, sh: true, command: 'test -z "\$(find $tmp/start -mmin +0.125 -mmin -0.267)"', within: 12s}]
 END
-sed '/faults:/d; s/duration: 11s/duration: 1s/; s/-mmin +0.15 -mmin -0.267/-mmin -0.12/' relay.yaml >control.yaml
+sed '/faults:/d; s/duration: 11s/duration: 1s/; s/-mmin +0.125 -mmin -0.267/-mmin -0.12/' relay.yaml >control.yaml
 touch "$tmp/start"
 "$CHAOS" run control.yaml --out control >out 2>&1
 is "without a fault, \`within\` counts from the start" pass "$(jq -r '.invariants[0].verdict' control/summary.json)" || diag "$(cat out)"
 # The rule is false for 3 s from its first evaluation, however long chaos takes to start.
-sed -i "s/within: 10s/within: 500ms/; s/-mmin -0.12/-mmin -0.05/; s,'test -z,'test -e $tmp/start || touch $tmp/start; test -z," control.yaml
+sed -i "s/within: 12s/within: 500ms/; s/-mmin -0.12/-mmin -0.05/; s,'test -z,'test -e $tmp/start || touch $tmp/start; test -z," control.yaml
 rm "$tmp/start"
 "$CHAOS" run control.yaml --out too-slow >out 2>&1
 is "and is a limit" fail "$(jq -r '.invariants[0].verdict' too-slow/summary.json)" || diag "$(cat out)"

@@ -34,7 +34,11 @@ spec:
     nodes:
       n1: {run: sleep 100}
       n2: {run: sleep 100}
-      db: {files: {server.py: {file: server.py}}, sh: true, run: exec python3 server.py >$tmp/beats, ready: {command: test -s $tmp/beats}}
+      db:
+        files: {server.py: {file: server.py}}
+        sh: true
+        run: exec python3 server.py >$tmp/beats
+        ready: {command: test -s $tmp/beats, within: 60s}
   systems: [{name: file, command: "cat $tmp/\${node}", leader: primary, follower: replica}]
   faults:
     - {name: slow, at: 1s, for: 7s, to: db, disk: {latency: 30s}}

@@ -27,8 +27,9 @@ END
 "$CHAOS" run --out "$tmp/run" "$tmp/e.yaml" >"$tmp/out" 2>&1 </dev/null &
 run=$!
 check "the server has logged the secret" wait_until 60 grep -qs ready "$tmp/run/nodes/a/sh.log" || diag "$(cat "$tmp/out")"
+# That process sets its own name, and may get a CPU later than the server.
+check "a process waits to clean up" wait_until 60 pgrep -P "$run" -x chaos-redact
 redactor=$(pgrep -P "$run" -x chaos-redact)
-check "a process waits to clean up" test -n "$redactor"
 { kill -KILL "$run" && wait "$run"; } 2>/dev/null
 forget_runs "\"$tmp/"
 run=

@@ -36,7 +36,13 @@ anon=$(awk '/^RssAnon/ {print $2}' "/proc/$pid/status")
 check "it has less than 5 MiB of anonymous memory (${anon:-?} KiB)" test "${anon:-99999}" -lt 5120
 
 # Under memory pressure the OOM killer first kills the process that reads the record.
-reader=$(for child in $(pgrep -P "$pid"); do [ "$(cat "/proc/$child/oom_score_adj")" != 1000 ] || echo "$child"; done)
+# That process raises its own score, and may not have run yet when the first drops are recorded.
+find_reader()
+{
+	reader=$(for child in $(pgrep -P "$pid"); do [ "$(cat "/proc/$child/oom_score_adj")" != 1000 ] || echo "$child"; done)
+	[ -n "$reader" ]
+}
+wait_until 60 find_reader
 like "one process has the highest OOM score" '^[0-9]+$' "$reader"
 kill -KILL "$reader"
 kill -INT "$pid"

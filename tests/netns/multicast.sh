@@ -4,6 +4,7 @@
 #
 # The packets of failover protocols: multicast, gratuitous ARP, and those that a program reads from a packet socket.
 . "$(dirname "$0")/../lib/tap.sh"
+. "$(dirname "$0")/../lib/stalls.sh"
 need_root
 for program in python3 jq; do
 	command -v $program >/dev/null || skip_all "$program is not installed"
@@ -19,7 +20,7 @@ run()
 	shift
 	rm -rf "$tmp/run" "$tmp"/*.log
 	{
-		printf '%s\n' "apiVersion: netchaos.dev/v1alpha1" "kind: Experiment" "spec:" "  duration: 4s" \
+		printf '%s\n' "apiVersion: netchaos.dev/v1alpha1" "kind: Experiment" "spec:" "  duration: ${duration:-4s}" \
 			"  faults: [{name: f, at: 1s, for: 2s, $fault}]" "  lab:" "    nodes:"
 		for node in a b c; do
 			echo "      $node: {sh: true, run: \"exec python3 -u $tmp/node.py \${node} \${ip} $1 >$tmp/$node.log\"," \
@@ -71,7 +72,7 @@ has_gap() # SENDER: prints whether c has missed at least 5 of its packets in a r
 }
 reasons()
 {
-	jq -r '.verdict + " " + (.verdict_reasons | tostring)' "$tmp/run/summary.json"
+	echo "$(verdict_without_stalls "$tmp/run") $(jq -c .verdict_reasons "$tmp/run/summary.json")"
 }
 
 run "from: a, duplicate: 100%}, {name: g, at: 1s, for: 2s, from: a, to: b, delay: 1ms" send receive receive
@@ -82,7 +83,8 @@ is "the sender's own copy is not hit" "1 2 1" "$(copies a) $(copies b) $(copies 
 like "and does not count as one that passed without its fault" '^pass' "$(reasons)"
 
 # The address counts as that of the node that got it last, which may be either.
-run "partition: {groups: [[a], [b, c]], l2: true}" announce announce listen
+# A gap shows only if a packet follows it, so the run lasts longer after the heal than a stall of the sender.
+duration=5s run "partition: {groups: [[a], [b, c]], l2: true}" announce announce listen
 is "ARP for a shared address is dropped by its real sender" "true false" "$(has_gap a) $(has_gap b)"
 like "a packet socket for one protocol is no impairment" '^pass' "$(reasons)"
 

@@ -85,12 +85,13 @@ echo '  guard: [{when: "probes[page].verdict == fail"}]' >>"$tmp/e.yaml"
 is "a guard aborts the run" "aborted guard: probes[page].verdict == fail" \
 	"$(jq -rs 'map(select(.type == "end"))[0] | .status + " " + .reason' "$tmp/guarded/events.jsonl")"
 
-# The lab is ready just after a scrape, so the next one comes long after the end of the run.
+# The lab is ready just after a scrape, so the next one comes long after the end of the run. The end of the run also ends the
+# command of the fault, so the run must outlast a stall of the host.
 cat >"$tmp/stale.yaml" <<'END2'
 apiVersion: netchaos.dev/v1alpha1
 kind: Experiment
 spec:
-  duration: 1s
+  duration: 3s
   lab:
     nodes:
       web:
@@ -118,7 +119,7 @@ check "a result from before the heal does not count for \`within\`" jq -se --slu
 	(map(select(.probe == "always" and .good).send_ns) | max // 0) / 1e9 - 1 <=
 	$s[0].faults[0].cleared_at_s + $s[0].invariants[3].time_s' "$tmp/stale/events.jsonl"
 
-sed -e 's/15s/1s/; s/duration: 1s/duration: 3s/' -e 's/sed -i y.01.10./rm/' -e '/^  invariants:/q' "$tmp/stale.yaml" >"$tmp/down.yaml"
+sed -e 's/15s/1s/' -e 's/sed -i y.01.10./rm/' -e '/^  invariants:/q' "$tmp/stale.yaml" >"$tmp/down.yaml"
 cat >>"$tmp/down.yaml" <<'END2'
     - {name: lacking, promql: {url: "http://mon:9090", query: 'sum by (job) (duplicates{job=~"we{1}b"}) or vector(0)'}, expect: 0, timeout: 30s}
     - {name: other, promql: {url: "http://mon:9090", query: 'sum(duplicates {job="db"} offset 1s) or vector(0)'}, expect: 0, timeout: 30s}

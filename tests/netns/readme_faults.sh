@@ -24,7 +24,8 @@ hits()
 	local words=() times=(200ms 5s) time out
 
 	eval "words=($1)"
-	[[ $1 != *--every* ]] || words+=(--times 1)
+	# An occurrence must not be longer than the interval, which is 4 s in the example.
+	[[ $1 != *--every* ]] || words+=(--times 1) times=(200ms 3s)
 	# In 200 ms ping sends too few packets for --nth.
 	[[ $1 != *--nth* ]] || times=(1s 5s)
 	for time in "${times[@]}"; do

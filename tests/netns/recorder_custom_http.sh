@@ -101,10 +101,12 @@ is "an invariant has not settled while any of its numbers changes" pass \
 is "a group in \`ok\` may list the responses that mean yes" true \
 	"$(events 'map(select(.type == "replica")) | any(.has_until_ns > 8e9)')"
 is "two workloads share one setup" 1 "$(wc -l <"$tmp/setups")"
-is "a custom system counts its statuses" "$(events 'map(select(.type == "op" and .workload == "broken")) | length')" \
+# After a stall at the end of the run, some requests are not sent. They have no invoke_ns.
+is "a custom system counts its statuses" "$(events 'map(select(.type == "op" and .invoke_ns and .workload == "broken")) | length')" \
 	"$(summary '.requests.failed_by_status["500"]')"
 is "and its wrong bodies, but \$\$ in a pattern is a dollar sign" \
-	"$(events 'map(select(.type == "op" and (.workload | startswith("wrong")))) | length')" "$(summary .requests.wrong)"
+	"$(events 'map(select(.type == "op" and .invoke_ns and (.workload | startswith("wrong")))) | length')" "$(summary .requests.wrong)"
 is "a request whose backoff outlasts the run gets its retry" true \
-	"$(events 'map(select(.type == "op" and .workload == "flaky")) | length > 0 and (group_by(.intent) | all(any(.outcome == "ok")))')"
+	"$(events 'map(select(.type == "op" and .invoke_ns and .workload == "flaky")) |
+		length > 0 and (group_by(.intent) | all(any(.outcome == "ok")))')"
 finish

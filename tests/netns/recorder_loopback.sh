@@ -40,6 +40,8 @@ time.sleep(600)
 END
 client=$!
 wait_until 60 test -e "$tmp/listening"
+# Until the client has entered the namespace, its pid would select a process of the host.
+wait_until 60 test "/proc/$client/ns/net" -ef "/run/netns/$netns"
 
 cat >"$tmp/e.yaml" <<END
 apiVersion: netchaos.dev/v1alpha1

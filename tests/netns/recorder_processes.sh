@@ -59,6 +59,8 @@ for role in stuck db app idle; do
 	pids+=($!)
 done
 wait_until 60 test -e "$tmp/accepted"
+# Nothing else waits for the idle process. Until it has entered the namespace, its pid would select a process of the host.
+wait_until 60 test "/proc/${pids[3]}/ns/net" -ef "/run/netns/$netns"
 
 cat >"$tmp/e.yaml" <<END
 apiVersion: netchaos.dev/v1alpha1

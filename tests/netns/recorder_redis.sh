@@ -123,8 +123,11 @@ check "final reads agree" rec_send final '^final 0$'
 rec_down
 is "clean shutdown" 0 $?
 check "attempted = ok + fail + unknown; acknowledged writes are present" check_set_history
-# A busy host stops the workload late, so compute the rate from the operations' own timestamps.
-per_s=$(rec '[.[] | select(.type == "op") | .intended_ns] | (length - 1) * 1e9 / (max - min) | round')
+# A busy host stops the workload late, so compute the rate from the operations' own timestamps. The two clients stop one after
+# another, so only the time in which both ran counts.
+# shellcheck disable=SC2016 # $stop is jq's
+per_s=$(rec '[.[] | select(.type == "op")] | (group_by(.node) | map(map(.intended_ns) | max) | min) as $stop |
+	map(.intended_ns | select(. <= $stop)) | (length - 1) * 1e9 / (max - min) | round')
 check "200 operations per second were offered ($per_s/s)" test "$per_s" -ge 198 -a "$per_s" -le 202
 is "the master accepted all its writes, the replica refused" "ok/n1 fail/n2" \
 	"$(rec '[.[] | select(.type == "op" and .op == "add" and .invoke_ns) | .outcome + "/" + .node] | unique | reverse | join(" ")')"

@@ -11,6 +11,7 @@ trap 'rm -rf "$tmp"' EXIT
 
 echo primary >"$tmp/n1"
 echo replica | tee "$tmp/n2" >"$tmp/n3"
+# A fault on a role is left out if a stall of the host covers all of it, so the partition is long.
 cat >"$tmp/e.yaml" <<END
 apiVersion: netchaos.dev/v1alpha1
 kind: Experiment
@@ -22,7 +23,7 @@ spec:
     - {name: crash, at: 3s, to: {role: leader}, command: "rm $tmp/n1"}
     - {name: one, after: {fault: crash, begins: 4s}, to: {role: follower, random: 1}, command: 'true'}
     - {name: all, after: {fault: crash, begins: 4s}, to: {role: follower}, command: 'true'}
-    - {name: cut, at: 9s, for: 1s, partition: {isolate: {role: follower, random: 1}}}
+    - {name: cut, at: 9s, for: 2500ms, partition: {isolate: {role: follower, random: 1}}}
   observe: {roles: [{resource: r, system: file, endpoints: [n1, n2, n3], every: 200ms}]}
 END
 "$CHAOS" run --out "$tmp/run" "$tmp/e.yaml" >"$tmp/out" 2>&1

@@ -10,6 +10,7 @@ trap 'rm -rf "$tmp"' EXIT
 
 echo primary >"$tmp/n1"
 echo replica | tee "$tmp/n2" >"$tmp/n3"
+# A pause is left out if a stall of the host covers all of it, so each lasts at least 2 s.
 cat >"$tmp/e.yaml" <<END
 apiVersion: netchaos.dev/v1alpha1
 kind: Experiment
@@ -19,11 +20,11 @@ spec:
   systems: [{name: file, command: "cat $tmp/\${node}", leader: primary, follower: replica}]
   faults:
     - {name: always, at: 3s, to: {role: leader}, command: 'true'}
-    - {name: some, at: 3s, for: 1s, every: 7s, to: {role: leader}, pause: true}
+    - {name: some, at: 3s, for: 2s, every: 7s, to: {role: leader}, pause: true}
     - {name: demote, at: 6s, to: n1, command: "cp $tmp/n2 $tmp/n1"}
     - {name: never, at: 10s, for: 1s, every: 2s, partition: {isolate: {role: leader}}}
     - {name: chase, at: 11s, for: 1s, to: {role: leader, follow: true}, delay: 1ms}
-    - {name: both, at: 4500ms, for: 500ms, to: {role: follower}, pause: true}
+    - {name: both, at: 4500ms, for: 3s, to: {role: follower}, pause: true}
   observe: {roles: [{resource: r, system: file, endpoints: [n1, n2, n3], every: 200ms}]}
   expect:
     - availability.leaderless >= 1s

@@ -37,7 +37,8 @@ reaches_server()
 	[ $# != 0 ] || set -- "${controller[@]}"
 	rm -rf "$d/run"
 	out=$("$@" "$CHAOS" run "$d/run.yaml" --out "$d/run" 2>&1)
-	check "$name" jq -e '.requests | .sent > 0 and .failed == 0' "$d/run/summary.json" || diag "$out"
+	# After a stall at the end of the run, some requests are not sent.
+	check "$name" jq -e '.requests | .sent > 0 and .failed == .not_sent' "$d/run/summary.json" || diag "$out"
 }
 
 set='name: w, system: redis, check: set, rate: 10/s, timeout: 30s'

@@ -6,6 +6,7 @@
 # guards use what all machines observe; and servers at an address are observed from the controller.
 . "$(dirname "$0")/../lib/tap.sh"
 . "$(dirname "$0")/../lib/machines.sh"
+. "$(dirname "$0")/../lib/stalls.sh"
 need_root
 command -v redis-server >/dev/null || skip_all "needs redis-server"
 d=$machines_dir
@@ -294,14 +295,15 @@ kill -TERM $pid
 wait $pid
 is "a fault is applied by one machine only" '[1,1]' "$(jq -c '.[0] | [.matched, .hits.duplicated]' "$d/inject")"
 
+# Each datagram is sent only once, so it keeps its distance from both ends of the fault, which a stalled machine may arm late.
 run each <<-'END'
-	duration: 3s
+	duration: 4s
 	endpoints: {a: ssh:m1, b: ssh:m2}
 	faults: [{name: copy, at: 0s, to: [a, b], direction: both, duplicate: 100%, match: {proto: udp}}]
 	observe:
 	  workloads:
-	    - {name: ab, endpoints: [a], at: 200ms, command: bash -c 'echo >/dev/udp/10.77.0.2/9'}
-	    - {name: ba, endpoints: [b], at: 200ms, command: bash -c 'echo >/dev/udp/10.77.0.1/9'}
+	    - {name: ab, endpoints: [a], at: 2s, command: bash -c 'echo >/dev/udp/10.77.0.2/9'}
+	    - {name: ba, endpoints: [b], at: 2s, command: bash -c 'echo >/dev/udp/10.77.0.1/9'}
 END
 expect "also between two that each have it with everyone" each '.faults[0].hits.duplicated' 2
 experiment parts <<-'END'
@@ -332,11 +334,12 @@ run combined <<-'END'
 	observe: {probes: [{name: p, endpoints: [c], at: 500ms, every: 200ms, timeout: 300ms, command: redis-cli -h 10.77.0.1 ping}]}
 END
 expect "an endpoint with a machine and an address is not spared at another one" combined '.probes[0].failed > 0' true
+# A role probe times out after ten intervals, and with the default one a short stall of a server would make it unresponsive.
 run cut-probe <<-'END'
 	duration: 4s
 	endpoints: {a: ssh:m1, db: {cidr: 10.77.0.1}, peer: {cidr: 10.77.0.2}}
 	faults: [{name: cut, at: 1s, for: 2s, partition: {isolate: a}}]
-	observe: {roles: [{resource: r, system: redis, endpoints: [db, peer]}]}
+	observe: {roles: [{resource: r, system: redis, endpoints: [db, peer], every: 100ms}]}
 END
 expect "a server is not unresponsive if a fault has cut its probe" cut-probe \
 	'[(.findings | any(test("unresponsive"))), .split_brain.resources[0].sampling_gap_s > 1]' '[false,true]'
@@ -629,7 +632,7 @@ run popped <<-'END'
 	endpoints: {a: ssh:m1, b: ssh:m2}
 	observe: {workloads: [{name: queue, system: redis, check: queue, endpoints: [a, b], target: a, rate: 50/s, timeout: 30s}]}
 END
-is "nor popped messages as missing" "0 0" "$status $(grep -c 'settling.*missing' <<<"$out")" || diag "$out"
+is "nor popped messages as missing" "pass 0" "$(verdict_without_stalls "$d/popped") $(grep -c 'settling.*missing' <<<"$out")" || diag "$out"
 on m2 redis-cli replicaof no one >/dev/null
 
 # ---- servers at an address ----
@@ -825,10 +828,10 @@ on m1 sh -c 'ip addr add 10.77.5.1/24 dev eth0; sysctl -qw net.ipv4.ip_forward=1
 on m1 nft 'add table ip nat; add chain ip nat out { type nat hook postrouting priority 100; }
 	add rule ip nat out ip saddr 10.77.2.0/24 masquerade'
 "${controller[@]}" ip route add 10.77.5.3 dev tun0
-printf 'Host behind\nHostName 10.77.5.3\nHostKeyAlias 10.77.0.3\n' >>"$d/ssh_config"
+printf 'Host private\nHostName 10.77.5.3\nHostKeyAlias 10.77.0.3\n' >>"$d/ssh_config"
 run gateway <<-'END'
 	duration: 7s
-	endpoints: {gateway: ssh:m1, app: ssh:behind}
+	endpoints: {gateway: ssh:m1, app: ssh:private}
 	faults: [{name: cut, at: 0s, partition: {isolate: gateway}}]
 END
 is "a connection through a VPN gateway survives its isolation" 0 "$((status > 1))" || diag "$out"

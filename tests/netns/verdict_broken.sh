@@ -173,10 +173,10 @@ server()
 web='workloads: [{name: web, system: http, url: "http://${n1.ip}:8080/", endpoints: c, clients: 4, rate: 20/s, timeout: 20s}]'
 c='c: {run: sleep 1000}'
 
-# use NAME CHECK [NODE]: a workload on a store
+# [timeout=TIME] use NAME CHECK [NODE]: a workload on a store
 use()
 {
-	echo "{name: $1, system: store, check: $2, endpoints: c, target: ${3:-store}, clients: 3, rate: 60/s, timeout: 1s}"
+	echo "{name: $1, system: store, check: $2, endpoints: c, target: ${3:-store}, clients: 3, rate: 60/s, timeout: ${timeout:-1s}}"
 }
 
 # verdict NAME VERDICT DEFAULT: checks the verdict, and which default expectations failed.
@@ -203,8 +203,8 @@ start frozen 9s 'n1: {sh: true, run: "redis-server --bind ${ip} --protected-mode
     n2: {run: "redis-server --bind ${ip} --protected-mode no --replicaof ${n1.ip} 6379", ready: {tcp: 6379, within: 60s}}' \
 	'roles: [{resource: db, system: redis, endpoints: [n1, n2], every: 100ms}]'
 start two 5s "$(server n1 sound), $(server n2 sound)" 'roles: [{resource: db, system: little, endpoints: [n1, n2], every: 50ms}]'
-start ages 2s "store: {run: 'python3 $tmp/store.py', ready: {tcp: 8080, within: 60s}}, $c" "workloads: [$(use ages set)]"
-start replays 2s "store: {run: 'python3 $tmp/store.py', ready: {tcp: 8080, within: 60s}}, $c" "workloads: [$(use replays set)]"
+start ages 2s "store: {run: 'python3 $tmp/store.py', ready: {tcp: 8080, within: 60s}}, $c" "workloads: [$(timeout=20s use ages set)]"
+start replays 2s "store: {run: 'python3 $tmp/store.py', ready: {tcp: 8080, within: 60s}}, $c" "workloads: [$(timeout=20s use replays set)]"
 start forgets 8s 'n1: {sh: true, run: [redis-server --protected-mode no, "'"$(await forgets outcome.:.ok)"'; redis-cli flushall; sleep 1000"], ready: {tcp: 6379, within: 60s}}' \
 	'workloads: [{name: set, system: redis, check: set, endpoints: n1, clients: 2, rate: 40/s, timeout: 20s}]'
 wait

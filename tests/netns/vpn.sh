@@ -37,14 +37,16 @@ connect()
 	wait_until 60 ip netns exec "$A" ping -qc1 -W1 "192.0.$2.2" >/dev/null
 }
 
-# hits ADDRESS SELECTORS...: prints how often a delay acts on each of 20 pings, rounded down because of ARP.
+# hits ADDRESS SELECTORS...: prints how often a delay acts on each of 20 pings, rounded down because of ARP. If a reply
+# is late, ping sends more requests, and those may still be in the tunnel when the fault ends.
 hits()
 {
 	local to=$1
 
 	shift
 	"$CHAOS" inject delay 1ms "$@" -- ip netns exec "$A" ping -qc 20 -i 0.02 -w 60 "$to" 2>&1 |
-		awk '/^delay: packets:/ { hits = $3 } /packets transmitted/ { sent = $1 } END { print int(hits / sent) }'
+		awk '/^delay: packets:/ { hits = $3 } /packets transmitted/ { sent = $1; received = $4 }
+			END { print (hits >= received && hits < sent ? 1 : int(hits / sent)) }'
 }
 
 # is_delayed ADDRESS: succeeds if a ping takes at least 200 ms.

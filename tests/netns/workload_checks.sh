@@ -111,7 +111,7 @@ result session '^pass: no client read a value older .* on 3 keys'
 result session-described '^pass: no client read a value older .* on 3 keys'
 result session-replica '^fail: read of session-replica/. by client . on node client .*\(read your writes\)'
 is "groups in the pattern of a write are no value" '["ok"]' \
-	"$(jq -cs 'map(select(.type == "op" and .workload == "words").outcome) | unique' "$tmp/run/events.jsonl")"
+	"$(jq -cs 'map(select(.type == "op" and .workload == "words" and .invoke_ns).outcome) | unique' "$tmp/run/events.jsonl")"
 is "nor is a word the element of a set" true \
 	"$(jq -s 'any(.type == "op" and .workload == "words-set" and .found)' "$tmp/run/events.jsonl")"
 is "nor a literal first group" true "$(jq -s 'any(.type == "op" and .workload == "groups" and .found)' "$tmp/run/events.jsonl")"

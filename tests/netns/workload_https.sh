@@ -98,7 +98,7 @@ spec:
   lab:
     nodes:
       web: {run: nginx -e stderr -c $tmp/nginx.conf, ready: {tcp: 8443, within: 60s}}
-      rpc: {run: env -C $tmp /usr/bin/python3 server.py, ready: {tcp: 50051, within: 90s}}
+      rpc: {run: env -C $tmp /usr/bin/python3 server.py, ready: {tcp: 50053, within: 90s}}
   systems:
     - name: described
       workload:

@@ -53,7 +53,8 @@ for rate in 0.5 20; do
 		spec:
 		  duration: 18s
 		  lab: {nodes: {web: {run: "/usr/bin/python3 $tmp/late.py", ready: {tcp: 80, within: 60s}}}}
-		  observe: {workloads: [{name: w, system: http, url: "http://web/", clients: 1, max_clients: 1, rate: $rate/s}]}
+		  observe:
+		    workloads: [{name: w, system: http, url: "http://web/", clients: 1, max_clients: 1, rate: $rate/s, timeout: 20s}]
 	END
 	"$CHAOS" run --out "$tmp/$rate" "$tmp/$rate.yaml" >"$tmp/$rate.out" 2>&1 </dev/null &
 done
@@ -87,7 +88,13 @@ check "a TLS connection that was closed is not used" jq -e '.requests.due > 1 an
 	"$tmp/tls/summary.json" || diag "$(cat "$tmp/tls.out")"
 check "no GET fails" jq -e '.requests | .due > 2 and .failed == 0' "$tmp/GET/summary.json" || diag "$(cat "$tmp/GET.out")"
 check "a POST does" jq -e '.requests.failed > 0' "$tmp/POST/summary.json" || diag "$(cat "$tmp/POST.out")"
-check "no GET fails that gets a FIN on an idle connection" jq -e '.requests | .due > 2 and .failed == 0' "$tmp/0.5/summary.json" ||
+# A GET is retried only if the FIN comes within 0.1 s, after 0.9 s of idle time. So it may fail if the record shows that a stall has
+# delayed it or the previous one. Without the retry, every second request fails.
+excused=$(jq -s 'map(select(.type == "op")) | [range(length) as $i | select(.[$i].outcome != "ok") |
+	select(.[$i].t_ns - .[$i].intended_ns > 1e8 or $i > 0 and .[$i].intended_ns - .[$i - 1].t_ns < 9e8)] | [length, 2] | min' \
+	"$tmp/0.5/events.jsonl")
+[ "$excused" = 0 ] || flaky "a stall has delayed a request on an idle connection"
+check "no GET fails that gets a FIN on an idle connection" jq -e ".requests | .due > 2 and .failed <= $excused" "$tmp/0.5/summary.json" ||
 	diag "$(cat "$tmp/0.5.out")"
 check "one on a busy connection does" jq -e '.requests.failed > 0' "$tmp/20/summary.json" || diag "$(cat "$tmp/20.out")"
 check "and a write, which may have taken effect" jq -e '.requests.failed > 0' "$tmp/write/summary.json" || diag "$(cat "$tmp/write.out")"

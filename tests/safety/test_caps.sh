@@ -301,8 +301,9 @@ fi
 # --- root drops capabilities too, but its servers and commands keep root's ---
 
 full=$(awk '/^CapEff/ { print $2 }' /proc/self/status)
-# One command reports its capabilities. The other hangs as another user, so killing it needs CAP_KILL.
-sed 's|^  observe:|  systems:\n    - {name: hangs, command: "exec setpriv --reuid='$uid' sleep 1000", leader: leader}\n    - {name: getcaps, command: "grep Cap /proc/self/status >'"$work"'/cmdcaps; echo leader", leader: leader}\n  observe:|; s|roles: \[|roles: [{resource: hung, system: hangs, endpoints: [n1], every: 500ms}, {resource: cmdcaps, system: getcaps, endpoints: [n1], every: 500ms}, |' \
+# One command reports its capabilities. It appends them, because the end of the run may kill it before it has written anything.
+# The other hangs as another user, so killing it needs CAP_KILL.
+sed 's|^  observe:|  systems:\n    - {name: hangs, command: "exec setpriv --reuid='$uid' sleep 1000", leader: leader}\n    - {name: getcaps, command: "grep Cap /proc/self/status >>'"$work"'/cmdcaps; echo leader", leader: leader}\n  observe:|; s|roles: \[|roles: [{resource: hung, system: hangs, endpoints: [n1], every: 500ms}, {resource: cmdcaps, system: getcaps, endpoints: [n1], every: 500ms}, |' \
 	"$work/light.yaml" >"$work/getcaps.yaml"
 if type -P redis-server >/dev/null && [ "$(id -u)" = 0 ]; then
 	# A directory in which root can write only with CAP_DAC_OVERRIDE.

@@ -88,13 +88,13 @@ else:
 EOF
 ip netns exec a python3 "$work/session.py" serve &
 server=$!
-wait_until 5 sh -c 'ip netns exec a ss -ltn | grep -q :22'
+wait_until 60 sh -c 'ip netns exec a ss -ltn | grep -q :22'
 mkfifo "$work/lines"
 ip netns exec b python3 "$work/session.py" client "$work/responses" <"$work/lines" &
 client=$!
 exec 8>"$work/lines"
 echo before >&8
-check "the session works" wait_until 5 grep -q before "$work/responses"
+check "the session works" wait_until 60 grep -q before "$work/responses"
 
 start env SSH_CONNECTION="192.0.2.2 5000 192.0.2.1 22" ip netns exec a "$CHAOS" inject partition --isolate interface:eth0 \
 	--allow-host
