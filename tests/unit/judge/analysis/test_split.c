@@ -386,6 +386,29 @@ static void failed_probe(struct ev_record *e, int ms, const char *cause)
 		 ms + 1, ms, ms + 1, cause);
 }
 
+/* The probes of n1 fail for 0.2 s longer than its pause lasts, while it already serves a client. */
+static void a_late_probe_does_not_void_a_pause(void **state)
+{
+	_cleanup_json_ json_t *s = NULL;
+	struct ev_record e;
+
+	(void)state;
+	ev__run(&e,
+		(struct ev_run){
+			.faults =
+				"{\"name\":\"cut\",\"parts\":[\"pause\"],\"processes_of\":[\"n1\"]}"});
+	ev__roles(&e, "n1", 0, 1000, 1, 5);
+	ev__roles(&e, "n2", 0, 5000, 0, 5);
+	ev__armed(&e, "cut", 1000);
+	ev__cleared(&e, "cut", 3000, 5);
+	for (int ms = 1000; ms < 3200; ms += 20)
+		failed_probe(&e, ms, "timeout");
+	ev__add(&e, "n1", 1, 3050, 3060, "ok");
+	ev__roles(&e, "n1", 3200, 5000, 1, 5);
+	s = ev__complete(&e, 5000);
+	assert_true(ev__has_finding(s, "n1 was unresponsive for 2.0 s"));
+}
+
 /* n1 is the leader before and after 0.8 s without a valid sample, in which n2 is. */
 static void a_claim_does_not_span_a_short_death(void **state)
 {
@@ -1364,6 +1387,7 @@ int main(void)
 		cmocka_unit_test(a_paused_leader_returns_with_its_response),
 		cmocka_unit_test(a_killed_leader_steps_down_at_once),
 		cmocka_unit_test(a_returning_leader_is_the_older_one),
+		cmocka_unit_test(a_late_probe_does_not_void_a_pause),
 		cmocka_unit_test(a_claim_does_not_span_a_short_death),
 		cmocka_unit_test(a_dead_node_stays_unresponsive),
 		cmocka_unit_test(a_follower_of_one_epoch_did_not_lead),

@@ -198,6 +198,19 @@ static bool was_paused(const struct history *h, int node, struct window w)
 	return false;
 }
 
+/* Returns the end of a pause of @node that is active at @t_ns, or HISTORY_NONE. */
+static int64_t pause_end(const struct history *h, int node, int64_t t_ns)
+{
+	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++) {
+		const size_t k = windows__after(&f->actual, t_ns);
+
+		if (f->pause && history_fault__has_processes_of(h, f, node) && k < f->actual.n &&
+		    f->actual.v[k].start_ns <= t_ns)
+			return f->actual.v[k].end_ns;
+	}
+	return HISTORY_NONE;
+}
+
 /* A command has no cause for a refused connection, but a recent kill explains its failure. */
 static bool found_it_down(const struct history *h, const struct history_role *s)
 {
@@ -301,15 +314,22 @@ static bool was_unresponsive(const struct history *h, const struct history_role 
 			     const struct history_role *last, struct window *ret)
 {
 	/* A responsive node would have responded to the first or the last probe. */
-	const struct window w = {first->send_ns + (first->recv_ns - first->send_ns) / 4,
-				 last->recv_ns - (last->recv_ns - last->send_ns) / 4};
-	int64_t since_ns = first->send_ns;
+	struct window w = {first->send_ns + (first->recv_ns - first->send_ns) / 4,
+			   last->recv_ns - (last->recv_ns - last->send_ns) / 4};
+	const int64_t resumed_ns = pause_end(h, first->node, first->recv_ns);
+	const size_t resource = (size_t)first->resource;
 
-	if (may_have_been_hit(h, first, w) ||
-	    !clients_agree(h, (size_t)first->resource, first->node, w, &since_ns))
+	*ret = (struct window){first->send_ns, last->recv_ns};
+	if (may_have_been_hit(h, first, w))
 		return false;
-	*ret = (struct window){since_ns, last->recv_ns};
-	return true;
+	if (clients_agree(h, resource, first->node, w, &ret->start_ns))
+		return true;
+	/* After a pause, a probe that found the accept queue full may time out while clients are served. */
+	if (resumed_ns == HISTORY_NONE || resumed_ns - SIMULTANEOUS_NS >= w.end_ns)
+		return false;
+	*ret = (struct window){first->send_ns, resumed_ns};
+	w.end_ns = resumed_ns - SIMULTANEOUS_NS;
+	return clients_agree(h, resource, first->node, w, &ret->start_ns);
 }
 
 /* ---- claims ---- */
@@ -544,15 +564,11 @@ static bool was_down(const struct history *h, const struct history_role *last,
  */
 static int64_t resume_time(const struct history *h, const struct history_role *s)
 {
-	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++) {
-		const size_t k = windows__after(&f->actual, s->send_ns);
+	const int64_t end_ns = pause_end(h, s->node, s->send_ns);
 
-		if (f->pause && history_fault__has_processes_of(h, f, s->node) && k < f->actual.n &&
-		    f->actual.v[k].start_ns <= s->send_ns &&
-		    f->actual.v[k].end_ns < s->recv_ns + h->resources[s->resource].every_ns)
-			return MIN(f->actual.v[k].end_ns, s->recv_ns);
-	}
-	return s->send_ns;
+	if (end_ns == HISTORY_NONE || end_ns >= s->recv_ns + h->resources[s->resource].every_ns)
+		return s->send_ns;
+	return MIN(end_ns, s->recv_ns);
 }
 
 /* Scans the samples of one node, in order. They should cover run time 0 to t->end_ns. */
