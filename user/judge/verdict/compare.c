@@ -592,11 +592,22 @@ static double smallest_effect(const struct metric *m, const struct comparison *c
 
 	if (!single && m->unit == UNIT_MS)
 		return fmax(EFFECT_GROUPS * lower, EFFECT_GROUPS_LATENCY_MS);
+	/* With random arrivals, the standard deviation of a count of operations is its square root. */
+	if (!single && m->unit == UNIT_COUNT && m->worse == WORSE_LOWER)
+		return 2 * sqrt(lower);
 	if (!single)
 		return m->performance ? EFFECT_GROUPS * lower : 0;
 	if (m->unit == UNIT_MS)
 		return fmax(EFFECT_SINGLE_LATENCY * lower, EFFECT_SINGLE_LATENCY_MS);
 	return EFFECT_SINGLE * lower;
+}
+
+/* A time is only as precise as its range, even if all @n runs @v of one side agree. */
+static double spread(const struct compare_row *row, bool after, const double *v, size_t n)
+{
+	const double with_ranges = row->high[after] - row->low[after];
+
+	return fmax(v[n - 1] - v[0], isfinite(with_ranges) ? with_ranges : 0);
 }
 
 static void compare_groups(const struct compare_row *row, const double *a, size_t n,
@@ -606,7 +617,7 @@ static void compare_groups(const struct compare_row *row, const double *a, size_
 	double min_p = fmin(1, 2 / binomial(n, m)), change = c->after - c->before;
 
 	c->p = compare__rank_test(a, n, b, m);
-	c->noise = fmax(a[n - 1] - a[0], b[m - 1] - b[0]);
+	c->noise = fmax(spread(row, false, a, n), spread(row, true, b, m));
 	/* If the groups are far apart, runs that are even higher must not hide that. */
 	if (row->metric->by_default && fmax(a[0], b[0]) > 2 * fmin(a[n - 1], b[m - 1]))
 		c->noise = fmin(c->noise, 2 * fmin(a[n - 1], b[m - 1]));
