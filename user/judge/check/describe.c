@@ -269,7 +269,7 @@ static bool describe_session(const struct description *t)
 	read_returned(t, r);
 	put(t,
 	    seen->kind == CHECK_WRITE
-		    ? ", but its own later write of %v had been acknowledged at %t (read your writes)"
+		    ? ", but its own newer write of %v had been acknowledged at %t (read your writes)"
 		    : ", but it had read the newer value %v at %t (monotonic reads)",
 	    seen->value, seen);
 	return true;

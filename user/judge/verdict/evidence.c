@@ -865,8 +865,8 @@ static void add_error_response(const struct history *h, size_t resource,
 		const struct history_role *s = &h->roles[i];
 
 		if (s->resource == (int)resource && s->node == gap->node &&
-		    s->cause == CAUSE_ERROR_RESPONSE && s->error && s->recv_ns >= gap->w.start_ns &&
-		    s->send_ns <= gap->w.end_ns)
+		    (s->cause == CAUSE_ERROR_RESPONSE || s->cause == CAUSE_WRONG_RESPONSE) &&
+		    s->error && s->recv_ns >= gap->w.start_ns && s->send_ns <= gap->w.end_ns)
 			return text__add(t, " (%.200s)", s->error);
 	}
 }

@@ -553,7 +553,7 @@ static void read_probe_command(struct reader *r, const struct yaml_node *n, void
 static const struct option_def probe_session_options[] = {
 	FIELD("command", CUSTOM, custom_system, command, .required = true,
 	      .parse = read_probe_command, .value_type = OPTION_STRING,
-	      .help = "Program to run in the node's network namespace."),
+	      .help = "Program to run in the node's network namespace. It should exit if it cannot reach the server, and is then started again."),
 	FIELD("send", CUSTOM, custom_system, send, .required = true, .parse = read_probe_send,
 	      .value_type = OPTION_STRING,
 	      .help = "Request to write. Supports the escapes \\n, \\r, \\t, \\\\ and \\xHH. The response ends with the line that matches `leader`, `candidate` or `follower`."),

@@ -311,8 +311,10 @@ static void explain(struct custom_probe *p, int r, struct sample *s)
 	if (end == p->response)
 		sample__errno(s, r);
 	else if (r == -ETIMEDOUT)
-		sample__fail(s, CAUSE_WRONG_RESPONSE, "the response matches no pattern: %.100s",
-			     line);
+		sample__fail(
+			s, CAUSE_WRONG_RESPONSE,
+			"the response matches no pattern: %.60s; if the server is down, the program should exit instead",
+			line);
 	else
 		sample__fail(s, CAUSE_OTHER, "the program exited: %.100s", line);
 }
@@ -356,9 +358,9 @@ static void query_session(struct custom_probe *p, int64_t deadline_ns, struct sa
 		return;
 	}
 	if (r == -ETIMEDOUT && clock__now() - p->sent_ns < session_timeout(p))
-		return p->responded
-			       ? sample__errno(s, r)
-			       : sample__fail(s, CAUSE_OTHER, "the program has not responded yet");
+		return p->responded ? sample__errno(s, r)
+				    : sample__fail(s, CAUSE_OTHER,
+						   "the program has not reported a role yet");
 	explain(p, r, s);
 	program__kill(&p->session);
 	p->sent_ns = 0;
