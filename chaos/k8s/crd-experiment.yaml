@@ -620,7 +620,7 @@ spec:
                           command:
                             minLength: 1
                             type: string
-                            description: "Program to run in the node's network namespace."
+                            description: "Program to run in the node's network namespace. It should exit if it cannot reach the server, and is then started again."
                           send:
                             minLength: 1
                             type: string

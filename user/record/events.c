@@ -396,6 +396,7 @@ static const struct field_spec replica[] = {
 	{"uneven", BOOL, SINCE(2), .help = "An old write was found and was then missing again, as behind a load balancer."},
 	{"found", VALUE, .help = "A value that it had, whose write got no response."},
 	{"reads", COUNT, SINCE(2), .help = "The reads that chaos has sent to it since the previous sample."},
+	{"audited", COUNT, SINCE(2), .help = "Those of the reads that looked for writes which may arrive out of order."},
 	{"skipped", COUNT, SINCE(2), .help = "The writes that chaos has not read since the previous sample, to limit its load, and assumes it to have."},
 	{0},
 };

@@ -80,9 +80,9 @@ struct audit {
 	int64_t spot_check_ns; /* the earliest next one; the audit may leave no credit for it */
 	struct rng rng;
 	struct acked_write missing;
-	size_t instance;    /* at which @missing was acknowledged */
-	int64_t missing_ns; /* as in struct position */
-	uint64_t skipped;   /* since the last sample that was recorded */
+	size_t instance;	/* at which @missing was acknowledged */
+	int64_t missing_ns;	/* as in struct position */
+	uint64_t read, skipped; /* since the last sample that was recorded */
 };
 
 struct replica_reader {
@@ -463,6 +463,7 @@ static void audit(struct replica_reader *r)
 			p->audited--;
 			return;
 		}
+		a->read++;
 		/* A read that an outage has delayed must not use up the audit of the catch-up. */
 		a->credit_ns -= CLAMP(r->latency_ns, 0, SAMPLE_EVERY_NS);
 		if (!found) {
@@ -563,6 +564,8 @@ static void record(const struct replica_reader *r, int64_t start_ns, int64_t fou
 	if (r->uneven)
 		fields__bool(o, "uneven", true);
 	fields__int(o, "reads", r->reads);
+	if (a->read)
+		fields__int(o, "audited", (int64_t)a->read);
 	if (a->skipped)
 		fields__int(o, "skipped", (int64_t)a->skipped);
 	journal__append(l->journal, EVENT_REPLICA, now, o);
@@ -603,7 +606,7 @@ static bool sample(struct replica_reader *r, bool all)
 		value = NO_VALUE;
 	record(r, start, value, find_later_missing(r));
 	r->reads = 0;
-	r->audit.skipped = 0;
+	r->audit.read = r->audit.skipped = 0;
 	r->uneven = false;
 	return true;
 }

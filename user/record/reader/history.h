@@ -420,6 +420,7 @@ struct history_consumer_event {
 struct history_replica_sample {
 	bool uneven;  /* an old write was found, and was missing again, as with several servers */
 	bool skipped; /* it was assumed to have some writes that were not read */
+	int audited;  /* the writes that were read in case they arrive out of order */
 	int64_t t_ns;
 	int workload, node;
 	int64_t has_until_ns; /* it had all writes that were acknowledged before this */

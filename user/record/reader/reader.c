@@ -1064,6 +1064,7 @@ static void parse_replica(struct event_parser *ep, struct history *h, const json
 	s->also_lacks_from_ns = event__int(ep, o, "also_lacks_from_ns");
 	s->found = event__int(ep, o, "found");
 	s->reads = event__int(ep, o, "reads");
+	s->audited = (int)CLAMP(event__int(ep, o, "audited"), 0, INT16_MAX);
 	s->skipped = event__int(ep, o, "skipped") > 0;
 }
 

@@ -185,6 +185,62 @@ static void a_follower_that_served_reads_may_not_refuse_them(void **state)
 	}
 }
 
+/* n2 takes over from n1, which then refuses everything. That is an error if n2 served reads as a follower. */
+static void an_old_leader_reads_like_its_follower(void **state)
+{
+	(void)state;
+	for (int reads = 0; reads < 2; reads++) {
+		_cleanup_json_ json_t *s = NULL;
+		struct ev_record e;
+
+		ev__run(&e, (struct ev_run){.workloads = WORKLOAD_OF("own")});
+		ev__armed(&e, "cut", 10000);
+		ev__cleared(&e, "cut", 20000, 1);
+		ev__roles(&e, "n1", 0, 10000, 1, 1);
+		ev__roles(&e, "n1", 10000, 30000, 0, 2);
+		ev__roles(&e, "n2", 0, 10000, 0, 1);
+		ev__roles(&e, "n2", 10000, 30000, 1, 2);
+		for (int k = 1; k < 300; k++) {
+			const char *leader = k < 100 ? "n1" : "n2",
+				   *follower = k < 100 ? "n2" : "n1";
+
+			ev__add(&e, leader, k, 100 * k, 100 * k + 1, "ok");
+			refuse_at(&e, follower, "add", 100 * k + 10, "error_response");
+			if (reads && k < 100)
+				ev__read(&e, follower, 1, 100 * k + 20, 100 * k + 21, "ok", true);
+			else
+				refuse_at(&e, follower, "read", 100 * k + 20, "error_response");
+		}
+		s = ev__complete(&e, 30000);
+		assert_int_equal(json_integer_value(at(s, "requests.failed")) >= 200, reads);
+	}
+}
+
+/* A program of n2 exits at 1 s, and the final read of n2 fails. It is still a replica if it has served requests since. */
+static void another_program_may_exit(void **state)
+{
+	(void)state;
+	for (int serves = 0; serves < 2; serves++) {
+		_cleanup_json_ json_t *s = NULL;
+		struct ev_record e;
+
+		ev__run(&e, (struct ev_run){.faults = "",
+					    .resources = "",
+					    .workloads = WORKLOAD_OF("own")});
+		ev__add(&e, "n1", 0, 100, 101, "ok");
+		ev__line(
+			&e,
+			"{\"t_ns\":1000000000,\"type\":\"server_exit\",\"node\":\"n2\",\"status\":0}");
+		ev__add(&e, serves ? "n2" : "n1", 1, 2000, 2001, "ok");
+		ev__phase(&e, 3000, "final");
+		ev__final(&e, "n1", 1, 3100, true, "[0,1]");
+		ev__final(&e, "n2", 1, 3100, false, "");
+		ev__end(&e, 3200, "complete", 0);
+		s = ev__summary(&e);
+		assert_string_at(s, "verdict", serves ? "unknown" : "pass");
+	}
+}
+
 /* n2 refuses writes from 10 s on, serves reads until its lease ends at 12 s, and then refuses both. */
 static void reads_under_a_lease_are_not_those_of_a_follower(void **state)
 {
@@ -317,7 +373,7 @@ static void few_reads_do_not_show_convergence(void **state)
 				ev__line(
 					&e,
 					"{\"t_ns\":%d50000000,\"type\":\"replica\",\"workload\":\"set\","
-					"\"node\":\"n%d\",\"has_until_ns\":%d00000000,\"reads\":%d,\"skipped\":%d,"
+					"\"node\":\"n%d\",\"has_until_ns\":%d00000000,\"reads\":20,\"audited\":%d,\"skipped\":%d,"
 					"\"lacks_from_ns\":%s,\"lacked_ns\":%d40000000}",
 					k, node, lags && node == 2 ? 100 : k, reads,
 					node == 2 && k == 206 ? 90 : 0,
@@ -1196,6 +1252,8 @@ int main(void)
 		cmocka_unit_test(reads_under_a_lease_are_not_those_of_a_follower),
 		cmocka_unit_test(an_indeterminate_write_is_no_refusal),
 		cmocka_unit_test(few_reads_do_not_show_convergence),
+		cmocka_unit_test(an_old_leader_reads_like_its_follower),
+		cmocka_unit_test(another_program_may_exit),
 		cmocka_unit_test(one_of_several_writers_is_no_replica),
 		cmocka_unit_test(a_dead_node_is_not_where_requests_are_redirected),
 		cmocka_unit_test(a_primary_that_refuses_excuses_nobody),

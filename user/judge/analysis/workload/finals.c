@@ -14,6 +14,7 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 /* ---- sets of values ---- */
 
@@ -122,24 +123,51 @@ static int64_t exit_time(const struct history *h, const struct history_node_even
 	return e->t_ns;
 }
 
+/* A sample that reads nothing ends at once, so one this long after a write has read it. */
+#define SAMPLE_MAX_NS (500 * NS_PER_MS)
+
+/* Returns whether @node has responded to a request of @workload that was sent after @t_ns. */
+static bool served_after(const struct history *h, size_t workload, int node, int64_t t_ns)
+{
+	for (size_t i = h->n_ops; i-- && history__op(h, i).return_ns > t_ns;) {
+		const struct history_op o = history__op(h, i);
+
+		if (o.workload == (int)workload && o.node == node && o.outcome == OP_OK &&
+		    o.invoke_ns - history__clock_error(h, o.host) > t_ns)
+			return true;
+	}
+	for (size_t i = 0; i < h->n_replica_samples; i++) {
+		const struct history_replica_sample *s = &h->replica_samples[i];
+
+		if (s->workload == (int)workload && s->node == node && s->reads > 0 &&
+		    s->t_ns - SAMPLE_MAX_NS > t_ns)
+			return true;
+	}
+	return false;
+}
+
 enum server_state { SERVER_RUNNING, SERVER_RESTARTED, SERVER_EXITED };
 
-static enum server_state server_state(const struct history *h, int node)
+static enum server_state server_state(const struct history *h, size_t workload, int node)
 {
-	int64_t started_ns = HISTORY_NONE, exited_ns = HISTORY_NONE;
+	int64_t started_ns = HISTORY_NONE, exited_ns = HISTORY_NONE, recorded_ns = 0;
 
 	for (size_t i = 0; i < h->n_node_events; i++) {
 		const struct history_node_event *e = &h->node_events[i];
 
 		if (e->node == node && !strcmp(e->event, "started"))
 			started_ns = e->t_ns;
-		if (e->node == node && !strcmp(e->event, "server_exit") &&
-		    exit_time(h, e) > exited_ns)
-			exited_ns = exit_time(h, e);
+		if (e->node != node || strcmp(e->event, "server_exit") != 0)
+			continue;
+		exited_ns = MAX(exited_ns, exit_time(h, e));
+		recorded_ns = MAX(recorded_ns, e->t_ns);
 	}
 	if (exited_ns == HISTORY_NONE)
 		return SERVER_RUNNING;
-	return started_ns >= exited_ns ? SERVER_RESTARTED : SERVER_EXITED;
+	if (started_ns >= exited_ns)
+		return SERVER_RESTARTED;
+	/* What has exited may be another program of the node, such as a script that sets the server up. */
+	return served_after(h, workload, node, recorded_ns) ? SERVER_RUNNING : SERVER_EXITED;
 }
 
 static bool has_acknowledged(const struct history *h, size_t workload, int node)
@@ -177,32 +205,45 @@ static bool served_reads(const struct history *h, size_t workload, int node)
 	return served_ns != HISTORY_NONE && served_ns >= end_ns - NS_PER_S;
 }
 
-/* A sample that reads nothing ends at once, so one this long after a write has read it. */
-#define SAMPLE_MAX_NS (500 * NS_PER_MS)
-
-/* What one node has done for a workload. */
+/* When one node first did something for a workload, or INT64_MAX. */
 struct node_service {
-	bool led;   /* it has claimed to lead, or acknowledged a write */
-	bool reads; /* it has served a read */
+	int64_t led_ns;	 /* it claimed to lead, or got a write that it acknowledged */
+	int64_t read_ns; /* it had served a read */
 };
+
+/* Returns whether a node served reads before @until_ns, and only others had led until then. */
+static bool followers_read(const struct node_service *v, size_t n, int64_t until_ns)
+{
+	bool has_leader = until_ns == INT64_MAX, found = false;
+
+	for (size_t i = 0; i < n; i++) {
+		has_leader |= v[i].led_ns < until_ns;
+		found |= v[i].read_ns < until_ns && v[i].led_ns >= until_ns;
+	}
+	return found && has_leader;
+}
 
 bool finals__is_read_replica(const struct history *h, size_t workload, int node)
 {
 	_cleanup_free_ struct node_service *v = xcalloc(h->nodes.n + 1, sizeof(*v));
-	int64_t acked_ns = INT64_MAX;
-	bool followers_read = false;
+	int64_t acked_ns = INT64_MAX, first_fault_ns = INT64_MAX;
 
-	for (size_t i = 0; i < h->n_roles; i++)
-		v[h->roles[i].node].led |= h->roles[i].claim;
+	for (size_t i = 0; i < h->nodes.n; i++)
+		v[i] = (struct node_service){INT64_MAX, INT64_MAX};
+	for (const struct history_role *s = h->roles; s && s < h->roles + h->n_roles; s++)
+		if (s->claim)
+			v[s->node].led_ns = MIN(v[s->node].led_ns, s->send_ns);
 	for (size_t i = 0; i < h->n_ops; i++) {
 		const struct history_op o = history__op(h, i);
 
 		if (o.workload != (int)workload || o.outcome != OP_OK)
 			continue;
-		v[o.node].reads |= o.kind == OP_READ;
-		v[o.node].led |= o.kind != OP_READ;
-		if (o.kind != OP_READ && o.return_ns < acked_ns)
-			acked_ns = o.return_ns;
+		if (o.kind == OP_READ) {
+			v[o.node].read_ns = MIN(v[o.node].read_ns, o.return_ns);
+		} else {
+			v[o.node].led_ns = MIN(v[o.node].led_ns, o.invoke_ns);
+			acked_ns = MIN(acked_ns, o.return_ns);
+		}
 	}
 	/* A sample reads nothing until it knows of a write, and in a cluster it may know of none. */
 	for (size_t i = 0; i < h->n_replica_samples; i++) {
@@ -210,19 +251,23 @@ bool finals__is_read_replica(const struct history *h, size_t workload, int node)
 
 		if (s->workload == (int)workload && h->n_hosts <= 1 &&
 		    s->t_ns - SAMPLE_MAX_NS > acked_ns)
-			v[s->node].reads = true;
+			v[s->node].read_ns = MIN(v[s->node].read_ns, s->t_ns);
 	}
-	for (size_t i = 0; i < h->nodes.n; i++)
-		followers_read |= v[i].reads && !v[i].led;
-	return followers_read && (v[node].reads || v[node].led);
+	/* After a failover in a pair, both nodes have led. */
+	for (size_t i = 0; i < h->n_faults; i++)
+		if (h->faults[i].actual.n)
+			first_fault_ns = MIN(first_fault_ns, h->faults[i].actual.v[0].start_ns);
+	return MIN(v[node].led_ns, v[node].read_ns) < INT64_MAX &&
+	       (followers_read(v, h->nodes.n, INT64_MAX) ||
+		followers_read(v, h->nodes.n, first_fault_ns));
 }
 
 /* Decides whether the node whose last read @f has failed is a replica. */
 static void classify_failed_read(const struct history *h, const struct history_final *f,
 				 struct finals *x)
 {
-	const enum server_state state = server_state(h, f->node);
 	const size_t workload = (size_t)f->workload;
+	const enum server_state state = server_state(h, workload, f->node);
 
 	x->is_replica[f->node] =
 		state != SERVER_EXITED && (!f->no_replica || served_reads(h, workload, f->node) ||

@@ -15,7 +15,7 @@
  * The samples of a cluster node cover only the writes of its own clients, so they give no upper
  * bound. Nor do those of a replica that lacks a lost write, since they show few of the later ones.
  * Nor do those of a target at which a client misses a write that they have found: it is several
- * servers, and they may reach only one. Convergence has none either if a slow replica allowed
+ * servers, and they may reach only one. Only the final reads bound the convergence of a slow replica that allowed
  * only a few reads of the writes that it had to catch up on.
  * By SSH, a sample learns of the writes of other machines with a delay, and cannot see a shorter lag.
  * So a value is exact only if it exceeds this delay, and the delay is at most SILENCE_NS.
@@ -54,7 +54,7 @@ struct observation {
 	int64_t lacked_ns, lacks_from_ns;
 	int64_t stale_from_ns; /* like lacks_from_ns, but for the writes that are not lost */
 	int64_t relay_ns; /* the writes of other machines in this long before t_ns were unknown */
-	int reads;	  /* like the next two, from struct history_replica_sample */
+	int audited;	  /* like the next two, from struct history_replica_sample */
 	bool uneven, skipped;
 };
 
@@ -186,7 +186,7 @@ static struct observation observe_sample(const struct history *h, const struct f
 	return (struct observation){
 		.node = s->node,
 		.source = SEEN_BY_SAMPLE,
-		.reads = (int)CLAMP(s->reads, 0, AUDIT_READS_MIN),
+		.audited = s->audited,
 		.uneven = s->uneven,
 		.skipped = s->skipped,
 		.t_ns = s->t_ns,
@@ -374,7 +374,7 @@ static bool is_undersampled(const struct observation *v, size_t n, struct window
 	for (size_t i = LOWER_BOUND(n, k, v[k].t_ns < w.start_ns);
 	     i < n && v[i].t_ns <= w.end_ns && reads < AUDIT_READS_MIN; i++) {
 		skipped |= v[i].skipped;
-		reads += v[i].reads;
+		reads += v[i].audited;
 	}
 	return skipped && reads < AUDIT_READS_MIN;
 }
@@ -393,6 +393,7 @@ static void replica_convergence(const struct history *h, const struct observatio
 		const int64_t heal = heals->v[k];
 		const size_t m = before_next_restart(h, v, n, heal);
 		int64_t lagged, converged;
+		size_t proof;
 
 		if (m != end) {
 			end = m;
@@ -409,13 +410,16 @@ static void replica_convergence(const struct history *h, const struct observatio
 		converged = has < n ? v[has].t_ns : HISTORY_NEVER;
 		lagged = after ? MIN(v[after - 1].lacked_ns, blocked_from(h, heal, converged))
 			       : HISTORY_NONE;
+		proof = has;
 		/* The audit follows the search by up to a second. */
 		if (has < n && lagged > heal - SILENCE_NS &&
 		    is_undersampled(v, n, (struct window){heal, converged + RESOLUTION_NS}))
-			converged = HISTORY_NEVER;
-		add_convergence(e, heal, lagged, converged);
-		if (has < n && v[has].source == SEEN_BY_FINAL_READ)
-			raise_to(&e->by_final_ns, v[has].t_ns - heal);
+			while (proof < n && (v[proof].source != SEEN_BY_FINAL_READ ||
+					     v[proof].has_until_ns < heal))
+				proof++;
+		add_convergence(e, heal, lagged, proof < n ? v[proof].t_ns : HISTORY_NEVER);
+		if (proof < n && v[proof].source == SEEN_BY_FINAL_READ)
+			raise_to(&e->by_final_ns, v[proof].t_ns - heal);
 		if (n && after == n && v[n - 1].source == SEEN_BY_FINAL_READ && settled)
 			e->lower = HISTORY_NEVER;
 	}
