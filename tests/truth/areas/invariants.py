@@ -339,7 +339,7 @@ def within_passes_with_several_faults(t, run):
 
 @prop
 def the_next_fault_does_not_erase_the_time(t, run):
-    """The rule is false from the heal at 4 s until the heal of a second fault, which begins at 8 s."""
+    """The rule is false, or has no result, from the heal at 4 s until the heal of a second fault, which begins at 8 s."""
     if t.s['family'] != 'rules' or t.s['seed'] % 2 or not t.s['faults'] or not t.s['invariants']:
         return
     s = copy.deepcopy(t.s)
@@ -349,6 +349,10 @@ def the_next_fault_does_not_erase_the_time(t, run):
     summary = chaos.run_virtual(s)[1].summary
     if not agrees(near(4, EVERY), summary['invariants'][0]['time_s']) or 'invariants[within].time_s' not in summary['bounds']:
         yield f"{summary['invariants']} {summary['bounds']}"
+    s['invariants'][0]['state'], s['expect'] = 'silent', ['invariants[within].time <= 1s']
+    summary = chaos.run_virtual(s)[1].summary
+    if summary['expectations'][0]['verdict'] != 'unknown':
+        yield f"without results: {summary['invariants']} {summary['expectations'][0]}"
 
 
 @prop

@@ -253,12 +253,14 @@ static void judge_heal(const struct history *h, const struct timing *t, struct i
 	int64_t false_ns = HISTORY_NONE;		/* for how long it was seen to be false */
 	int64_t held_ns = 0;				/* when it was last asked and true */
 	int64_t missing = 0;
+	bool unanswered = false;
 
 	for (; *at < e.n && e.v[*at].t_ns < w.end_ns; ++*at) {
 		const struct history_probe_result *x = &e.v[*at];
 
 		if (true_ns != HISTORY_NONE && x->send_ns - w.start_ns > within_ns)
 			check_result(inv, x, &missing);
+		unanswered |= x->send_ns >= w.start_ns && x->error;
 		if (x->send_ns < w.start_ns || (x->error && !is_wrong(x)))
 			continue;
 		/* Data from before the heal may also be from before the fault. */
@@ -294,6 +296,10 @@ static void judge_heal(const struct history *h, const struct timing *t, struct i
 		inv->time.ns = last			 ? HISTORY_NEVER
 			       : false_ns > inv->time.ns ? false_ns
 							 : inv->time.ns;
+	} else if (true_ns == HISTORY_NONE) {
+		/* Without a result, it may have been false for all of @w. */
+		inv->time.at_least |=
+			unanswered || window__length(w) > NS_PER_S + inv->probe->every_ns;
 	} else if (true_ns > inv->time.ns) {
 		inv->time.ns = true_ns;
 	}

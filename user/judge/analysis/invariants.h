@@ -13,8 +13,8 @@ struct invariant {
 	char *why;
 	int64_t violations; /* HISTORY_NONE without a verdict */
 	/*
-	 * From a heal until it was true. It is a lower bound if the invariant was false when the next
-	 * fault began, or perhaps on some servers.
+	 * From a heal until it was true. It is a lower bound if the invariant was not true when the next
+	 * fault began, or perhaps false on some servers.
 	 */
 	struct bounded_time time;
 	int64_t false_ns;   /* the longest time from a heal for which it was seen to be false */

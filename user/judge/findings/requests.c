@@ -759,7 +759,7 @@ static void failed_requests(struct finding *f)
 		as_plural(finding__count(f, "requests.due"), "request", "requests").v,
 		percent < 0.05 ? "<" : "", percent < 0.05 ? 0.1 : percent,
 		f->a->requests.all.would_fail
-			? ", including writes that a replica declined and the primary would have failed"
+			? " with the writes that a replica declined and the primary would have failed"
 			: "");
 	describe_causes(f);
 	describe_unretried(f);
