@@ -34,6 +34,7 @@
 /* If k6 exits later than this after its last sample, samples are more likely to be missing. */
 #define K6_EXIT_MAX_NS (5 * NS_PER_S)
 #define CLOCK_ERROR_MAX_NS (3600 * NS_PER_S)
+#define EARLY_MAX_NS (5 * NS_PER_S)
 
 /* The standard output or standard error of the command, or a file of results. */
 struct result_stream {
@@ -84,8 +85,10 @@ static void record_result(const struct result *x, void *arg)
 
 	/*
 	 * A time that far off is from another clock, such as the monotonic one, or in another unit.
+	 * One long before the command began, as from a wrong time zone, would put the result into the baseline.
 	 */
-	if (llabs(x->end_ns - s->realtime_offset_ns - end) > CLOCK_ERROR_MAX_NS) {
+	if (x->end_ns - s->realtime_offset_ns - end > CLOCK_ERROR_MAX_NS ||
+	    end - (x->end_ns - s->realtime_offset_ns) > EARLY_MAX_NS) {
 		s->malformed++;
 		return;
 	}
