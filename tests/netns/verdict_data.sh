@@ -81,6 +81,14 @@ duration=5s store behind set \
 # Every third list of the target comes from a server that has only ten writes, which must not pass for one page of them.
 duration=4s options='target: a' store balanced set 'sleep 1000' "${add/\/out/\/in}"', list: {sh: true, value: "^([0-9]+)$", ok: ^end,
     command: "echo >> ${dir}/out; head -n $(($(wc -l < ${dir}/out) % 3 ? 99 : 10)) ${dir}/in; echo end"}'
+# Here that server is empty, and nothing tells its response from an error.
+options='target: a' store emptied set 'sleep 1000' "${add/\/out/\/in}"', list: {sh: true, value: "^([0-9]+)$",
+    command: "echo >> ${dir}/out; head -n $(($(wc -l < ${dir}/out) % 3 ? 99 : 0)) ${dir}/in"}'
+# Its first final list still has the messages that were popped.
+store view queue 'sleep 1000' 'push: {sh: true, command: "echo ${value} >> ${dir}/in; touch ${dir}/m${value}; echo ok", ok: ok},
+    pop: {sh: true, ok: "^m([0-9]+)", none: ^no, command: "cd ${dir}; for m in m*; do rm $m 2>&- && echo $m && exit; done; echo no"},
+    list: {sh: true, value: "^m?([0-9]+)$", ok: ^end,
+      command: "cd ${dir}; if [ -s in -a ! -s out ]; then tee out < in; else ls; fi; echo end"}'
 store garbage set 'ln -f in out; sleep 1000' "${add/echo ok/'[ ${value} = 3 ] && echo NaN || echo ok'}, $list"
 for accounts in same:'130 70' differ:'60 140'; do
 	start "bank-${accounts%:*}" <<END
@@ -194,6 +202,8 @@ check "unguarded: a guard that needs them then aborts the run" grep -q 'guards c
 holds refills "old writes that are missing for 4 s are stale" '.reads.max_staleness_s > 4'
 holds snapshot "so are those that a restart has dropped" '.reads.max_staleness_s > 11'
 holds balanced "the servers behind a target are compared" '.verdict != "pass" and .writes.lost == 0 and .writes.diverged != false'
+holds emptied "an empty one is not left out" '.verdict != "pass"'
+holds view "a list may lag behind the pops" '.checks[0].verdict == "pass"'
 holds uneven "a server that few reads reach is stale too" '.reads.max_staleness_s > 5 and .bounds["reads.max_staleness_s"] == "at least"'
 holds recent "so is a write that was visible at first" '.reads.max_staleness_s > 3'
 holds masked "a lost write does not hide a later lag" '.writes.lost == 1 and (.reads.max_staleness_s | . > 4 and . < 13)'

@@ -458,8 +458,9 @@ static bool describe_lock(const struct description *t)
 	if (!a)
 		return released_meanwhile(t, b);
 	put(t,
-	    a->process == b->process ? "%k was granted again while it was held: %o and %o"
-				     : "two clients held %k at the same time: %o and %o",
+	    a->process == b->process
+		    ? "%k was granted again while it was held (a reentrant lock needs ${value} as its owner): %o and %o"
+		    : "two clients held %k at the same time: %o and %o",
 	    a, a, b);
 	for (size_t i = 0; i < t->n_witness; i++) {
 		const struct check_op *o = nth(t, i);

@@ -267,11 +267,19 @@ static bool is_page_size(size_t n)
 	return n < 100 && n % 5 == 0;
 }
 
+/* An empty list may be an error, unless a pattern has matched it. A page is as long as any earlier one. */
+static bool may_be_partial(const struct final_reader *rd)
+{
+	const struct custom_exchange *list = custom__find(rd->load->cfg.custom, "set", "list");
+
+	if (!rd->values.n)
+		return !list || !list->patterns[CUSTOM_OK];
+	return is_page_size(rd->values.n) && rd->values.n >= rd->report->most_listed;
+}
+
 /*
- * The `list` of a custom system may return only the first page of the values, or an error that
- * no pattern matches. A read that finds a
- * missing one shows that, unless it comes from a cache; so the number of values must fit too, and
- * no earlier read may have had more.
+ * The `list` of a custom system may return only the first page of the values, or an error that no pattern
+ * matches. A read that finds a missing one shows that, unless it comes from a cache; so the list must fit too.
  */
 static void check_pagination(struct final_reader *rd, struct store *s)
 {
@@ -279,9 +287,7 @@ static void check_pagination(struct final_reader *rd, struct store *s)
 	struct request rq = {.action = ACTION_FIND, .object = OBJECT_SET};
 	int64_t missing;
 
-	if (!l->cfg.custom || l->object != OBJECT_SET ||
-	    (rd->values.n &&
-	     (!is_page_size(rd->values.n) || rd->values.n < rd->report->most_listed)))
+	if (!l->cfg.custom || l->object != OBJECT_SET || !may_be_partial(rd))
 		return;
 	missing = ledger__missing(l->ledger, &rd->values);
 	/* Some may really be lost, so this tries the first, the middle and the last. */
@@ -345,6 +351,17 @@ static int open_reader(void *arg, struct error *err)
 	return load__open_tls(rd->owner, err);
 }
 
+/* The `list` of a custom queue may lag behind its pops, just as behind its pushes. */
+static int64_t count_missing(const struct final_reader *rd)
+{
+	const struct load *l = rd->load;
+	const bool lists_queue =
+		l->object == OBJECT_QUEUE && l->cfg.custom && !custom__drains(l->cfg.custom);
+
+	return ledger__missing(l->ledger, &rd->values) +
+	       (lists_queue ? ledger__removed(l->ledger, &rd->values) : 0);
+}
+
 static void read_instance(void *arg)
 {
 	struct final_reader *rd = arg;
@@ -357,7 +374,7 @@ static void read_instance(void *arg)
 	/* A reader that failed may still have received some values. */
 	report->max = values__max(&rd->values);
 	report->digest = values__digest(&rd->values) ^ (uint64_t)rd->negative_total ^ rd->checksum;
-	report->missing = ok && rd->attempt ? ledger__missing(rd->load->ledger, &rd->values) : 0;
+	report->missing = ok && rd->attempt ? count_missing(rd) : 0;
 	report->hidden = rd->values.hidden;
 	report->may_lag = rd->values.may_lag;
 	report->result = ok ? COMPLETE : resp.retry_elsewhere ? REJECTED : NO_RESPONSE;
@@ -719,7 +736,9 @@ static const char *waits_for(const struct settling *s, int64_t ns, int64_t settl
 		return "the server may still hold messages back";
 	if ((x->unresponsive || !x->responded) && waited < s->load->cfg.unresponsive_ns)
 		return "a server does not respond";
-	if (x->rejecting && waited < REJECTED_NS)
+	/* A custom system does not say why it rejects them. The server may be loading the missing writes. */
+	if (x->rejecting &&
+	    waited < (x->missing && s->load->cfg.custom ? SETTLE_UNRESPONSIVE_NS : REJECTED_NS))
 		return "a server rejects reads";
 	if (x->remote && !quiet)
 		return "writes from other nodes may still arrive";

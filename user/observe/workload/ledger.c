@@ -222,12 +222,22 @@ int64_t ledger__missing(const struct ledger *g, const struct values *v)
 	for (size_t k = 0; k < KEYS; k++)
 		n += m->current[k] != NO_VALUE;
 	n = n > (int64_t)v->n ? n - (int64_t)v->n : 0;
-	for (int64_t i = 0; i <= m->highest / 64 && i < VALUES / 64; i++) {
-		uint64_t bits = registers ? m->removed[i] : m->expected[i] & ~m->removed[i];
+	if (registers)
+		return n + ledger__removed(g, v);
+	for (int64_t i = 0; i <= m->highest / 64 && i < VALUES / 64; i++)
+		for (uint64_t bits = m->expected[i] & ~m->removed[i]; bits; bits &= bits - 1)
+			n += !values__has(v, g->base + i * 64 + __builtin_ctzll(bits));
+	return n;
+}
 
-		for (; bits; bits &= bits - 1)
-			n += values__has(v, g->base + i * 64 + __builtin_ctzll(bits)) == registers;
-	}
+int64_t ledger__removed(const struct ledger *g, const struct values *v)
+{
+	const struct ledger_memory *m = g->m;
+	int64_t n = 0;
+
+	for (int64_t i = 0; i <= m->highest / 64 && i < VALUES / 64; i++)
+		for (uint64_t bits = m->removed[i]; bits; bits &= bits - 1)
+			n += values__has(v, g->base + i * 64 + __builtin_ctzll(bits));
 	return n;
 }
 

@@ -61,6 +61,8 @@ void ledger__expect(struct ledger *g, int64_t value);
 bool ledger__includes(const struct ledger *g, const struct ledger *other, bool only_highest);
 /* Return how many writes the final read @v lacks. */
 int64_t ledger__missing(const struct ledger *g, const struct values *v);
+/* Return how many values @v still has that were popped or overwritten. */
+int64_t ledger__removed(const struct ledger *g, const struct values *v);
 /* Return the @n-th lowest acknowledged value of a set that @v lacks, from 0, or NO_VALUE. */
 int64_t ledger__nth_missing(const struct ledger *g, const struct values *v, int64_t n);
 bool ledger__has_indeterminate_pop(const struct ledger *g);

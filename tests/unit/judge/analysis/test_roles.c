@@ -216,11 +216,12 @@ static void an_old_leader_reads_like_its_follower(void **state)
 	}
 }
 
-/* A program of n2 exits at 1 s, and the final read of n2 fails. It is still a replica if it has served requests since. */
+/* A program of n2 exits at 1 s, and the final read of n2 fails. It is still a replica if that was no crash, or it has served requests since. */
 static void another_program_may_exit(void **state)
 {
 	(void)state;
-	for (int serves = 0; serves < 2; serves++) {
+	for (int variant = 0; variant < 3; variant++) {
+		const bool serves = variant == 1, crashed = variant < 2;
 		_cleanup_json_ json_t *s = NULL;
 		struct ev_record e;
 
@@ -230,14 +231,16 @@ static void another_program_may_exit(void **state)
 		ev__add(&e, "n1", 0, 100, 101, "ok");
 		ev__line(
 			&e,
-			"{\"t_ns\":1000000000,\"type\":\"server_exit\",\"node\":\"n2\",\"status\":0}");
+			"{\"t_ns\":1000000000,\"type\":\"server_exit\",\"node\":\"n2\",\"status\":%d}",
+			crashed);
 		ev__add(&e, serves ? "n2" : "n1", 1, 2000, 2001, "ok");
 		ev__phase(&e, 3000, "final");
 		ev__final(&e, "n1", 1, 3100, true, "[0,1]");
 		ev__final(&e, "n2", 1, 3100, false, "");
 		ev__end(&e, 3200, "complete", 0);
 		s = ev__summary(&e);
-		assert_string_at(s, "verdict", serves ? "unknown" : "pass");
+		assert_int_equal(ev__has_finding(s, "a replica did not respond"),
+				 serves || !crashed);
 	}
 }
 

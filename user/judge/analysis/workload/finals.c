@@ -157,7 +157,9 @@ static enum server_state server_state(const struct history *h, size_t workload, 
 
 		if (e->node == node && !strcmp(e->event, "started"))
 			started_ns = e->t_ns;
-		if (e->node != node || strcmp(e->event, "server_exit") != 0)
+		/* A script that sets the server up ends by itself, and successfully. */
+		if (e->node != node || strcmp(e->event, "server_exit") != 0 ||
+		    (!e->fault && !strcmp(e->status, "exit status 0")))
 			continue;
 		exited_ns = MAX(exited_ns, exit_time(h, e));
 		recorded_ns = MAX(recorded_ns, e->t_ns);
@@ -166,7 +168,7 @@ static enum server_state server_state(const struct history *h, size_t workload, 
 		return SERVER_RUNNING;
 	if (started_ns >= exited_ns)
 		return SERVER_RESTARTED;
-	/* What has exited may be another program of the node, such as a script that sets the server up. */
+	/* What has exited may be another program of the node, such as a sidecar. */
 	return served_after(h, workload, node, recorded_ns) ? SERVER_RUNNING : SERVER_EXITED;
 }
 
@@ -205,61 +207,80 @@ static bool served_reads(const struct history *h, size_t workload, int node)
 	return served_ns != HISTORY_NONE && served_ns >= end_ns - NS_PER_S;
 }
 
-/* When one node first did something for a workload, or INT64_MAX. */
+/* What one node has done for a workload. */
 struct node_service {
-	int64_t led_ns;	 /* it claimed to lead, or got a write that it acknowledged */
-	int64_t read_ns; /* it had served a read */
+	bool led;   /* it has claimed to lead, or acknowledged a write */
+	bool reads; /* it has served a read */
 };
 
-/* Returns whether a node served reads before @until_ns, and only others had led until then. */
-static bool followers_read(const struct node_service *v, size_t n, int64_t until_ns)
-{
-	bool has_leader = until_ns == INT64_MAX, found = false;
+/* An election or two at the start explains fewer changes of the node that responds. */
+#define ALTERNATIONS_MIN 4
 
-	for (size_t i = 0; i < n; i++) {
-		has_leader |= v[i].led_ns < until_ns;
-		found |= v[i].read_ns < until_ns && v[i].led_ns >= until_ns;
-	}
-	return found && has_leader;
+/* Follows which node has responded last, up to the first fault that may cause a failover. */
+struct alternations {
+	int64_t until_ns;
+	int node;
+	size_t n;
+};
+
+static void alternations__add(struct alternations *x, int node, int64_t t_ns)
+{
+	if (t_ns >= x->until_ns || node == x->node)
+		return;
+	x->n += x->node >= 0;
+	x->node = node;
+}
+
+static int64_t first_severe_fault(const struct history *h)
+{
+	int64_t first_ns = INT64_MAX;
+
+	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++)
+		if (f->actual.n && !f->mild)
+			first_ns = MIN(first_ns, f->actual.v[0].start_ns);
+	return first_ns;
 }
 
 bool finals__is_read_replica(const struct history *h, size_t workload, int node)
 {
 	_cleanup_free_ struct node_service *v = xcalloc(h->nodes.n + 1, sizeof(*v));
-	int64_t acked_ns = INT64_MAX, first_fault_ns = INT64_MAX;
+	struct alternations by_ops = {first_severe_fault(h), -1}, by_samples = by_ops;
+	int64_t acked_ns = INT64_MAX;
+	bool followers_read = false;
 
-	for (size_t i = 0; i < h->nodes.n; i++)
-		v[i] = (struct node_service){INT64_MAX, INT64_MAX};
-	for (const struct history_role *s = h->roles; s && s < h->roles + h->n_roles; s++)
-		if (s->claim)
-			v[s->node].led_ns = MIN(v[s->node].led_ns, s->send_ns);
+	for (size_t r = 0; r < h->n_resources; r++) {
+		const bool serves = resource__serves(h, workload, r);
+
+		for (size_t i = 0; serves && i < h->n_roles; i++)
+			v[h->roles[i].node].led |=
+				h->roles[i].resource == (int)r && h->roles[i].claim;
+	}
 	for (size_t i = 0; i < h->n_ops; i++) {
 		const struct history_op o = history__op(h, i);
 
 		if (o.workload != (int)workload || o.outcome != OP_OK)
 			continue;
-		if (o.kind == OP_READ) {
-			v[o.node].read_ns = MIN(v[o.node].read_ns, o.return_ns);
-		} else {
-			v[o.node].led_ns = MIN(v[o.node].led_ns, o.invoke_ns);
-			acked_ns = MIN(acked_ns, o.return_ns);
-		}
+		v[o.node].reads |= o.kind == OP_READ;
+		v[o.node].led |= o.kind != OP_READ;
+		if (o.kind != OP_READ && o.return_ns < acked_ns)
+			acked_ns = o.return_ns;
+		alternations__add(&by_ops, o.node, o.return_ns);
 	}
 	/* A sample reads nothing until it knows of a write, and in a cluster it may know of none. */
 	for (size_t i = 0; i < h->n_replica_samples; i++) {
 		const struct history_replica_sample *s = &h->replica_samples[i];
 
-		if (s->workload == (int)workload && h->n_hosts <= 1 &&
-		    s->t_ns - SAMPLE_MAX_NS > acked_ns)
-			v[s->node].read_ns = MIN(v[s->node].read_ns, s->t_ns);
+		if (s->workload != (int)workload || h->n_hosts > 1 ||
+		    s->t_ns - SAMPLE_MAX_NS <= acked_ns)
+			continue;
+		v[s->node].reads = true;
+		alternations__add(&by_samples, s->node, s->t_ns);
 	}
-	/* After a failover in a pair, both nodes have led. */
-	for (size_t i = 0; i < h->n_faults; i++)
-		if (h->faults[i].actual.n)
-			first_fault_ns = MIN(first_fault_ns, h->faults[i].actual.v[0].start_ns);
-	return MIN(v[node].led_ns, v[node].read_ns) < INT64_MAX &&
-	       (followers_read(v, h->nodes.n, INT64_MAX) ||
-		followers_read(v, h->nodes.n, first_fault_ns));
+	for (size_t i = 0; i < h->nodes.n; i++)
+		followers_read |= v[i].reads && !v[i].led;
+	/* Every node has led if all accept writes, and after a failover in a pair. */
+	followers_read |= MAX(by_ops.n, by_samples.n) >= ALTERNATIONS_MIN;
+	return followers_read && (v[node].reads || v[node].led);
 }
 
 /* Decides whether the node whose last read @f has failed is a replica. */
@@ -399,7 +420,7 @@ static void add_alternating(const struct history *h, const struct history_final 
 	bool alternates = false;
 
 	for (const struct history_final *f = last; n < ARRAY_SIZE(v) && f-- > h->finals;)
-		if (f->workload == last->workload && f->node == last->node && f->ok && !f->hidden)
+		if (f->workload == last->workload && f->node == last->node && f->ok)
 			v[n++] = f;
 	for (size_t i = 1; i < n; i++) {
 		const bool changed = !finals__agree(v[i - 1], v[i]);
@@ -418,6 +439,7 @@ static void add_alternating(const struct history *h, const struct history_final 
 	for (size_t i = equal; i < n && (i == equal || last->t_ns - v[i]->t_ns < SETTLE_QUIET_NS);
 	     i++) {
 		add_replica(x, v[i], last);
+		x->changing |= v[i]->hidden != NULL;
 		range_set__add(&x->duplicates, v[i]->duplicates, v[i]->n_duplicates);
 	}
 }

@@ -51,8 +51,9 @@ void finals__compute(const struct history *h, size_t workload, const struct clai
  */
 int64_t finals__earliest_read(const struct history *h, size_t workload);
 /*
- * Returns whether @node has served @workload, and some node has served its reads that never led, or
- * not before the first fault. If @node refuses reads later, the reason is then not that it is no leader.
+ * Returns whether @node has served @workload, and not only leaders do: a node that never led has
+ * served reads, or several have responded side by side before the faults. If @node refuses reads
+ * later, the reason is then not that it is no leader.
  */
 bool finals__is_read_replica(const struct history *h, size_t workload, int node);
 void finals__free(struct finals *f);
