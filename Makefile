@@ -10,8 +10,13 @@ PREFIX	    ?= /usr/local
 DESTDIR	    ?=
 VERSION	    := 0.1.0
 
-CC	    ?= gcc
+# CLANG compiles the BPF programs. User space is C23, so its fuzzers, coverage and clang-tidy need the newer tools with this suffix.
 CLANG	    ?= clang
+LLVM	    ?= $(shell for v in -22 -20 -19; do command -v clang$$v >/dev/null && echo $$v && break; done)
+# That clang also builds the program where the distribution has no GCC 16.
+ifeq ($(origin CC),default)
+CC	    := $(shell [ "$$(cc -dumpversion 2>/dev/null | cut -d . -f 1)" -ge 16 ] 2>/dev/null && echo cc || echo clang$(LLVM))
+endif
 # Ubuntu's bpftool is a wrapper that requires a package for the running kernel. The binary for any kernel works.
 LINUX_TOOLS ?= /usr/lib/linux-tools
 BPFTOOL	    ?= $(firstword $(shell for f in bpftool $(LINUX_TOOLS)/*/bpftool; do \
@@ -52,14 +57,14 @@ PKGS	    := libfyaml jansson libcurl hiredis libmnl libmicrohttpd libbpf tre lib
 # Only their headers are used: the libraries are loaded with dlopen() when needed (user/systems/library.h).
 CLIENT_PKGS := libpq libmariadb rdkafka libnats librabbitmq sqlite3
 CFLAGS	    ?= -O2 -g
-# -Werror only with GCC 12, the reference compiler. New warnings of other compilers must not break the build.
-WERROR	    := $(if $(filter 12 12.%,$(shell $(CC) -dumpversion 2>/dev/null)),-Werror)
+# -Werror only with GCC 16, the reference compiler. New warnings of other compilers must not break the build.
+WERROR	    := $(if $(filter 16 16.%,$(shell $(CC) -dumpversion 2>/dev/null)),-Werror)
 WARN	    := -Wall -Wextra $(WERROR) -Wshadow -Wstrict-prototypes -Wmissing-prototypes -Wpointer-arith \
 	       -Wwrite-strings -Wvla -Wundef -Wformat=2 -Wno-format-nonliteral \
 	       -Wno-missing-field-initializers -Wno-unknown-warning-option -Wno-format-truncation
 SAN	    := $(if $(SANITIZE),-fsanitize=$(SANITIZE) -fno-omit-frame-pointer -fno-sanitize-recover=all)
-ALL_CFLAGS   = -std=gnu11 -D_GNU_SOURCE -DCHAOS_VERSION='"$(VERSION)"' $(WARN) $(CFLAGS) $(SAN) -pthread \
-	       -Iuser -I$(O)/gen $(PKG_CFLAGS) -MMD -MP
+ALL_CFLAGS   = -std=gnu23 -D_GNU_SOURCE -DCHAOS_VERSION='"$(VERSION)"' $(WARN) $(CFLAGS) $(SAN) -pthread \
+	       -Iuser -I$(O)/gen --embed-dir=$(O)/gen --embed-dir=. $(PKG_CFLAGS) -MMD -MP
 # Evaluated when make starts, so targets that install packages build in a sub-make (REMAKE).
 PKG_CFLAGS  := $(shell $(PKG_CONFIG) --cflags $(PKGS) 2>/dev/null)
 # libcurl is loaded when it is needed (user/lib/curl.c).
@@ -68,6 +73,7 @@ LIBS	    := $(filter-out -lcurl%,$(shell $(PKG_CONFIG) --libs $(PKGS) 2>/dev/nul
 LIBS	    += $(addprefix -Xlinker --export-dynamic-symbol=nghttp2_session_,want_read mem_recv)
 ALL_LDFLAGS  = $(LDFLAGS) $(SAN) -pthread
 
+# The BPF programs and their headers remain C11, for Debian's clang 14.
 # BTF has the names of the source files, which must not depend on the directory of the build.
 BPF_CFLAGS  := -g -fdebug-compilation-dir=. -O2 -std=gnu11 -target bpf -mcpu=v3 -Wall -Wextra $(WERROR) \
 	       -Wno-unused-function -Ibpf -MMD -MP
@@ -152,35 +158,12 @@ $(O)/user/%.o: user/%.c | $(O)/libraries
 # Only the inject module includes the skeletons.
 $(call objs,inject): | $(SKELS)
 
-# Each HTML report is embedded as two byte arrays: the markup before the data, and the scripts in execution order.
-PAGE	   = $(patsubst %,$(O)/gen/%.h,page_head page_code compare_code links_head links_code search_head search_code vary_head vary_code)
-# $(1): the array, $(2): its files, $(3) and $(4): the text before and after them
-define page_rule
-$(O)/gen/$(1).h: $(addprefix user/report/html/,$(2))
-	$$(call msg,EMBED,$$@)
-	@mkdir -p $$(@D)
-	$$(Q)(echo 'static const unsigned char $(1)[] = {'; (echo '$(3)'; cat $$^; echo '$(4)') | xxd -i; \
-		echo '}; static const unsigned int $(1)_len = sizeof($(1));') > $$@
-endef
-$(eval $(call page_rule,page_head,head.html style.css body.html))
-$(eval $(call page_rule,page_code,$(patsubst %,%.js,core glossary summary draw roles logs model timeline navigation phase tables live),<script>,</script></body></html>))
-$(eval $(call page_rule,compare_code,$(patsubst %,%.js,core glossary compare draw roles model timeline navigation),<script>,</script></body></html>))
-$(eval $(call page_rule,links_head,head.html style.css links.html))
-$(eval $(call page_rule,links_code,core.js links.js,<script>,</script></body></html>))
-$(eval $(call page_rule,search_head,head.html style.css search.html))
-$(eval $(call page_rule,search_code,core.js search.js,<script>,</script></body></html>))
-$(eval $(call page_rule,vary_head,head.html style.css vary.html))
-$(eval $(call page_rule,vary_code,core.js vary.js,<script>,</script></body></html>))
-
-$(call objs,report): | $(PAGE)
-
-# The LD_PRELOAD library for clock faults on lab servers, embedded as a byte array.
-CLOCK	    = $(O)/gen/clock_so.h
+# The LD_PRELOAD library for clock faults on lab servers, which lab.c embeds.
+CLOCK	    = $(O)/gen/clock.so
 $(CLOCK): user/lab/preload/clock.c user/lab/clock_page.h | $(O)/libraries
-	$(call msg,EMBED,$@)
+	$(call msg,CC,$@)
 	@mkdir -p $(@D)
-	$(Q)$(CC) -std=gnu11 -D_GNU_SOURCE $(WARN) -O2 -fPIC -shared -Iuser -o $(O)/gen/clock.so $< -ldl
-	$(Q)(echo 'static const unsigned char clock_so[] = {'; xxd -i <$(O)/gen/clock.so; echo '};') > $@
+	$(Q)$(CC) -std=gnu23 -D_GNU_SOURCE $(WARN) -O2 -fPIC -shared -Iuser -o $@ $< -ldl
 
 $(call objs,lab): | $(CLOCK)
 
@@ -191,7 +174,7 @@ $(O)/gen/example_files.h: $(EXAMPLES) $(sort $(dir $(EXAMPLES)))
 	$(call msg,EMBED,$@)
 	@mkdir -p $(@D)
 	$(Q)for f in $(EXAMPLES:chaos/experiments/%=%); do \
-		echo "{\"$$f\", (const char *)(const unsigned char[]){"; xxd -i <chaos/experiments/$$f; echo ', 0}},'; done > $@
+		printf '{"%s", (const char *)(const unsigned char[]){\n#embed <chaos/experiments/%s> suffix(,)\n0}},\n' $$f $$f; done > $@
 
 $(O)/user/cli/examples.o: $(O)/gen/example_files.h
 
@@ -232,10 +215,10 @@ deps: ## install the build dependencies (Debian, Ubuntu; as root)
 	@.ci/install build
 
 deps-test: ## install the dependencies of tests, lint and fuzzing
-	@.ci/install build demo unit test lint
+	@.ci/install build demo unit fuzz test lint
 
 # Targets with further dependencies use one of these, which installs the missing packages or, without root, lists them.
-deps-demo deps-unit deps-lint deps-bench deps-image deps-dist: deps-%:
+deps-demo deps-unit deps-fuzz deps-coverage deps-lint deps-bench deps-image deps-dist: deps-%:
 	@.ci/install build $*
 
 # ---- demo ----
@@ -253,7 +236,7 @@ C_FILES	     = $(wildcard $(foreach d,bpf user tests,$(patsubst %,$(d)/%.[ch],* 
 $(O)/lint/%.tidy: user/%.c $(O)/user/%.o .clang-tidy
 	$(call msg,TIDY,$<)
 	@mkdir -p $(@D)
-	$(Q)clang-tidy --quiet $< -- $(filter-out -MMD -MP -W%,$(ALL_CFLAGS)) 2>&1 | \
+	$(Q)clang-tidy$(LLVM) --quiet $< -- $(filter-out -MMD -MP -W%,$(ALL_CFLAGS)) 2>&1 | \
 		{ grep -vE '^[0-9]+ warnings? (generated|treated)|^Suppressed|^Use -' || :; } > $@.tmp
 	$(Q)if grep -qE '(warning|error):' $@.tmp; then cat $@.tmp; exit 1; fi; mv $@.tmp $@
 
@@ -304,6 +287,6 @@ uninstall: ## remove the installed files
 clean: ## remove all build output
 	rm -rf $(O)
 
-.PHONY: all help check-layers bpf-arch deps deps-test deps-demo deps-unit deps-lint deps-bench deps-image deps-dist demo lint lint-c generate format vmlinux install uninstall clean FORCE
+.PHONY: all help check-layers bpf-arch deps deps-test deps-demo deps-unit deps-fuzz deps-coverage deps-lint deps-bench deps-image deps-dist demo lint lint-c generate format vmlinux install uninstall clean FORCE
 .DELETE_ON_ERROR:
 FORCE:

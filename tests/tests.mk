@@ -36,7 +36,7 @@ $(ONLY): tests/lib/only.c
 	$(Q)$(CC) $(UNIT_CFLAGS) -c $< -o $@
 
 # Compile and link separately, because ccache caches only compilation.
-$(O)/unit/%.o: tests/unit/%.c | $(O)/libraries $(SKELS) $(PAGE)
+$(O)/unit/%.o: tests/unit/%.c | $(O)/libraries $(SKELS)
 	$(call msg,CC,$@)
 	@mkdir -p $(@D)
 	$(Q)$(CC) $(UNIT_CFLAGS) -c $< -o $@
@@ -49,7 +49,6 @@ $(O)/unit/user/%.o: user/%.c | $(O)/libraries
 
 unit_objs    = $(patsubst user/%.c,$(O)/unit/user/%.o,$(call srcs,$(1)))
 $(call unit_objs,inject): | $(SKELS)
-$(call unit_objs,report): | $(PAGE)
 $(call unit_objs,lab): | $(CLOCK)
 
 define unit_module
@@ -126,7 +125,7 @@ test-tools: $(NETNS_TOOLS) $(METER) $(STORE) $(STRATEGIES)
 compile: all check-layers $(UNIT_BINS) $(ALL_TOOLS) bench-tools ## build the program, its tests and its benchmarks
 
 # Install the test dependencies in parallel with the build.
-test-setup: deps-unit
+test-setup: deps-unit deps-fuzz
 	+$(Q)$(MAKE) deps-test & $(REMAKE) compile $(FUZZ_BINS); built=$$?; wait $$! && exit $$built
 	$(Q)tests/run --self-test > /dev/null || { tests/run --self-test; exit 1; }
 
@@ -186,14 +185,14 @@ run-tsan: $(O)/chaos $(NETNS_TOOLS) $(METER)
 	$(Q)O=$(abspath $(O)) tests/tools/tsan $(TSAN_TESTS)
 
 # Counters are mapped from their files, so that sandboxed, killed and _exit()ing processes are counted too.
-COVERAGE_CC = $(CLANG) -fprofile-instr-generate=$(abspath $(O))/coverage/profiles/%c%m.profraw -fcoverage-mapping \
+COVERAGE_CC = clang$(LLVM) -fprofile-instr-generate=$(abspath $(O))/coverage/profiles/%c%m.profraw -fcoverage-mapping \
 	      -mllvm -runtime-counter-relocation -Qunused-arguments
 
-coverage: deps-test ## line and function coverage of user/ by module (as root; TESTS=... to select)
+coverage: deps-test deps-coverage ## line and function coverage of user/ by module (as root; TESTS=... to select)
 	+$(Q)$(REMAKE) O=$(O)/coverage CC='$(COVERAGE_CC)' UNIT_SAN= CFLAGS=-O0 run-coverage
 
 run-coverage: all $(UNIT_BINS) $(ALL_TOOLS)
-	$(Q)O=$(abspath $(O)) tests/tools/coverage -j $(JOBS) \
+	$(Q)O=$(abspath $(O)) LLVM=$(LLVM) tests/tools/coverage -j $(JOBS) \
 		$(or $(TESTS),$(UNIT_TESTS) $(BPF_TESTS) $(NETNS_TESTS) $(SAFETY_TESTS) $(EXPERIMENT_TESTS))
 
 check-experiments: deps-test ## the shipped experiments have their documented outcomes

@@ -15,6 +15,7 @@ jobs:
     timeout-minutes: 90
     steps:
       - uses: actions/checkout@v4
+      - uses: actions/setup-python@v5 # reads .python-version
       # The cluster tests install Kubernetes with it.
       - uses: mamba-org/setup-micromamba@v2
       - name: make test

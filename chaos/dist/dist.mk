@@ -24,7 +24,7 @@ dist-binary-%: FORCE
 	+$(Q)$(call dist_make,$*) $(O)/dist-build/$*/chaos
 
 # The ordinary build, with another compiler and static libraries.
-dist_make = PKG_CONFIG_LIBDIR=$(DIST_CACHE)/$(1)/lib/pkgconfig MIN_GLIBC=2.28 $(MAKE) O=$(O)/dist-build/$(1) \
+dist_make = PKG_CONFIG_LIBDIR=$(DIST_CACHE)/$(1)/lib/pkgconfig MIN_GCC=15 MIN_GLIBC=2.28 $(MAKE) O=$(O)/dist-build/$(1) \
 	ARCH=$(1:amd64=x86_64) DIST_PREFIX=$(DIST_CACHE)/$(1) CC='$(DIST_CC_WRAPPER) $(DIST_CACHE)/$(1)/bin/cc' SANITIZE= \
 	CLIENT_PKGS= OMIT_SRCS=user/lib/curl.c LDFLAGS='$(DIST_LDFLAGS)' \
 	CFLAGS='$(DIST_CFLAGS) -pipe $(DIST_HARDEN) -Werror=implicit-function-declaration -Ichaos/dist/include -include glibc.h'

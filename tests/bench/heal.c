@@ -10,7 +10,6 @@
 #include <netinet/ip.h>
 #include <netinet/ip_icmp.h>
 #include <signal.h>
-#include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>

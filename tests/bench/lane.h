@@ -35,7 +35,7 @@ struct lane_frame {
 	uint8_t payload[LANE_PAYLOAD];
 };
 
-_Noreturn void lane__die(const char *what, const char *why);
+[[noreturn]] void lane__die(const char *what, const char *why);
 /* Parses @arg and opens the sink socket, whose receive buffer is too small for the packets. */
 void lane__open(struct lane *lane, char *arg);
 struct lane_frame lane__frame(void);

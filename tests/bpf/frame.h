@@ -6,7 +6,6 @@
 #ifndef FRAME_H
 #define FRAME_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -81,7 +81,7 @@ is_slow() { [ "$(rtt)" -ge 300 ]; }
 for system in rhel8 bullseye bookworm trixie sid; do
 	root=$work/$system bundle=/etc/ssl/certs/ca-certificates.crt
 	if [ $system = rhel8 ]; then
-		mkdir "$root" && cp -a "$CHAOS_DIST_CACHE"/toolchain/x86_64-*/sysroot/lib64 "$root/"
+		mkdir "$root" && cp -a "$CHAOS_DIST_CACHE"/toolchain-amd64/x86_64-*/sysroot/lib64 "$root/"
 		mkdir "$root/etc" && echo 'ID="rhel"' >"$root/etc/os-release"
 		bundle=/etc/pki/ca-trust/extracted/pem/tls-ca-bundle.pem package=mariadb-connector-c
 	else

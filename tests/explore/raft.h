@@ -9,7 +9,6 @@
 #ifndef TESTS_EXPLORE_RAFT_H
 #define TESTS_EXPLORE_RAFT_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

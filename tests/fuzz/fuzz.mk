@@ -17,10 +17,10 @@ FUZZ_CHECKS  := address,undefined -fno-sanitize=pointer-overflow
 # With -O1 clang takes nine times as long to compile sanitized code.
 FUZZ_CFLAGS   = $(filter-out $(WARN) -O2 -g,$(ALL_CFLAGS)) -O0 -g1 $(FUZZ_SAN) -MF $@.d -MT $@
 
-$(O)/fuzz/user/%.o: user/%.c | $(O)/libraries $(SKELS) $(PAGE) $(CLOCK)
+$(O)/fuzz/user/%.o: user/%.c | $(O)/libraries $(SKELS) $(CLOCK)
 	$(call msg,FUZZ,$@)
 	@mkdir -p $(@D)
-	$(Q)$(CLANG) $(FUZZ_CFLAGS) -fsanitize=fuzzer-no-link,$(FUZZ_CHECKS) -c $< -o $@
+	$(Q)clang$(LLVM) $(FUZZ_CFLAGS) -fsanitize=fuzzer-no-link,$(FUZZ_CHECKS) -c $< -o $@
 
 $(FUZZ_LIB): $(FUZZ_USER)
 	$(call msg,AR,$@)
@@ -28,7 +28,7 @@ $(FUZZ_LIB): $(FUZZ_USER)
 
 $(FUZZ_BINS): $(O)/fuzz/%: tests/fuzz/%.c $(FUZZ_LIB)
 	$(call msg,FUZZ,$@)
-	$(Q)$(CLANG) $(FUZZ_CFLAGS) $(WARN) -fsanitize=fuzzer,$(FUZZ_CHECKS) -o $@ $< $(FUZZ_LIB) $(LIBS)
+	$(Q)clang$(LLVM) $(FUZZ_CFLAGS) $(WARN) -fsanitize=fuzzer,$(FUZZ_CHECKS) -o $@ $< $(FUZZ_LIB) $(LIBS)
 
 fuzz: $(FUZZ_BINS) ## fuzz each parser (FUZZ_SECONDS=300 each, two at a time)
 	$(Q)O=$(abspath $(O)) tests/fuzz/run -s $(FUZZ_SECONDS) -j 2 $(patsubst $(O)/fuzz/fuzz_%,%,$(FUZZ_BINS))

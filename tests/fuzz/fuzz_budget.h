@@ -20,7 +20,7 @@ struct fuzz_budget {
 };
 
 /* libFuzzer has a thread of its own, which must not count. */
-static _Thread_local int64_t fuzz_heap, fuzz_heap_peak;
+static thread_local int64_t fuzz_heap, fuzz_heap_peak;
 
 /* A target sets this if no tenant could have caused the input. The budget then does not apply. */
 static int fuzz_is_exempt;

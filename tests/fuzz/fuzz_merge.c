@@ -10,7 +10,6 @@
 #include "record/merge/merge.h"
 #include "fuzz.h"
 
-#include <stdbool.h>
 #include <stdio.h>
 #include <unistd.h>
 

@@ -8,8 +8,6 @@
 #include "lib/str/escape.h"
 #include "lib/str/pattern.h"
 
-#include <stdbool.h>
-
 static bool is_harmless(const char *s, size_t n)
 {
 	for (size_t i = 0; i < n; i++)

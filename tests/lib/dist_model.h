@@ -8,16 +8,14 @@
 
 #include "lib/algo/dist.h"
 
-#include <stdbool.h>
-
 enum {
 	DIST_PHI_SHIFT = 4,    /* 65536 values of z to DIST_COPULA_LEN entries */
 	DIST_INDEX_SHIFT = 20, /* 2^32 values of u to DIST_COPULA_LEN entries */
 	DIST_Z_MAX = INT16_MAX,
 	DIST_WEIGHT_BITS = 16,
 };
-_Static_assert(DIST_COPULA_LEN << DIST_PHI_SHIFT == 65536, "z to the Phi table");
-_Static_assert((1ULL << 32) >> DIST_INDEX_SHIFT == DIST_COPULA_LEN, "u to the normal table");
+static_assert(DIST_COPULA_LEN << DIST_PHI_SHIFT == 65536, "z to the Phi table");
+static_assert((1ULL << 32) >> DIST_INDEX_SHIFT == DIST_COPULA_LEN, "u to the normal table");
 
 /* The jitter state of one edge. Both tables have DIST_COPULA_LEN entries. */
 struct dist_copula {
@@ -74,6 +72,6 @@ static inline int64_t dist__delay(const int16_t *table, size_t n, int64_t mu_ns,
 		ns = mu_ns - sigma_ns + ((2 * sigma_ns * (int64_t)(u >> 8)) >> 24);
 	return ns > 0 ? ns : 0;
 }
-_Static_assert(DIST_UNIT == 1 << 13, "the shift of dist__delay()");
+static_assert(DIST_UNIT == 1 << 13, "the shift of dist__delay()");
 
 #endif

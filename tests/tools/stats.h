@@ -19,7 +19,6 @@
 #ifndef CHAOS_TESTS_STATS_H
 #define CHAOS_TESTS_STATS_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

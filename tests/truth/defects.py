@@ -41,7 +41,7 @@ def compile_errors(defect):
     sources = {}
     for path, right, wrong in defect.edits:
         sources[path] = (sources.get(path) or read(os.path.join(chaos.ROOT, path))).replace(right, wrong)
-    command = ['cc', '-fsyntax-only', '-std=gnu11', '-D_GNU_SOURCE', '-DCHAOS_VERSION=""', f'-I{chaos.ROOT}/user',
+    command = ['cc', '-fsyntax-only', '-std=gnu23', '-D_GNU_SOURCE', '-DCHAOS_VERSION=""', f'-I{chaos.ROOT}/user',
                f'-I{chaos.OUTPUT}/gen', '-xc', '-']
     results = [subprocess.run(command, input=text, capture_output=True, text=True, check=False)
                for path, text in sources.items() if path.endswith('.c')]

@@ -6,7 +6,6 @@
 #ifndef TESTS_LIKE_H
 #define TESTS_LIKE_H
 
-#include <stdbool.h>
 #include <string.h>
 
 /* Whether @found is @expected, in which "<...>" stands for the rest of a line, and "..." at its

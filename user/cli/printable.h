@@ -4,7 +4,6 @@
 #define CHAOS_CLI_PRINTABLE_H
 
 #include <jansson.h>
-#include <stdbool.h>
 #include <stddef.h>
 
 /*

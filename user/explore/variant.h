@@ -6,7 +6,6 @@
 #include "lib/error.h"
 
 #include <jansson.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 struct yaml_node;

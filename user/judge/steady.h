@@ -3,8 +3,6 @@
 #ifndef CHAOS_JUDGE_STEADY_H
 #define CHAOS_JUDGE_STEADY_H
 
-#include <stdbool.h>
-
 struct history;
 
 /*

@@ -155,7 +155,7 @@ static int install_filter(void)
 	return (int)fd;
 }
 
-static _Noreturn void supervisor_main(int sock, int file)
+[[noreturn]] static void supervisor_main(int sock, int file)
 {
 	struct disk_page *page =
 		mmap(NULL, sizeof(*page), PROT_READ | PROT_WRITE, MAP_SHARED, file, 0);

@@ -8,7 +8,6 @@
 #ifndef CHAOS_LAB_FAILING_DISK_H
 #define CHAOS_LAB_FAILING_DISK_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* Shared between chaos and the supervisors. */

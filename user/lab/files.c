@@ -210,7 +210,7 @@ static bool wait_for_exit(int pidfd, int timeout_ms)
 }
 
 /* By then the path of @dir may lead to the files of another run, so it is not used. */
-static _Noreturn void remove_after_exit(struct lab_nodes *nodes, int dir, int parent, int init)
+[[noreturn]] static void remove_after_exit(struct lab_nodes *nodes, int dir, int parent, int init)
 {
 	const uint64_t needed = CAP_BIT(CAP_DAC_OVERRIDE) | CAP_BIT(CAP_FOWNER);
 

@@ -48,7 +48,7 @@ static void send_status(int fd, enum spawn_step step)
 	send(fd, &b, sizeof(b), MSG_NOSIGNAL);
 }
 
-static _Noreturn void fail(int fd, enum spawn_step step)
+[[noreturn]] static void fail(int fd, enum spawn_step step)
 {
 	send_status(fd, step);
 	_exit(127);
@@ -99,8 +99,8 @@ static bool switch_user(const struct as_user *as)
 	       !syscall(SYS_setresuid, as->uid, as->uid, as->uid);
 }
 
-static _Noreturn void command_main(const char *dir, const struct as_user *as,
-				   const int fds[INIT_FDS])
+[[noreturn]] static void command_main(const char *dir, const struct as_user *as,
+				      const int fds[INIT_FDS])
 {
 	send_status(fds[INIT_FD_STATUS], SPAWN_STARTED);
 	/*
@@ -318,7 +318,7 @@ static void send_namespace(int sock)
 	close(fd);
 }
 
-_Noreturn void init__main(int sock)
+[[noreturn]] void init__main(int sock)
 {
 	struct pollfd p = {.events = POLLIN};
 	int fds[INIT_FDS], terminating = 0;

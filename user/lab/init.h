@@ -75,6 +75,6 @@ ssize_t init__receive(int sock, int fds[INIT_FDS]);
  * signals blocked. It uses nothing of the copied memory except the environment, because other
  * threads may have been changing it.
  */
-_Noreturn void init__main(int sock);
+[[noreturn]] void init__main(int sock);
 
 #endif

@@ -4,7 +4,6 @@
  */
 #include "lab/lab.h"
 
-#include "clock_so.h"
 #include "lab/clock_page.h"
 #include "lab/failing_disk.h"
 #include "lab/files.h"
@@ -181,6 +180,10 @@ static char *preload_with_clock(const struct running_node *n)
 			own = n->env[i] + strlen(variable);
 	return xasprintf("%s%s%s%s/" CLOCK_LIBRARY, variable, own, *own ? ":" : "", n->dir);
 }
+
+static const unsigned char clock_so[] = {
+#embed "clock.so"
+};
 
 static int create_clock_files(struct running_node *n, int dir)
 {

@@ -14,7 +14,6 @@
 #include "lib/error.h"
 #include "lib/os/netns.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <sys/types.h>
 

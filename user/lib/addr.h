@@ -3,7 +3,6 @@
 #ifndef CHAOS_ADDR_H
 #define CHAOS_ADDR_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 struct chaos_addr;

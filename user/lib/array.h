@@ -13,7 +13,7 @@
  * Add a zeroed element at the end of @v, and return its address, which is never NULL. @n is the
  * number of elements (a size_t). An empty array is NULL and 0.
  */
-#define ARRAY_ADD(v, n) ((__typeof__(v))array__add(&(v), &(n), sizeof(*(v))))
+#define ARRAY_ADD(v, n) ((typeof(v))array__add(&(v), &(n), sizeof(*(v))))
 
 /* For ARRAY_ADD. @v points to a pointer of any type. */
 void *array__add(void *v, size_t *n, size_t size);

@@ -16,12 +16,12 @@
 
 #define _cleanup_(f) __attribute__((cleanup(f)))
 
-#define TAKE_PTR(p)                                \
-	({                                         \
-		__typeof__(p) *take_pp_ = &(p);    \
-		__typeof__(p) take_p_ = *take_pp_; \
-		*take_pp_ = NULL;                  \
-		take_p_;                           \
+#define TAKE_PTR(p)                            \
+	({                                     \
+		typeof(p) *take_pp_ = &(p);    \
+		typeof(p) take_p_ = *take_pp_; \
+		*take_pp_ = NULL;              \
+		take_p_;                       \
 	})
 
 #define TAKE_FD(fd)                      \

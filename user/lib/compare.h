@@ -30,7 +30,7 @@
 		return COMPARE_N(__VA_ARGS__, COMPARE_7, COMPARE_6, COMPARE_5, COMPARE_4, \
 				 COMPARE_3, COMPARE_2, COMPARE_1, )(__VA_ARGS__);         \
 	}                                                                                 \
-	_Static_assert(1, "takes the semicolon")
+	static_assert(1, "takes the semicolon")
 
 /* The same for numbers of @type. */
 #define ORDER_VALUES(name, type)                      \
@@ -40,6 +40,6 @@
                                                       \
 		return CMP(*x, *y);                   \
 	}                                             \
-	_Static_assert(1, "takes the semicolon")
+	static_assert(1, "takes the semicolon")
 
 #endif

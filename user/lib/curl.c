@@ -18,7 +18,6 @@ CURLUcode curl_url_get(const CURLU *u, CURLUPart part, char **ret, unsigned int 
 #include <endian.h>
 #include <pthread.h>
 #include <stdarg.h>
-#include <stdbool.h>
 #include <stdint.h>
 #include <string.h>
 
@@ -62,16 +61,16 @@ static void *find(const char *name)
 }
 
 /* Call the library's function @name with @args (in parentheses), or yield @otherwise without it. */
-#define CALL(name, args, otherwise)                                 \
-	({                                                          \
-		static void *_Atomic found;                         \
-		__typeof__(&(name)) call;                           \
-		void *f = found;                                    \
-                                                                    \
-		if (!f)                                             \
-			found = f = find(#name);                    \
-		memcpy(&call, &f, sizeof(f));                       \
-		f ? call args : (__typeof__(call args))(otherwise); \
+#define CALL(name, args, otherwise)                             \
+	({                                                      \
+		static void *_Atomic found;                     \
+		typeof(&(name)) call;                           \
+		void *f = found;                                \
+                                                                \
+		if (!f)                                         \
+			found = f = find(#name);                \
+		memcpy(&call, &f, sizeof(f));                   \
+		f ? call args : (typeof(call args))(otherwise); \
 	})
 
 #define FUNCTION(result, name, params, args, otherwise) \
@@ -100,7 +99,7 @@ static void *find(const char *name)
 		va_end(ap);                                  \
 		return CALL(name, (h, o, value), otherwise); \
 	}
-_Static_assert(sizeof(long) == sizeof(void *) && sizeof(curl_off_t) == sizeof(void *), "64 bits");
+static_assert(sizeof(long) == sizeof(void *) && sizeof(curl_off_t) == sizeof(void *), "64 bits");
 
 /* clang-format off */
 FUNCTION(CURL *, curl_easy_init, (void), (), NULL)
@@ -163,7 +162,7 @@ int nghttp2_session_want_read(struct nghttp2_session *s);
 ssize_t nghttp2_session_mem_recv(struct nghttp2_session *s, const uint8_t *in, size_t n);
 
 /* The session that had the latest input, if it has ended but must seem to go on. */
-static _Thread_local const struct nghttp2_session *prolonged;
+static thread_local const struct nghttp2_session *prolonged;
 
 static bool has_ended(struct nghttp2_session *s)
 {

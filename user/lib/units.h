@@ -7,7 +7,6 @@
 #ifndef CHAOS_UNITS_H
 #define CHAOS_UNITS_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -8,7 +8,6 @@
 #define CHAOS_RECORD_EVENTS_H
 
 #include <jansson.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

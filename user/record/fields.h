@@ -4,7 +4,6 @@
 #define CHAOS_RECORD_FIELDS_H
 
 #include <jansson.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 static inline void fields__int(json_t *o, const char *key, int64_t v)

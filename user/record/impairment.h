@@ -9,8 +9,6 @@
 #include "lib/clock.h"
 #include "lib/compare.h"
 
-#include <stdbool.h>
-
 #define IMPAIRMENTS(X)                                                                           \
 	/* A fault was off, because nothing renewed its lease. */                                \
 	X(LEASE_LAPSED, "lease_lapsed")                                                          \

@@ -18,7 +18,6 @@
 #include "record/impairment.h"
 
 #include <jansson.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 struct journal;

@@ -11,7 +11,6 @@
 #include "record/events.h"
 
 #include <jansson.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 struct recorder;

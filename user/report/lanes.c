@@ -1117,7 +1117,7 @@ static void add_services(const struct history *h, const struct chart_axis *axis,
 	if (n)
 		chart_axis__align(&a, h->bins[0].bin_ns);
 	for (size_t g = 0; g < ARRAY_SIZE(service_groups); g++) {
-		const __typeof__(service_groups[0]) *x = &service_groups[g];
+		const typeof(service_groups[0]) *x = &service_groups[g];
 		json_t *group = chart_group__new(x->id, x->title, x->description);
 
 		for (size_t i = 0; i < n; i++) {

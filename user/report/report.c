@@ -16,15 +16,6 @@
 #include "judge/verdict/verdict.h"
 #include "record/reader/history.h"
 #include "lib/cleanup.h"
-#include "compare_code.h"
-#include "links_code.h"
-#include "links_head.h"
-#include "search_code.h"
-#include "search_head.h"
-#include "vary_code.h"
-#include "vary_head.h"
-#include "page_code.h"
-#include "page_head.h"
 
 #include <fcntl.h>
 #include <pthread.h>
@@ -111,6 +102,64 @@ static int write_json(const struct report_dir *d, const char *name, const json_t
 	return commit_tmp(d, name, f, err);
 }
 
+/* The markup of each report, and its scripts in execution order. */
+static const unsigned char page_head[] = {
+#embed "html/head.html" suffix(, )
+#embed "html/style.css" suffix(, )
+#embed "html/body.html" suffix(, )
+};
+static const unsigned char page_code[] = {
+#embed "html/core.js" suffix(, )
+#embed "html/glossary.js" suffix(, )
+#embed "html/summary.js" suffix(, )
+#embed "html/draw.js" suffix(, )
+#embed "html/roles.js" suffix(, )
+#embed "html/logs.js" suffix(, )
+#embed "html/model.js" suffix(, )
+#embed "html/timeline.js" suffix(, )
+#embed "html/navigation.js" suffix(, )
+#embed "html/phase.js" suffix(, )
+#embed "html/tables.js" suffix(, )
+#embed "html/live.js" suffix(, )
+};
+static const unsigned char compare_code[] = {
+#embed "html/core.js" suffix(, )
+#embed "html/glossary.js" suffix(, )
+#embed "html/compare.js" suffix(, )
+#embed "html/draw.js" suffix(, )
+#embed "html/roles.js" suffix(, )
+#embed "html/model.js" suffix(, )
+#embed "html/timeline.js" suffix(, )
+#embed "html/navigation.js" suffix(, )
+};
+static const unsigned char links_head[] = {
+#embed "html/head.html" suffix(, )
+#embed "html/style.css" suffix(, )
+#embed "html/links.html" suffix(, )
+};
+static const unsigned char links_code[] = {
+#embed "html/core.js" suffix(, )
+#embed "html/links.js" suffix(, )
+};
+static const unsigned char search_head[] = {
+#embed "html/head.html" suffix(, )
+#embed "html/style.css" suffix(, )
+#embed "html/search.html" suffix(, )
+};
+static const unsigned char search_code[] = {
+#embed "html/core.js" suffix(, )
+#embed "html/search.js" suffix(, )
+};
+static const unsigned char vary_head[] = {
+#embed "html/head.html" suffix(, )
+#embed "html/style.css" suffix(, )
+#embed "html/vary.html" suffix(, )
+};
+static const unsigned char vary_code[] = {
+#embed "html/core.js" suffix(, )
+#embed "html/vary.js" suffix(, )
+};
+
 /* The parts of an HTML report before and after its data. */
 struct html_page {
 	const unsigned char *head, *code;
@@ -146,8 +195,9 @@ static void put_html(FILE *f, const struct html_page *page, json_t *summary, jso
 	fwrite(page->head, 1, page->n_head, f);
 	fputs("<script id=\"data\" type=\"application/json\">", f);
 	json_dump_callback(data, put_for_html, f, JSON_COMPACT | JSON_ENSURE_ASCII);
-	fputs("</script>\n", f);
+	fputs("</script>\n<script>\n", f);
 	fwrite(page->code, 1, page->n_code, f);
+	fputs("</script></body></html>\n", f);
 }
 
 static int write_html(const struct report_dir *d, const char *name, const struct html_page *page,

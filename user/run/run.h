@@ -16,7 +16,6 @@
 
 #include <jansson.h>
 #include <signal.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 /* Exit statuses of chaos. */

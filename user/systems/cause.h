@@ -6,8 +6,6 @@
 #ifndef CHAOS_SYSTEMS_CAUSE_H
 #define CHAOS_SYSTEMS_CAUSE_H
 
-#include <stdbool.h>
-
 enum cause {
 	CAUSE_NONE,	      /* it succeeded */
 	CAUSE_NOT_SENT,	      /* it was due, but all clients were busy */

@@ -7,7 +7,6 @@
 #ifndef CHAOS_SYSTEMS_CONSUMER_H
 #define CHAOS_SYSTEMS_CONSUMER_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

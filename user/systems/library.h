@@ -9,7 +9,6 @@
 #include "lib/error.h"
 
 #include <pthread.h>
-#include <stdbool.h>
 #include <stddef.h>
 
 enum library_id {

@@ -13,7 +13,6 @@
 #include "systems/purpose.h"
 
 #include <jansson.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -7,7 +7,6 @@
 #ifndef CHAOS_SYSTEMS_SETTINGS_H
 #define CHAOS_SYSTEMS_SETTINGS_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 /* Who chose a value. */

@@ -14,8 +14,8 @@ enum { EX_INDEX_SSL = 0, CTRL_SET_TLSEXT_HOSTNAME = 55, NAMETYPE_HOST_NAME = 0 }
 typedef void ex_new_fn(void *ssl, void *data, void *all, int index, long number, void *arg);
 
 static long (*ssl_ctrl[LIBRARY_COUNT])(void *ssl, int command, long number, void *arg);
-static _Thread_local const char *server_name;
-static _Thread_local enum library_id caller;
+static thread_local const char *server_name;
+static thread_local enum library_id caller;
 
 static void on_new_ssl(void *ssl, void *data, void *all, int index, long library, void *arg)
 {

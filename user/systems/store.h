@@ -17,7 +17,6 @@
 #include "systems/values.h"
 
 #include <hiredis/hiredis.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

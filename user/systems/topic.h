@@ -5,7 +5,6 @@
 
 #include "lib/error.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #define TOPIC_NAME_MAX 249 /* the limit of Kafka */

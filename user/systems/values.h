@@ -4,7 +4,6 @@
 #define CHAOS_SYSTEMS_VALUES_H
 
 #include <jansson.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -67,7 +67,7 @@ struct released_frame {
 	int64_t at_ns;
 };
 
-static _Noreturn void die(const char *what)
+[[noreturn]] static void die(const char *what)
 {
 	fprintf(stderr, "tapqctl: %s: %s\n", what, strerror(errno));
 	exit(2);

@@ -483,7 +483,7 @@ static void test_busy_server_stands_for_its_class(void **state)
 	servers__find(e, NULL, &servers);
 	servers__prefer_busy(&servers, &h);
 	assert_string_equal(servers.v[0].name, "n1");
-	bins.counts[BINS_PACKETS] = (__typeof__(*bins.counts[0])[]){100};
+	bins.counts[BINS_PACKETS] = (typeof(*bins.counts[0])[]){100};
 	servers__prefer_busy(&servers, &h);
 	assert_string_equal(servers.v[0].name, "n2");
 }

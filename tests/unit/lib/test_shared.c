@@ -12,7 +12,6 @@
 #include <linux/types.h>
 #include <setjmp.h>
 #include <stdarg.h>
-#include <stdbool.h>
 #include <sys/socket.h>
 
 #include <cmocka.h>

@@ -22,7 +22,8 @@ enum { EXIT_CANNOT_EXECUTE = 126, EXIT_NOT_FOUND = 127, EXIT_SIGNAL = 128 };
 
 /* ---- the command ---- */
 
-static _Noreturn void command_main(char *const *argv, int gate, const sigset_t *mask, pid_t parent)
+[[noreturn]] static void command_main(char *const *argv, int gate, const sigset_t *mask,
+				      pid_t parent)
 {
 	char go;
 	int r;

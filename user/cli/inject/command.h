@@ -8,7 +8,6 @@
 #ifndef CHAOS_CLI_INJECT_COMMAND_H
 #define CHAOS_CLI_INJECT_COMMAND_H
 
-#include <stdbool.h>
 #include <sys/types.h>
 
 struct inject_command {

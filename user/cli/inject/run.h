@@ -4,7 +4,6 @@
 #define CHAOS_CLI_INJECT_RUN_H
 
 #include <jansson.h>
-#include <stdbool.h>
 
 struct inject_command;
 

@@ -78,7 +78,7 @@ struct listen_reply {
 	uint16_t port;
 };
 
-static _Noreturn void serve(const char *address, const struct experiment *e, bool trials, int fd)
+[[noreturn]] static void serve(const char *address, const struct experiment *e, bool trials, int fd)
 {
 	struct listen_server s = {.runs = served_runs__new(e, trials)};
 	struct listen_reply reply = {0};

@@ -46,7 +46,7 @@ void live_page__free(struct live_page *p)
 	free(p);
 }
 
-static _Noreturn void render(struct live_page *p, const char *dir, int fd)
+[[noreturn]] static void render(struct live_page *p, const char *dir, int fd)
 {
 	FILE *f = fdopen(fd, "w");
 	struct history *h = NULL;

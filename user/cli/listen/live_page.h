@@ -3,8 +3,6 @@
 #ifndef CHAOS_CLI_LISTEN_LIVE_PAGE_H
 #define CHAOS_CLI_LISTEN_LIVE_PAGE_H
 
-#include <stdbool.h>
-
 struct server_response;
 struct live_page;
 

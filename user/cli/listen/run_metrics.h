@@ -4,7 +4,6 @@
 #define CHAOS_CLI_LISTEN_RUN_METRICS_H
 
 #include <jansson.h>
-#include <stdbool.h>
 
 struct experiment;
 struct metrics;

@@ -7,7 +7,6 @@
 #define CHAOS_CLI_LISTEN_SERVED_RUNS_H
 
 #include <jansson.h>
-#include <stdbool.h>
 
 struct experiment;
 struct server_response;

@@ -5,8 +5,6 @@
 
 #include "judge/check/check.h"
 
-#include <stdbool.h>
-
 /* Look up the model @name. Returns CHECKER_COUNT if there is none. */
 enum checker jepsen__model(const char *name);
 #define JEPSEN_MODELS "register|cas|set|queue|fifo|counter|lock|session|bank"

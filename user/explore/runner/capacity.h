@@ -6,7 +6,6 @@
 #ifndef CHAOS_EXPLORE_CAPACITY_H
 #define CHAOS_EXPLORE_CAPACITY_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -4,7 +4,6 @@
 #define CHAOS_EXPLORE_RESULT_H
 
 #include <jansson.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 enum trial_verdict {

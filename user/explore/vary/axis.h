@@ -5,7 +5,6 @@
 
 #include "lib/error.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 
 enum { AXES_MAX = 2, AXIS_VALUES_MAX = 256 };

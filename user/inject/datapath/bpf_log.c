@@ -8,7 +8,7 @@
 #include <string.h>
 
 /* A verifier log can be long, and the error is at its end. */
-static _Thread_local char tail[512];
+static thread_local char tail[512];
 
 static int collect(enum libbpf_print_level level, const char *fmt, va_list args)
 {

@@ -14,7 +14,6 @@
 #include "inject/datapath/capture.h"
 #include "inject/datapath/plan.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <sys/types.h>

@@ -45,7 +45,7 @@
 	{                                                 \
 		name##_bpf__destroy(*s);                  \
 	}                                                 \
-	_Static_assert(1, "consumes the semicolon")
+	static_assert(1, "consumes the semicolon")
 
 OBJECT(chaos);
 OBJECT(delay_line);

@@ -114,7 +114,7 @@ struct table_desc {
 	size_t entry_size, key_size, value_size;
 };
 
-#define ENTRY(name) __typeof__(*((struct compiled *)NULL)->name)
+#define ENTRY(name) typeof(*((struct compiled *)NULL)->name)
 #define TABLE(name, value)                                                                 \
 	{                                                                                  \
 		DP_MAP_##name, offsetof(struct compiled, name),                            \

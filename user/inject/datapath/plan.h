@@ -9,7 +9,6 @@
 #include "lib/abi.h"
 #include "lib/window.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <sys/types.h>

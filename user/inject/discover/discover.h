@@ -15,7 +15,6 @@
 #include "spec/selector/selector.h"
 #include "lib/error.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <sys/types.h>

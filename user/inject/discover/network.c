@@ -420,7 +420,7 @@ void snapshot__watch_closed(struct snapshot *s)
 static void add_closed(struct discover_netns *n, struct mnl_socket *nl)
 {
 	struct socket_dump l = {.netns = n, .proto = DISCOVER_TCP, .traffic = true, .closed = true};
-	_Alignas(struct nlmsghdr) char buf[8192];
+	alignas(struct nlmsghdr) char buf[8192];
 
 	/* A busy namespace may close sockets as fast as they are read. */
 	for (size_t i = 0; i < CLOSED_BUFFER / 256; i++) {

@@ -260,7 +260,7 @@ static int handle_cgroup_event(struct host_watch *w, const struct inotify_event 
 
 static void read_inotify(struct host_watch *w, struct changes *c)
 {
-	_Alignas(struct inotify_event) char buf[16 * 1024];
+	alignas(struct inotify_event) char buf[16 * 1024];
 
 	for (;;) {
 		ssize_t n = read(w->inotify, buf, sizeof(buf));

@@ -7,7 +7,6 @@
 #ifndef CHAOS_INJECT_PTRACE_STOP_H
 #define CHAOS_INJECT_PTRACE_STOP_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <sys/types.h>
 

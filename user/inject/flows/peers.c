@@ -23,7 +23,7 @@ struct peer_key {
 	uint16_t a_port, b_port;
 	uint32_t proto;
 };
-_Static_assert(sizeof(struct peer_key) == 44, "no padding");
+static_assert(sizeof(struct peer_key) == 44, "no padding");
 
 /* Maps a key to a number. */
 struct peer_map {

@@ -10,7 +10,6 @@
 #ifndef CHAOS_SELECTION_EXITS_H
 #define CHAOS_SELECTION_EXITS_H
 
-#include <stdbool.h>
 #include <sys/types.h>
 
 struct changes;

@@ -9,7 +9,6 @@
 #include "lib/abi.h"
 #include "lib/error.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 
 /*

@@ -7,8 +7,6 @@
 
 #include "inject/datapath/dataplane.h"
 
-#include <stdbool.h>
-
 struct prefixes {
 	struct dp_prefix *v;
 	size_t n;

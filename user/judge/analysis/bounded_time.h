@@ -8,7 +8,6 @@
 
 #include "record/reader/history.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct bounded_time {

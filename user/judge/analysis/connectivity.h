@@ -6,7 +6,6 @@
 #include "record/reader/history.h"
 #include "lib/window.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 
 /* The connected components of some servers while one set of partitions is active. */

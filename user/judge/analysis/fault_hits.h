@@ -5,7 +5,6 @@
 
 #include "record/reader/history.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 
 /* A packet that was matched but not affected, as by a small loss, was not hit. */

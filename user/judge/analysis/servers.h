@@ -6,7 +6,6 @@
 #include "record/reader/history.h"
 
 #include <jansson.h>
-#include <stdbool.h>
 
 /* Returns whether a server exited on its own, by a signal or with a non-zero status. */
 bool servers__crashed(const struct history_node_event *e);

@@ -6,7 +6,6 @@
 #include "record/reader/history.h"
 
 #include <jansson.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

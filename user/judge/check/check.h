@@ -48,7 +48,6 @@
 
 #include "lib/error.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -101,7 +100,7 @@ struct check_op {
 	uint32_t kind : 4, outcome : 4;
 };
 #define CHECK_KEYS (1u << 24)
-_Static_assert(sizeof(struct check_op) == 40, "check_op");
+static_assert(sizeof(struct check_op) == 40, "check_op");
 
 /* Returns the value that the operation observed; for a compare-and-set, the one it replaced. */
 static inline int64_t check_op__found(const struct check_op *o)

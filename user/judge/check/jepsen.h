@@ -28,7 +28,6 @@
 #include "lib/error.h"
 #include "lib/algo/intern.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <stdio.h>

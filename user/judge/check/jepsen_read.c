@@ -15,6 +15,7 @@
 #include "lib/str/suggest.h"
 
 #include <errno.h>
+#include <stdckdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -195,7 +196,7 @@ static int parse_total(struct jepsen_reader *r, json_t *x, struct check_op *op)
 		json_array_append(balances, balance);
 	json_array_foreach(balances, i, balance) {
 		if ((!json_is_integer(balance) && !json_is_null(balance)) ||
-		    __builtin_add_overflow(total, json_integer_value(balance), &total))
+		    ckd_add(&total, total, json_integer_value(balance)))
 			return edn__error(&r->edn, r->at, "expected integers as the balances");
 		any |= json_is_integer(balance);
 		missing |= json_is_null(balance);

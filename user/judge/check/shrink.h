@@ -6,7 +6,6 @@
 #include "judge/check/check.h"
 #include "judge/check/checkers/key_result.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 
 /*

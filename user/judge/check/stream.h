@@ -9,7 +9,6 @@
 
 #include "judge/check/check.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

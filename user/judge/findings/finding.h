@@ -17,7 +17,6 @@
 #include "lib/text.h"
 
 #include <jansson.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

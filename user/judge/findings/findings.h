@@ -4,7 +4,6 @@
 #define CHAOS_FINDINGS_FINDINGS_H
 
 #include <jansson.h>
-#include <stdbool.h>
 #include <stdio.h>
 
 struct analysis;

@@ -6,7 +6,6 @@
 #include "lib/error.h"
 
 #include <jansson.h>
-#include <stdbool.h>
 
 struct expect;
 struct expect_names;

@@ -5,7 +5,6 @@
 
 #include "lib/text.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 
 struct analysis;

@@ -13,7 +13,6 @@
 #include "lib/text.h"
 
 #include <jansson.h>
-#include <stdbool.h>
 #include <stddef.h>
 
 enum expect_op { EXPECT_LE, EXPECT_LT, EXPECT_GE, EXPECT_GT, EXPECT_EQ, EXPECT_NE };

@@ -11,7 +11,6 @@
 #include "judge/analysis/bounded_time.h"
 
 #include <jansson.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -11,7 +11,6 @@
 #include "k8s/client/kube.h"
 #include "lib/error.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct agent_options {

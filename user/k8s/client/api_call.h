@@ -11,7 +11,6 @@
 #include "lib/backoff.h"
 
 #include <jansson.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 /* Access to the API server and the clocks; tests replace it. */

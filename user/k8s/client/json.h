@@ -4,7 +4,6 @@
 #define CHAOS_K8S_CLIENT_JSON_H
 
 #include <jansson.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <string.h>
 

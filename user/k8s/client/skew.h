@@ -3,7 +3,6 @@
 #ifndef CHAOS_K8S_CLIENT_SKEW_H
 #define CHAOS_K8S_CLIENT_SKEW_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* Bounds on our CLOCK_MONOTONIC, which is never stepped, minus the server's Unix time. */

@@ -5,7 +5,6 @@
 
 #include "lib/algo/hash.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -41,7 +41,7 @@ struct pod {
 	int64_t created_ns;
 	uint64_t annotations[];
 };
-_Static_assert(sizeof(struct pod) == 32, "the data after it must be 8-byte aligned");
+static_assert(sizeof(struct pod) == 32, "the data after it must be 8-byte aligned");
 
 struct cluster_node {
 	uint32_t name;

@@ -9,7 +9,6 @@
 #define CHAOS_K8S_RESOURCE_COORDINATE_H
 
 #include <jansson.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 /*

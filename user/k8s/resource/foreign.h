@@ -8,7 +8,6 @@
 #define CHAOS_K8S_RESOURCE_FOREIGN_H
 
 #include <jansson.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 /*

@@ -10,7 +10,6 @@
 #include "lib/json.h"
 #include "lib/str/utf8.h"
 
-#include <stdbool.h>
 #include <string.h>
 
 json_t *status__diff(const json_t *have, const json_t *want)

@@ -7,7 +7,6 @@
 #define CHAOS_K8S_RESOURCE_STATUS_H
 
 #include <jansson.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -8,7 +8,6 @@
 
 #include <errno.h>
 #include <regex.h>
-#include <stdbool.h>
 #include <string.h>
 
 struct validator {

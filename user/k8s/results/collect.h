@@ -23,7 +23,6 @@
 #include "k8s/resource/object.h"
 
 #include <jansson.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 #define COLLECT_WAIT_NS (30LL * 1000000000)  /* after the end, for unresponsive nodes */

@@ -162,10 +162,10 @@ static void *next(const char *name)
 	return f ? f : dlsym(RTLD_NEXT, name);
 }
 
-#define NEXT(name)                              \
-	static __typeof__(name) *libc_function; \
-	if (!libc_function)                     \
-	libc_function = (__typeof__(libc_function))next(#name)
+#define NEXT(name)                          \
+	static typeof(name) *libc_function; \
+	if (!libc_function)                 \
+	libc_function = (typeof(libc_function))next(#name)
 
 /* Overrides @name, whose last parameter @t is an absolute time. The other arguments pass unchanged. */
 #define TIMED(type, name, parameters, ...)                          \

@@ -10,7 +10,7 @@ enum { CHUNK = 64 * 1024 };
 struct arena_chunk {
 	struct arena_chunk *next;
 	size_t used, size;
-	_Alignas(max_align_t) char data[];
+	alignas(max_align_t) char data[];
 };
 
 struct arena {

@@ -44,7 +44,7 @@ static void lower_priority(int more_nice)
 	(void)!nice(more_nice);
 }
 
-static _Noreturn void job_main(job_fn *fn, void *arg, const char *directory, int nice, int fd)
+[[noreturn]] static void job_main(job_fn *fn, void *arg, const char *directory, int nice, int fd)
 {
 	json_t *result;
 

@@ -5,7 +5,6 @@
 #include "lib/memory.h"
 
 #include <errno.h>
-#include <stdbool.h>
 #include <string.h>
 #include <sys/socket.h>
 

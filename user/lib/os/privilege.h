@@ -7,7 +7,6 @@
 #define CHAOS_PRIVILEGE_H
 
 #include <linux/capability.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <sys/types.h>

@@ -8,7 +8,6 @@
 
 #include "lib/os/netlink.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* Open a socket in the namespace @netns_fd. It stays there, whichever thread uses it. */

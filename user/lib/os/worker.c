@@ -178,7 +178,7 @@ static void handle_sigurg(void)
 	sigprocmask(SIG_UNBLOCK, &set, NULL);
 }
 
-static _Noreturn void worker_main(const struct worker_job *job, int status_w, pid_t parent)
+[[noreturn]] static void worker_main(const struct worker_job *job, int status_w, pid_t parent)
 {
 	struct error err = {0};
 	int r;

@@ -12,7 +12,6 @@
 #include "lib/error.h"
 #include "lib/memory.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <sys/types.h>
@@ -74,7 +73,7 @@ int worker__start(struct worker *w, const struct worker_job *job, struct error *
 void worker__bind_pidns(int netns_fd, int pidns_fd);
 void worker__unbind_pidns(int pidns_fd);
 /* Log an error and exit. Call it only in a worker. */
-_Noreturn void worker__fail(const char *fmt, ...) __attribute__((format(printf, 1, 2)));
+[[noreturn]] void worker__fail(const char *fmt, ...) __attribute__((format(printf, 1, 2)));
 /* Request the worker to stop, without waiting. Does nothing if it is not running. */
 void worker__signal_stop(const struct worker *w);
 /*

@@ -5,7 +5,6 @@
 #include "lib/memory.h"
 
 #include <ctype.h>
-#include <stdbool.h>
 #include <string.h>
 
 static bool is_space(char c)

@@ -10,7 +10,6 @@
 
 #include "lib/text.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 
 /* The state of the filter. Initialize it with {0}. */

@@ -3,8 +3,6 @@
 #ifndef CHAOS_STR_GLOB_H
 #define CHAOS_STR_GLOB_H
 
-#include <stdbool.h>
-
 /*
  * Does all of @text match @glob? * matches any number of bytes, and ? one. There are no classes or
  * escapes, because unit names and arguments often contain [ and \. The time is at most

@@ -3,7 +3,6 @@
 #ifndef CHAOS_LOG_LINE_H
 #define CHAOS_LOG_LINE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /*

@@ -10,7 +10,6 @@
 
 #include "lib/error.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #define PATTERN_MAX 512	  /* bytes */

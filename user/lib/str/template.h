@@ -5,8 +5,6 @@
 
 #include "lib/error.h"
 
-#include <stdbool.h>
-
 /*
  * Replace ${name} in @template by what @lookup returns for "name" ("$$" is "$"). Returns a new
  * string, or NULL with @err set for an unknown name or an unclosed brace.

@@ -10,7 +10,6 @@
 #ifndef CHAOS_UNESCAPE_H
 #define CHAOS_UNESCAPE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 /* No form is more than this many times as long as the string. */

@@ -96,7 +96,7 @@ static bool is_sampled(struct log_collector *c, struct log_tail *t, const char *
 {
 	enum { ERROR_RESERVE = 10 };
 	const uint64_t hash = log_line__template(line);
-	__typeof__(&t->recent[0]) slot = &t->recent[hash % TEMPLATE_SLOTS];
+	typeof(&t->recent[0]) slot = &t->recent[hash % TEMPLATE_SLOTS];
 
 	if ((slot->hash != hash || slot->until_ns <= c->now_ns) &&
 	    take_token(c, t, line, LINE_RARE)) {

@@ -9,7 +9,6 @@
 #include "lib/error.h"
 #include "lib/os/netns.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct listen_monitor;

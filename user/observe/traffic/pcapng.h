@@ -9,7 +9,6 @@
 
 #include "lib/error.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 enum { PCAPNG_ETHERNET = 1, PCAPNG_RAW = 101 }; /* link types */

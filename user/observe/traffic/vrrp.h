@@ -6,7 +6,6 @@
 #ifndef CHAOS_OBSERVE_VRRP_H
 #define CHAOS_OBSERVE_VRRP_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

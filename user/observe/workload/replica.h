@@ -3,8 +3,6 @@
 #ifndef CHAOS_WORKLOAD_REPLICA_H
 #define CHAOS_WORKLOAD_REPLICA_H
 
-#include <stdbool.h>
-
 struct load;
 
 bool replica__can_sample(const struct load *l);

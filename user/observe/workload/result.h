@@ -10,7 +10,6 @@
 #include "systems/cause.h"
 
 #include <math.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 struct result {

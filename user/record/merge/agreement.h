@@ -9,8 +9,6 @@
 
 #include "lib/window.h"
 
-#include <stdbool.h>
-
 /* The changes of one fault on all nodes. Zero is empty; the owner frees @v. */
 struct agreement {
 	struct agreement_change *v;

@@ -23,7 +23,6 @@
 #include "systems/purpose.h"
 
 #include <jansson.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <stdio.h>
@@ -794,7 +793,7 @@ struct packed_op {
 	uint32_t template; /* index in history_ops.templates */
 	uint16_t client, key;
 };
-_Static_assert(sizeof(struct packed_op) == 32, "packed_op");
+static_assert(sizeof(struct packed_op) == 32, "packed_op");
 
 #define HISTORY_CHUNK (1U << 18) /* operations that are unmapped at a time */
 

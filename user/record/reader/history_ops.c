@@ -149,7 +149,7 @@ static uint64_t hash(const struct history_op *template)
 {
 	uint64_t x = 0, word;
 
-	_Static_assert(sizeof(*template) % sizeof(word) == 0, "history_op");
+	static_assert(sizeof(*template) % sizeof(word) == 0, "history_op");
 	for (size_t i = 0; i < sizeof(*template); i += sizeof(word)) {
 		memcpy(&word, (const char *)template + i, sizeof(word));
 		x = (x ^ word) * 0x9e3779b97f4a7c15ULL;

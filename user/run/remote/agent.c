@@ -288,7 +288,7 @@ static int on_check(struct ssh_agent *a, json_t *members, struct error *err)
 	return 0;
 }
 
-static _Noreturn void run_part(const struct ssh_agent *a, int fd)
+[[noreturn]] static void run_part(const struct ssh_agent *a, int fd)
 {
 	_cleanup_free_ char *members = xasprintf("%s/" MEMBERS_FILE, a->dir),
 			    *out = xasprintf("%s/" RUN_DIR, a->dir);

@@ -7,7 +7,6 @@
 #ifndef CHAOS_RUN_REMOTE_CLOCK_OFFSET_H
 #define CHAOS_RUN_REMOTE_CLOCK_OFFSET_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* The machine's clocks minus ours. {0}: not measured. */

@@ -6,7 +6,6 @@
 #ifndef CHAOS_CHAOSMESH_H
 #define CHAOS_CHAOSMESH_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 struct option_table;

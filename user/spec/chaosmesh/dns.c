@@ -20,7 +20,7 @@ static void all_containers(struct reader *r, const struct yaml_node *n, void *ob
 }
 
 /* Each pattern is a rule for the same packets. */
-_Static_assert(CHAOS_RULES_PER_PAIR == 15, "the limit is repeated in a CEL rule and its message");
+static_assert(CHAOS_RULES_PER_PAIR == 15, "the limit is repeated in a CEL rule and its message");
 #define TOO_MANY_PATTERNS \
 	"`patterns` has more than 15 names; expected the others in a second DNSChaos"
 

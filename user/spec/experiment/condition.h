@@ -10,8 +10,6 @@
 
 #include "lib/error.h"
 
-#include <stdbool.h>
-
 struct task_result {
 	int exit_code;
 	const char *output; /* stdout, with surrounding whitespace trimmed */

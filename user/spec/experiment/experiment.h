@@ -18,7 +18,6 @@
 
 struct option_table;
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <string.h>

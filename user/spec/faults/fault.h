@@ -14,7 +14,6 @@
 #include "spec/options/yaml.h"
 
 #include <jansson.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <string.h>

@@ -307,7 +307,7 @@ static int compile_chain(const struct loss *l, struct chaos_loss *ret, struct er
 	uint64_t transition[2][MARKOV_STATES][MARKOV_STATES - 1], lost[2][MARKOV_STATES];
 	struct markov_loss c;
 
-	_Static_assert((int)MARKOV_STATES == (int)CHAOS_LOSS_STATES, "the same chain");
+	static_assert((int)MARKOV_STATES == (int)CHAOS_LOSS_STATES, "the same chain");
 	for (int end = 0; end < 2; end++) {
 		int r = chain_at(l, end, &c, err);
 

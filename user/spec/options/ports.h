@@ -3,7 +3,6 @@
 #ifndef CHAOS_PORTS_H
 #define CHAOS_PORTS_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

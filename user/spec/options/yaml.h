@@ -11,7 +11,6 @@
 #include "lib/text.h"
 
 #include <jansson.h>
-#include <stdbool.h>
 #include <stddef.h>
 
 enum yaml_kind { YAML_SCALAR, YAML_SEQUENCE, YAML_MAPPING };

@@ -11,7 +11,6 @@
 #include "systems/settings.h"
 #include "systems/transport/http_options.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

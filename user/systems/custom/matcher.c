@@ -4,6 +4,7 @@
 #include "lib/memory.h"
 
 #include <math.h>
+#include <stdckdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -45,8 +46,8 @@ static bool parse_token(const char *text, size_t len, int64_t *ret)
 {
 	*ret = 0;
 	for (size_t i = 0; i < len; i++)
-		if (text[i] < '0' || text[i] > '9' || __builtin_mul_overflow(*ret, 10, ret) ||
-		    __builtin_add_overflow(*ret, text[i] - '0', ret))
+		if (text[i] < '0' || text[i] > '9' || ckd_mul(ret, *ret, 10) ||
+		    ckd_add(ret, *ret, text[i] - '0'))
 			return false;
 	return true;
 }

@@ -24,6 +24,7 @@
 #include "systems/transport/sock.h"
 #include "systems/system.h"
 
+#include <stdckdint.h>
 #include <string.h>
 #include <sys/wait.h>
 
@@ -248,7 +249,7 @@ int64_t custom__epoch(const struct pattern *pattern, const char *response)
 	if (strspn(at, "0123456789") < (size_t)(end - at))
 		return -1;
 	for (; at < end; at++)
-		if (__builtin_mul_overflow(v, 10, &v) || __builtin_add_overflow(v, *at - '0', &v))
+		if (ckd_mul(&v, v, 10) || ckd_add(&v, v, *at - '0'))
 			return -ERANGE;
 	return v;
 }

@@ -170,7 +170,7 @@ int etcd__page(const json_t *o, size_t prefix_len, struct values *ret, bool *ret
 	return 0;
 }
 
-_Static_assert(ETCD_KEY_SIZE >= BASE64_SIZE(KEY_MAX + 32), "any key that is read");
+static_assert(ETCD_KEY_SIZE >= BASE64_SIZE(KEY_MAX + 32), "any key that is read");
 
 int etcd__key_after(const char *last, char ret_key64[ETCD_KEY_SIZE])
 {

@@ -24,19 +24,20 @@ void nats__open(void *store)
 {
 	struct nats_store *n = store;
 	const struct store_spec *spec = &n->store.spec;
+	char stream[sizeof(n->stream)] = {};
 
 	if (spec->topic->name)
-		snprintf(n->stream, sizeof(n->stream), "%s", spec->topic->name);
+		snprintf(stream, sizeof(stream), "%s", spec->topic->name);
 	else if (spec->log)
-		snprintf(n->stream, sizeof(n->stream), "chaos-log-%s", spec->name);
+		snprintf(stream, sizeof(stream), "chaos-log-%s", spec->name);
 	else
-		nats__stream_name(spec->object, spec->name, n->stream);
-	nats__make_token(n->stream);
+		nats__stream_name(spec->object, spec->name, stream);
+	nats__make_token(stream);
+	memcpy(n->stream, stream, sizeof(stream));
 	if (spec->object == OBJECT_SET)
-		snprintf(n->prefix, sizeof(n->prefix), "%s.chaos-%" PRIx64 "-", n->stream,
-			 spec->mark);
+		snprintf(n->prefix, sizeof(n->prefix), "%s.chaos-%" PRIx64 "-", stream, spec->mark);
 	else
-		snprintf(n->prefix, sizeof(n->prefix), "%s.", n->stream);
+		snprintf(n->prefix, sizeof(n->prefix), "%s.", stream);
 }
 
 void nats__disconnect(void *store)

@@ -49,7 +49,7 @@ LIBRARY_DEFINE(maria, MARIADB_FUNCTIONS, LIBRARY_MARIADB)
 /* --- the connection: each step has a deadline ------------------------------------------------- */
 
 /* Of the call that this thread is making. */
-static _Thread_local int64_t tls_deadline_ns;
+static thread_local int64_t tls_deadline_ns;
 
 /* With TLS, the library waits by itself, even in its non-blocking calls. Returns 1 if @fd is ready. */
 static int wait_for_tls(my_socket fd, my_bool is_read, int timeout)

@@ -7,7 +7,6 @@
 #define CHAOS_CA_STORE_H
 
 #include <curl/curl.h>
-#include <stdbool.h>
 
 /*
  * Makes @easy verify servers with the certificates in @path, instead of those of its options.

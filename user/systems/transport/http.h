@@ -13,7 +13,6 @@
 
 #include <curl/curl.h>
 #include <jansson.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 /* The last use of a connection, in clock__now(). */

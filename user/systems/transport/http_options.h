@@ -8,7 +8,6 @@
 
 #include "systems/transport/tls.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 
 /* A set of HTTP status codes. */

@@ -27,7 +27,7 @@ static bool arm_death_pipe(const int *ends)
 }
 
 /* Runs in the child of a threaded process: only system calls, and glibc's execvp(), are safe. */
-static _Noreturn void child(char *const *argv, char **env, const int *death_pipe, int report)
+[[noreturn]] static void child(char *const *argv, char **env, const int *death_pipe, int report)
 {
 	int e;
 

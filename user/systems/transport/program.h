@@ -3,7 +3,6 @@
 #ifndef CHAOS_SYSTEMS_PROGRAM_H
 #define CHAOS_SYSTEMS_PROGRAM_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <sys/types.h>

@@ -11,7 +11,6 @@
 #include "systems/transport/conn.h"
 
 #include <hiredis/hiredis.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 struct resp {

@@ -7,7 +7,6 @@
 #ifndef CHAOS_SYSTEMS_SOCK_H
 #define CHAOS_SYSTEMS_SOCK_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <sys/types.h>
 

@@ -5,7 +5,6 @@
 
 #include "lib/error.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 
 /* The keys of the experiment, for role_ops.options and store_ops.options. */

@@ -7,7 +7,6 @@
 
 #include <arpa/inet.h>
 #include <linux/virtio_net.h>
-#include <stdbool.h>
 #include <string.h>
 
 #include "unit/unit.h"

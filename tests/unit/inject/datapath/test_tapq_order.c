@@ -4,7 +4,6 @@
 #include "lib/algo/rng.h"
 #include "inject/datapath/delay_line/tapq_order.h"
 
-#include <stdbool.h>
 #include <string.h>
 
 #include "unit/unit.h"

@@ -26,7 +26,7 @@
 static char path[4096];
 static void *library;
 
-#define SQLITE(function) ((__typeof__(&function))dlsym(library, #function))
+#define SQLITE(function) ((typeof(&function))dlsym(library, #function))
 
 static void set_path(const struct fake *f, const char *directory)
 {

@@ -11,8 +11,6 @@
 #include "inject/datapath/attach/tc.h"
 #include "lib/error.h"
 
-#include <stdbool.h>
-
 struct attach {
 	bool tcx;
 	int ifindex;

@@ -69,7 +69,7 @@ void rcu_expedited__restore(void)
 
 /* --- the process ------------------------------------------------------------------------------ */
 
-static _Noreturn void child(int fd, int ctl, int parent)
+[[noreturn]] static void child(int fd, int ctl, int parent)
 {
 	struct pollfd p = {.fd = ctl, .events = POLLIN}, ended = {.fd = parent, .events = POLLIN};
 	char command = 0; /* 0: restore, 1: expedite, 2: restore and exit */

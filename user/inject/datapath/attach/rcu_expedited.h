@@ -13,8 +13,6 @@
 #ifndef CHAOS_DATAPATH_RCU_EXPEDITED_H
 #define CHAOS_DATAPATH_RCU_EXPEDITED_H
 
-#include <stdbool.h>
-
 struct rcu_expedited;
 
 /* Starts the helper process. Returns NULL if that is not possible, which only costs time. */

@@ -1610,9 +1610,9 @@ struct edge_use {
 
 /* struct edge_use and struct compiled_pair both start with the key. */
 #define PAIR_KEY_SIZE offsetof(struct edge_use, fault)
-_Static_assert(offsetof(struct compiled_pair, pair) == PAIR_KEY_SIZE &&
-		       offsetof(struct compiled_pair, key) == offsetof(struct edge_use, key),
-	       "both start with the key");
+static_assert(offsetof(struct compiled_pair, pair) == PAIR_KEY_SIZE &&
+		      offsetof(struct compiled_pair, key) == offsetof(struct edge_use, key),
+	      "both start with the key");
 
 struct edge_uses {
 	struct edge_use *v;

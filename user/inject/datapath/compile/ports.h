@@ -9,7 +9,6 @@
 
 #include "lib/abi.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 
 enum {

@@ -11,7 +11,6 @@
 #include "lib/os/wait.h"
 
 #include <errno.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <sys/uio.h>
@@ -489,7 +488,7 @@ static void pin_to_cpu(void)
 	sched_setaffinity(0, sizeof(set), &set);
 }
 
-static _Noreturn void child(struct tapq_loop *l)
+[[noreturn]] static void child(struct tapq_loop *l)
 {
 	set_signals();
 	raise_priority();

@@ -7,7 +7,6 @@
 #include <errno.h>
 #include <linux/if_ether.h>
 #include <linux/virtio_net.h>
-#include <stdbool.h>
 #include <string.h>
 
 enum {
@@ -15,8 +14,8 @@ enum {
 	MACS = 2 * ETH_ALEN,
 	TAG = 4,
 };
-_Static_assert(sizeof(struct virtio_net_hdr) == TAPQ_VNET, "a legacy header");
-_Static_assert(TAPQ_FRAME_MIN == TAPQ_VNET + HDR_LEN + ETH_HLEN, "three headers");
+static_assert(sizeof(struct virtio_net_hdr) == TAPQ_VNET, "a legacy header");
+static_assert(TAPQ_FRAME_MIN == TAPQ_VNET + HDR_LEN + ETH_HLEN, "three headers");
 
 /* What precedes a frame's MAC addresses. */
 struct frame_prefix {

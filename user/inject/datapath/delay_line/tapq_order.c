@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "inject/datapath/delay_line/tapq_order.h"
 
-#include <stdbool.h>
-
 size_t tapq_order__size(uint32_t n_items)
 {
 	return 2 * (size_t)n_items * sizeof(struct tapq_entry);

@@ -7,7 +7,6 @@
 #include <linux/mount.h>
 #include <mntent.h>
 #include <sched.h>
-#include <stdbool.h>
 #include <string.h>
 #include <sys/syscall.h>
 

@@ -12,7 +12,6 @@
 
 #include <bpf/bpf.h>
 #include <fcntl.h>
-#include <stdbool.h>
 #include <sys/socket.h>
 #include <sys/syscall.h>
 

@@ -7,7 +7,6 @@
 
 #include <bpf/bpf.h>
 #include <signal.h>
-#include <stdbool.h>
 #include <string.h>
 
 void map_snapshot__reset(struct map_snapshot *snapshot)

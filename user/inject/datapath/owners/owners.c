@@ -10,7 +10,6 @@
 
 #include <bpf/bpf.h>
 #include <fcntl.h>
-#include <stdbool.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
 #include <sys/timerfd.h>

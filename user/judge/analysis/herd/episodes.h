@@ -7,7 +7,6 @@
 #include "record/reader/history.h"
 #include "lib/window.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

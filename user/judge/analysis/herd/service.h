@@ -7,7 +7,6 @@
 #include "record/reader/history.h"
 #include "lib/window.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* Rates per second in one window; all 0 if it is empty. */

@@ -8,7 +8,6 @@
 #include "lib/clock.h"
 #include "lib/window.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

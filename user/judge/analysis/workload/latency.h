@@ -7,7 +7,6 @@
 #include "record/reader/history.h"
 #include "lib/algo/hist.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* Durations: all of them, or a histogram if there are too many. */

@@ -10,7 +10,6 @@
 #include "judge/check/checkers/key_result.h"
 #include "lib/error.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 
 /* Validates operation @i of a history for checker @c. Returns 0 or -EINVAL. */

@@ -3,7 +3,6 @@
 #ifndef CHAOS_CHECK_CONFIG_SET_H
 #define CHAOS_CHECK_CONFIG_SET_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

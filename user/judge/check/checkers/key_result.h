@@ -5,7 +5,6 @@
 
 #include "judge/check/check.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <stdlib.h>

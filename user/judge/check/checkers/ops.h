@@ -6,7 +6,6 @@
 #include "judge/check/check.h"
 #include "lib/compare.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #define T_INF INT64_MAX		/* the completion time of an operation with an unknown outcome */
@@ -44,7 +43,7 @@ bool op__normalize(const struct check_op *o, struct check_op *ret);
 				 COMPARE_3, COMPARE_2, COMPARE_1, )(__VA_ARGS__)          \
 			       ?: CMP(x, y);                                              \
 	}                                                                                 \
-	_Static_assert(1, "takes the semicolon")
+	static_assert(1, "takes the semicolon")
 
 int ops__by_invoke(const void *a, const void *b, void *ops);
 int ops__by_complete(const void *a, const void *b, void *ops);

@@ -9,7 +9,6 @@
 #define CHAOS_K8S_AGENT_RUN_FAIR_QUEUE_H
 
 #include <jansson.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 /* All zeros is an empty queue. */

@@ -10,7 +10,6 @@
 #ifndef CHAOS_K8S_AGENT_RUN_LAUNCHER_H
 #define CHAOS_K8S_AGENT_RUN_LAUNCHER_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <sys/types.h>
 

@@ -11,8 +11,6 @@
 #ifndef CHAOS_K8S_AGENT_RUN_PHASE_H
 #define CHAOS_K8S_AGENT_RUN_PHASE_H
 
-#include <stdbool.h>
-
 enum agent_run_phase {
 	/* Before the pods have been selected (status.selectedAt). */
 	AGENT_RUN_PENDING = 1, /* waiting for its selectors to match */

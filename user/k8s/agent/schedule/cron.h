@@ -5,7 +5,6 @@
 
 #include "lib/error.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 enum { CRON_SECOND, CRON_MINUTE, CRON_HOUR, CRON_DAY, CRON_MONTH, CRON_WEEKDAY, CRON_FIELDS };
