@@ -48,7 +48,7 @@ asyncio.run(main())
 END
 
 # store.py [VALUES]: stores the objects of all workloads. A workload's name selects the bug that its object
-# occasionally has; a lock that shares does so always, since not all of its requests are contended.
+# occasionally has; a lock that shares and a cas that swaps do so always, since few of their requests are contended.
 # With that many VALUES the store crashes, and its parent takes over at once, empty.
 cat >"$tmp/store.py" <<'END'
 import asyncio, collections, os, socket, sys, time
@@ -73,7 +73,7 @@ def respond(workload, verb, *args):
     if verb == "get":
         v = (s.before if is_broken("stale") else s.now).get(key)
         return "v " + v if v else "none"
-    if verb == "put" or verb == "cas" and (s.now.get(key, "") == args[1] or is_broken("swaps")):
+    if verb == "put" or verb == "cas" and (s.now.get(key, "") == args[1] or broken == "swaps"):
         s.before[key], s.now[key] = s.now.get(key), value
         return "done"
     if verb == "inc":
