@@ -149,6 +149,11 @@ echo "{\"ok\": false, \"duration\": 0, \"start\": $(($(date +%s) - 5))}" >ops.js
 cat >late.sh <<'END'
 echo "{\"ok\": true, \"duration\": 0, \"start\": $(date +%s)}" >>ops.jsonl
 END
+cat >zone.sh <<'END'
+for offset in -1800 1800; do
+	echo "{\"ok\": false, \"duration\": 0, \"start\": $(($(date +%s) + offset))}"
+done
+END
 cat >grpc.sh <<'END'
 echo 'level=error msg="GoError: refused" source=stacktrace'
 echo 'running (0m50.0s), 0/7 VUs, 1400 complete and 3 interrupted iterations'
@@ -158,6 +163,7 @@ END
 sed '/name: ms/,$d' timing.yaml >late.yaml
 cat >>late.yaml <<'END'
       - {name: appends, timeout: 4m, command: sh late.sh, results: ops.jsonl}
+      - {name: zone, timeout: 4m, command: sh zone.sh}
       - {name: grpc, timeout: 4m, command: sh grpc.sh, results: k6.json}
       - {name: space, timeout: 4m, sh: true, command: "echo '<testcase/>' >${results}"}
 END
@@ -165,6 +171,8 @@ rm -r run
 "$CHAOS" run late.yaml --out "my run" >out 2>&1
 mv "my run" run
 is "the lines of an earlier run are ignored" ok "$(operations appends)"
+is "a time in another zone is an error, unless the line was there before" zone \
+	"$(jq -r '[.verdict_reasons[] | capture("`(?<w>.*)` wrote 2 result lines that could not").w] | join(" ")' run/summary.json)"
 is "a failed connect of k6 counts with \`results\` too" "ok 200; unknown refused" "$(operations grpc)"
 like "iterations that k6's log calls interrupted are reported" 'workload .grpc. gave up at least 3 of' "$(cat run/summary.json)"
 like "and so are those without a gRPC call" 'workload .grpc. may have had gRPC calls that timed out' "$(cat run/summary.json)"

@@ -279,7 +279,7 @@ static void check_workloads(const struct history *h, struct evidence_gaps *d)
 		if (c->malformed)
 			add_reason(
 				d->workloads, "",
-				"the command%s wrote %s that could not be parsed; each must be one JSON object in which `ok` is true or false, `duration` is a number, and `start`, which a file of `results` needs, is in seconds since 1970 UTC and not before the command began; JUnit XML must be complete, and the `systemTags` of k6 must include name, status and error_code",
+				"the command%s wrote %s that could not be parsed; each must be one JSON object in which `ok` is true or false, `duration` is a number, and `start`, which a file of `results` needs, is in seconds since 1970 UTC and while the command ran; JUnit XML must be complete, and the `systemTags` of k6 must include name, status and error_code",
 				of, as_plural(c->malformed, "result line", "result lines").v);
 		else if (c->junit && !c->status && t[OP_REQUEST].ok < t[OP_REQUEST].n &&
 			 !expects_failures(h))

@@ -33,8 +33,7 @@
 #define BATCH_SILENCE_NS NS_PER_S
 /* If k6 exits later than this after its last sample, samples are more likely to be missing. */
 #define K6_EXIT_MAX_NS (5 * NS_PER_S)
-#define CLOCK_ERROR_MAX_NS (3600 * NS_PER_S)
-#define EARLY_MAX_NS (5 * NS_PER_S)
+#define CLOCK_ERROR_MAX_NS (5 * NS_PER_S)
 
 /* The standard output or standard error of the command, or a file of results. */
 struct result_stream {
@@ -84,11 +83,12 @@ static void record_result(const struct result *x, void *arg)
 	json_t *o;
 
 	/*
-	 * A time that far off is from another clock, such as the monotonic one, or in another unit.
-	 * One long before the command began, as from a wrong time zone, would put the result into the baseline.
+	 * A time well outside of it is from another clock or time zone, or in another unit. Moving it
+	 * to the start or the end would take the result out of its fault.
 	 */
-	if (x->end_ns - s->realtime_offset_ns - end > CLOCK_ERROR_MAX_NS ||
-	    end - (x->end_ns - s->realtime_offset_ns) > EARLY_MAX_NS) {
+	if (x->end_ns - x->duration_ns - s->realtime_offset_ns >
+		    clock__now() + CLOCK_ERROR_MAX_NS ||
+	    x->end_ns - s->realtime_offset_ns < s->started_ns - CLOCK_ERROR_MAX_NS) {
 		s->malformed++;
 		return;
 	}
