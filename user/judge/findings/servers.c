@@ -154,7 +154,7 @@ static void invariant_restored(struct finding *f)
 		finding__add(
 			f,
 			f->a->invariants.v[f->index].time.at_least
-				? "Invariant %s needed %s after a heal; after one, it was still false when the next fault began or the run ended"
+				? "Invariant %s needed %s after a heal; after one, it was not yet true when the next fault began or the run ended"
 				: "Invariant %s became true %s after the heal",
 			json__text(f->element, "name", ""), finding__seconds(f, ".time_s").v);
 }

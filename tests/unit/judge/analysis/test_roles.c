@@ -244,6 +244,73 @@ static void another_program_may_exit(void **state)
 	}
 }
 
+static json_t *reject_final_read(struct ev_record *e, const char *values_of_n1)
+{
+	ev__phase(e, 30000, "final");
+	ev__final(e, "n1", 1, 30100, true, values_of_n1);
+	ev__line(
+		e,
+		"{\"t_ns\":30100000000,\"type\":\"final\",\"workload\":\"set\",\"node\":\"n2\","
+		"\"ok\":false,\"values\":null,\"error\":\"no\",\"attempt\":1,\"no_replica\":true}");
+	return ev__complete(e, 30200);
+}
+
+/* The digits are the nodes that serve successive writes and reads. n2 rejects its final read. */
+static void a_rejecting_node_is_a_replica_if_followers_read(void **state)
+{
+	static const struct {
+		const char *name, *writes, *reads;
+		bool is_replica;
+	} cases[] = {
+		{"failovers", "1111122222111112222211111", "1111122222111112222211111", false},
+		{"forwarded writes", "121212121212", "111111111111", false},
+		{"side by side", "121212121212", "121212121212", true},
+		{"it never served", "111111111111", "131313131313", true},
+	};
+
+	(void)state;
+	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+		const int n = (int)strlen(cases[i].writes);
+		_cleanup_free_ char *values = xasprintf("[0,%d]", n - 1);
+		_cleanup_json_ json_t *s = NULL;
+		struct ev_record e;
+
+		ev__run(&e, (struct ev_run){.faults = "",
+					    .resources = "",
+					    .workloads = WORKLOAD_OF("own")});
+		for (int k = 0; k < n; k++) {
+			ev__add(&e, (char[]){'n', cases[i].writes[k], 0}, k, 100 * k, 100 * k + 1,
+				"ok");
+			ev__read(&e, (char[]){'n', cases[i].reads[k], 0}, k, 100 * k + 20,
+				 100 * k + 21, "ok", true);
+		}
+		ev__read(&e, "n1", 0, 29000, 29001, "ok", true);
+		s = reject_final_read(&e, values);
+		if (ev__has_finding(s, "a replica did not respond") != cases[i].is_replica)
+			fail_msg("%s", cases[i].name);
+	}
+}
+
+/* n1 lacks the write that n2 has acknowledged during the cut. Only a baseline shows that n2 is no second writer. */
+static void without_a_baseline_a_rejecting_writer_may_have_the_data(void **state)
+{
+	(void)state;
+	for (int has_baseline = 0; has_baseline < 2; has_baseline++) {
+		const int first_ms = has_baseline ? 1000 : 11000;
+		_cleanup_json_ json_t *s = NULL;
+		struct ev_record e;
+
+		ev__run(&e, (struct ev_run){.resources = "", .workloads = WORKLOAD_OF("own")});
+		for (int k = 0; k < 10; k++)
+			ev__add(&e, "n1", k, first_ms + 100 * k, first_ms + 100 * k + 1, "ok");
+		ev__armed(&e, "cut", 10000);
+		ev__add(&e, "n2", 10, 15000, 15001, "ok");
+		ev__cleared(&e, "cut", 20000, 1);
+		s = reject_final_read(&e, "[0,9]");
+		assert_string_at(s, "verdict", has_baseline ? "fail" : "unknown");
+	}
+}
+
 /* n2 refuses writes from 10 s on, serves reads until its lease ends at 12 s, and then refuses both. */
 static void reads_under_a_lease_are_not_those_of_a_follower(void **state)
 {
@@ -1257,6 +1324,8 @@ int main(void)
 		cmocka_unit_test(few_reads_do_not_show_convergence),
 		cmocka_unit_test(an_old_leader_reads_like_its_follower),
 		cmocka_unit_test(another_program_may_exit),
+		cmocka_unit_test(a_rejecting_node_is_a_replica_if_followers_read),
+		cmocka_unit_test(without_a_baseline_a_rejecting_writer_may_have_the_data),
 		cmocka_unit_test(one_of_several_writers_is_no_replica),
 		cmocka_unit_test(a_dead_node_is_not_where_requests_are_redirected),
 		cmocka_unit_test(a_primary_that_refuses_excuses_nobody),

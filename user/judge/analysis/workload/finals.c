@@ -207,80 +207,114 @@ static bool served_reads(const struct history *h, size_t workload, int node)
 	return served_ns != HISTORY_NONE && served_ns >= end_ns - NS_PER_S;
 }
 
-/* What one node has done for a workload. */
-struct node_service {
-	bool led;   /* it has claimed to lead, or acknowledged a write */
-	bool reads; /* it has served a read */
-};
+/* Failovers explain fewer responses from another node than the last, or a smaller share. */
+#define SHARED_MIN 4
+#define SHARED_ONE_IN 4
 
-/* An election or two at the start explains fewer changes of the node that responds. */
-#define ALTERNATIONS_MIN 4
-
-/* Follows which node has responded last, up to the first fault that may cause a failover. */
-struct alternations {
-	int64_t until_ns;
-	int node;
+/* The successful responses of one kind, up to the first fault that is likely to cause a failover. */
+struct responses {
+	int node; /* that of the last one */
 	size_t n;
+	size_t shared; /* from another node than the last, or from one that only others had led before */
 };
 
-static void alternations__add(struct alternations *x, int node, int64_t t_ns)
+/* Which nodes have served a workload. */
+struct service {
+	int64_t *led_ns;      /* by node: its first claim to lead, or write that it acknowledged */
+	bool *reads;	      /* by node: it has served a read */
+	int64_t first_led_ns; /* of any node */
+	int64_t until_ns;     /* of @by_reads, @by_samples and @by_writes */
+	struct responses by_reads, by_samples, by_writes;
+};
+
+static void service__free(struct service *s)
 {
-	if (t_ns >= x->until_ns || node == x->node)
-		return;
-	x->n += x->node >= 0;
-	x->node = node;
+	free(s->led_ns);
+	free(s->reads);
 }
 
-static int64_t first_severe_fault(const struct history *h)
+static void count_response(const struct service *s, struct responses *x, int node, int64_t t_ns)
 {
-	int64_t first_ns = INT64_MAX;
+	if (t_ns >= s->until_ns)
+		return;
+	x->shared +=
+		(x->n && node != x->node) || (s->first_led_ns < t_ns && t_ns < s->led_ns[node]);
+	x->node = node;
+	x->n++;
+}
 
+static bool are_shared(const struct responses *x)
+{
+	return x->shared >= SHARED_MIN && x->shared * SHARED_ONE_IN >= x->n;
+}
+
+static void note_leader(struct service *s, int node, int64_t t_ns)
+{
+	s->led_ns[node] = MIN(s->led_ns[node], t_ns);
+	s->first_led_ns = MIN(s->first_led_ns, t_ns);
+}
+
+static void service__compute(const struct history *h, size_t workload, struct service *s)
+{
+	int64_t acked_ns = INT64_MAX;
+
+	*s = (struct service){xcalloc(h->nodes.n + 1, sizeof(*s->led_ns)),
+			      xcalloc(h->nodes.n + 1, sizeof(*s->reads)), INT64_MAX, INT64_MAX};
+	for (size_t i = 0; i < h->nodes.n; i++)
+		s->led_ns[i] = INT64_MAX;
 	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++)
 		if (f->actual.n && !f->mild)
-			first_ns = MIN(first_ns, f->actual.v[0].start_ns);
-	return first_ns;
-}
-
-bool finals__is_read_replica(const struct history *h, size_t workload, int node)
-{
-	_cleanup_free_ struct node_service *v = xcalloc(h->nodes.n + 1, sizeof(*v));
-	struct alternations by_ops = {first_severe_fault(h), -1}, by_samples = by_ops;
-	int64_t acked_ns = INT64_MAX;
-	bool followers_read = false;
-
+			s->until_ns = MIN(s->until_ns, f->actual.v[0].start_ns);
 	for (size_t r = 0; r < h->n_resources; r++) {
 		const bool serves = resource__serves(h, workload, r);
 
 		for (size_t i = 0; serves && i < h->n_roles; i++)
-			v[h->roles[i].node].led |=
-				h->roles[i].resource == (int)r && h->roles[i].claim;
+			if (h->roles[i].resource == (int)r && h->roles[i].claim)
+				note_leader(s, h->roles[i].node, h->roles[i].send_ns);
 	}
 	for (size_t i = 0; i < h->n_ops; i++) {
 		const struct history_op o = history__op(h, i);
 
 		if (o.workload != (int)workload || o.outcome != OP_OK)
 			continue;
-		v[o.node].reads |= o.kind == OP_READ;
-		v[o.node].led |= o.kind != OP_READ;
-		if (o.kind != OP_READ && o.return_ns < acked_ns)
-			acked_ns = o.return_ns;
-		alternations__add(&by_ops, o.node, o.return_ns);
+		if (o.kind == OP_READ) {
+			s->reads[o.node] = true;
+		} else {
+			note_leader(s, o.node, o.invoke_ns);
+			acked_ns = MIN(acked_ns, o.return_ns);
+		}
+		count_response(s, o.kind == OP_READ ? &s->by_reads : &s->by_writes, o.node,
+			       o.return_ns);
 	}
 	/* A sample reads nothing until it knows of a write, and in a cluster it may know of none. */
-	for (size_t i = 0; i < h->n_replica_samples; i++) {
-		const struct history_replica_sample *s = &h->replica_samples[i];
+	for (size_t i = 0; i < h->n_replica_samples && h->n_hosts <= 1; i++) {
+		const struct history_replica_sample *x = &h->replica_samples[i];
 
-		if (s->workload != (int)workload || h->n_hosts > 1 ||
-		    s->t_ns - SAMPLE_MAX_NS <= acked_ns)
+		if (x->workload != (int)workload || x->t_ns - SAMPLE_MAX_NS <= acked_ns)
 			continue;
-		v[s->node].reads = true;
-		alternations__add(&by_samples, s->node, s->t_ns);
+		s->reads[x->node] = true;
+		count_response(s, &s->by_samples, x->node, x->t_ns);
 	}
+}
+
+/* Returns whether a node need not be the leader to serve reads. */
+static bool followers_read(const struct history *h, const struct service *s)
+{
 	for (size_t i = 0; i < h->nodes.n; i++)
-		followers_read |= v[i].reads && !v[i].led;
-	/* Every node has led if all accept writes, and after a failover in a pair. */
-	followers_read |= MAX(by_ops.n, by_samples.n) >= ALTERNATIONS_MIN;
-	return followers_read && (v[node].reads || v[node].led);
+		if (s->reads[i] && s->led_ns[i] == INT64_MAX)
+			return true;
+	/* A follower may forward writes and still refuse reads, so writes are the last resort. */
+	if (!s->by_reads.n && !s->by_samples.n)
+		return are_shared(&s->by_writes);
+	return are_shared(s->by_reads.n > s->by_samples.n ? &s->by_reads : &s->by_samples);
+}
+
+bool finals__is_read_replica(const struct history *h, size_t workload, int node)
+{
+	_cleanup_(service__free) struct service s;
+
+	service__compute(h, workload, &s);
+	return followers_read(h, &s) && (s.reads[node] || s.led_ns[node] < INT64_MAX);
 }
 
 /* Decides whether the node whose last read @f has failed is a replica. */
@@ -289,11 +323,17 @@ static void classify_failed_read(const struct history *h, const struct history_f
 {
 	const size_t workload = (size_t)f->workload;
 	const enum server_state state = server_state(h, workload, f->node);
+	_cleanup_(service__free) struct service s;
+	bool has_baseline;
 
+	service__compute(h, workload, &s);
 	x->is_replica[f->node] =
-		state != SERVER_EXITED && (!f->no_replica || served_reads(h, workload, f->node) ||
-					   finals__is_read_replica(h, workload, f->node));
-	x->loading |= state == SERVER_RESTARTED && has_acknowledged(h, workload, f->node);
+		state != SERVER_EXITED &&
+		(!f->no_replica || served_reads(h, workload, f->node) || followers_read(h, &s));
+	/* Only the time before the faults tells a former leader from one of several that is busy. */
+	has_baseline = s.by_reads.n + s.by_samples.n + s.by_writes.n >= SHARED_MIN;
+	x->loading |= (state == SERVER_RESTARTED || (state == SERVER_RUNNING && !has_baseline)) &&
+		      has_acknowledged(h, workload, f->node);
 }
 
 static void add_replica(struct finals *x, const struct history_final *f,
