@@ -126,9 +126,11 @@ def final(t, name):
     """What the replicas of a workload had when it was last read, and whether that is all that can be known."""
     w = next(w for w in t.workloads('kv') if w['name'] == name)
     until = t.read_until.get(name, t.finished)
-    # A node that serves no reads at all is no replica.
-    listable = [n for n in servers_of(w) if not is_down(t, n) and
-                not (scripted(t, 'unlisted', n) and scripted(t, 'errors', n))]
+    # A node that serves no reads at all is no replica, unless others serve them without being the only writer.
+    readers = {n for n in servers_of(w) if not scripted(t, 'errors', n)}
+    writers = {a.server for a in t.attempts if a.workload == name and a.op == 'add' and a.outcome == 'ok'}
+    followers_read = len(readers) > 1 or bool(readers - writers)
+    listable = [n for n in servers_of(w) if not is_down(t, n) and (followers_read or n in readers or not scripted(t, 'unlisted', n))]
     sets = {n: Counter({k: c for k, c in replicas(t, until)[n].items() if k[0] == name})
             for n in listable if not scripted(t, 'mute', n) and not scripted(t, 'unlisted', n)}
     f = SimpleNamespace(sets=sets, until=until, unresponsive=len(sets) < len(listable), any=set().union(*sets.values()))
@@ -585,4 +587,4 @@ defect('data: only replicas that differ at the end have a time of convergence', 
        'if (!all.n || !x->is_replica[node])', 'if (!x->differ || !x->is_replica[node])', family='replication',
        caught_by='availability.replicas_equal_s')
 defect('data: a restarted server is no replica', 'user/judge/analysis/workload/finals.c',
-       'return started_ns >= exited_ns ?', 'return false && started_ns >= exited_ns ?', family='absent_replica', caught_by='writes.lost')
+       'if (started_ns >= exited_ns)', 'if (false && started_ns >= exited_ns)', family='absent_replica', caught_by='writes.lost')
