@@ -9,7 +9,7 @@
 # objects: YAML documents as sorted lines of JSON, without Helm's ownership metadata.
 objects()
 {
-	python3 -c '
+	/usr/bin/python3 -c '
 import json, sys, yaml
 objects = [d for d in yaml.load_all(sys.stdin, yaml.CSafeLoader) if d]
 for d in objects:

@@ -11,7 +11,7 @@
 # shellcheck source=tests/netns/tools/agents.sh
 . "$(dirname "$0")/tools/agents.sh"
 
-python3 -c 'import yaml' 2>/dev/null || skip_all "no PyYAML"
+/usr/bin/python3 -c 'import yaml' 2>/dev/null || skip_all "no PyYAML"
 work=$tmp ns=shop
 # shellcheck source=tests/kube/admission_rows.sh
 . "$tap_root/tests/kube/admission_rows.sh"
@@ -20,7 +20,7 @@ workflow "{name: a, templateType: Schedule, deadline: 10s, schedule: {schedule: 
 
 serve
 api POST /api/v1/namespaces '{"metadata": {"name": "shop", "annotations": {"netchaos.dev/allow-networks": "*"}}}'
-python3 - "$url" "$work"/rows/* >"$tmp/lists" <<-'END'
+/usr/bin/python3 - "$url" "$work"/rows/* >"$tmp/lists" <<-'END'
 	import json, sys, urllib.request, yaml
 
 	for file in sys.argv[2:]:

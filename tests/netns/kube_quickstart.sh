@@ -9,12 +9,12 @@
 for p in etcd etcdctl; do
 	command -v $p >/dev/null || skip_all "no $p; make deps-test"
 done
-python3 -c 'import yaml' 2>/dev/null || skip_all "no python3-yaml"
+/usr/bin/python3 -c 'import yaml' 2>/dev/null || skip_all "no python3-yaml"
 private_host "$@"
 
 quick=$tap_root/chaos/k8s/quickstart/etcd.yaml
 # Writes the files as the pods see them, and the Job's environment and argv, one item per line.
-command=$(python3 - "$quick" "$work" <<'END'
+command=$(/usr/bin/python3 - "$quick" "$work" <<'END'
 import sys, yaml
 quick, work = sys.argv[1:]
 docs = {d["kind"]: d for d in yaml.safe_load_all(open(quick))}

@@ -128,9 +128,9 @@ is "with its record" 0 "$(curl -s "$url/apis/netchaos.dev/v1alpha1/namespaces/sh
 
 # --- the CI pipeline's commands
 
-if python3 -c 'import yaml' 2>/dev/null; then
+if /usr/bin/python3 -c 'import yaml' 2>/dev/null; then
 	mkdir "$tmp/ci" && cp "$tmp/cut.yaml" "$tmp/ci/chaos.yaml" && ln -s "$CHAOS" "$tmp/ci/chaos"
-	python3 - "$tap_root/chaos/ci/github-actions-kubernetes.yml" >"$tmp/ci/step" <<'END'
+	/usr/bin/python3 - "$tap_root/chaos/ci/github-actions-kubernetes.yml" >"$tmp/ci/step" <<'END'
 import sys, yaml
 steps = yaml.safe_load(open(sys.argv[1]))['jobs']['chaos']['steps']
 print(next(s['run'] for s in steps if s.get('name') == 'Run'))

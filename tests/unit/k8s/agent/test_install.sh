@@ -12,7 +12,7 @@ for f in alerts.yaml dashboard.json; do
 			grep -q "\"$name\"" "$tap_root/user/k8s/agent/server/metrics.c" || echo "$name"
 		done)"
 done
-if command -v promtool >/dev/null && python3 -c 'import yaml' 2>/dev/null; then
+if command -v promtool >/dev/null && /usr/bin/python3 -c 'import yaml' 2>/dev/null; then
 	rules=$(mktemp)
 	python3 -c 'import json, sys, yaml; json.dump(yaml.safe_load(sys.stdin)["spec"], sys.stdout)' \
 		<"$tap_root/chaos/k8s/monitoring/alerts.yaml" >"$rules"
