@@ -107,34 +107,21 @@ static void *nothing(void *arg)
 	return arg;
 }
 
-struct outlives {
-	const struct rig *rig;
-	pthread_t leader;
-	int result; /* pipe */
-};
-
 /* The leader is a zombie while its other threads run; the process lives. */
 static void *outlive_leader(void *arg)
 {
-	const struct outlives *o = arg;
-
-	pthread_join(o->leader, NULL);
-	/*
-	 * A joined thread may not have reached the tracepoint yet. It has once its files are gone.
-	 */
+	/* The leader has passed the tracepoint once its files are gone, which a join would not ensure. */
 	while (!access("/proc/self/cwd", F_OK))
-		;
-	_exit(is_child_selected(o->rig) ? 0 : 1);
+		sched_yield();
+	_exit(is_child_selected(arg) ? 0 : 1);
 }
 
 static bool lives_without_leader(const struct rig *rig)
 {
-	static struct outlives o;
 	pthread_t thread;
 
-	o = (struct outlives){.rig = rig, .leader = pthread_self()};
 	if (pthread_create(&thread, NULL, nothing, NULL) || pthread_join(thread, NULL) ||
-	    !is_child_selected(rig) || pthread_create(&thread, NULL, outlive_leader, &o))
+	    !is_child_selected(rig) || pthread_create(&thread, NULL, outlive_leader, (void *)rig))
 		return false;
 	pthread_exit(NULL);
 }
