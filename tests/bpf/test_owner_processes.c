@@ -118,10 +118,12 @@ static void *outlive_leader(void *arg)
 
 static bool lives_without_leader(const struct rig *rig)
 {
+	static struct rig copy; /* AddressSanitizer frees the leader's stack frames. */
 	pthread_t thread;
 
+	copy = *rig;
 	if (pthread_create(&thread, NULL, nothing, NULL) || pthread_join(thread, NULL) ||
-	    !is_child_selected(rig) || pthread_create(&thread, NULL, outlive_leader, (void *)rig))
+	    !is_child_selected(rig) || pthread_create(&thread, NULL, outlive_leader, &copy))
 		return false;
 	pthread_exit(NULL);
 }
