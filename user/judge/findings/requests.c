@@ -498,7 +498,7 @@ static void shed(struct finding *f)
 	if (finding__count(f, "requests.shed"))
 		finding__add(
 			f,
-			"%s of %s got the status 429 or 5xx, which is neither goodput nor, since the workload expects it, an error",
+			"%s of %s got an expected status that means a rejection (429 or 5xx), which is neither goodput nor an error",
 			as_count(finding__count(f, "requests.shed")).v,
 			as_plural(finding__count(f, "requests.due"), "request", "requests").v);
 }

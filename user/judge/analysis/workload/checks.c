@@ -1268,7 +1268,7 @@ static void describe_pass(const struct checks *c, enum checker checker,
 	else if (checker == CHECKER_SET)
 		text__add(
 			t,
-			"the final reads have all acknowledged values and none that was not added, over ");
+			"each acknowledged value is in some final read, and none that was not added is in any, over ");
 	else if (checker == CHECKER_SESSION)
 		text__add(t, "no client read a value older than one that it had seen, over ");
 	else if (checker == CHECKER_LEASE)
