@@ -263,7 +263,8 @@ static void a_rejecting_node_is_a_replica_if_followers_read(void **state)
 		bool is_replica;
 	} cases[] = {
 		{"failovers", "1111122222111112222211111", "1111122222111112222211111", false},
-		{"forwarded writes", "121212121212", "111111111111", false},
+		{"forwarded writes", "12121212121212121212", "11111111111111111111", false},
+		{"too few reads to tell", "121212121212", "111111111111", true},
 		{"side by side", "121212121212", "121212121212", true},
 		{"it never served", "111111111111", "131313131313", true},
 	};

@@ -211,17 +211,17 @@ static bool served_reads(const struct history *h, size_t workload, int node)
 #define SHARED_MIN 4
 #define SHARED_ONE_IN 4
 
-/* The successful responses of one kind, up to the first fault that is likely to cause a failover. */
+/* The successful responses of one kind, before the faults. */
 struct responses {
 	int node; /* that of the last one */
 	size_t n;
-	size_t shared; /* from another node than the last, or from one that only others had led before */
+	size_t shared; /* from another node than the last */
 };
 
 /* Which nodes have served a workload. */
 struct service {
 	int64_t *led_ns;      /* by node: its first claim to lead, or write that it acknowledged */
-	bool *reads;	      /* by node: it has served a read */
+	int64_t *read_ns;     /* by node: when it first had served a read */
 	int64_t first_led_ns; /* of any node */
 	int64_t until_ns;     /* of @by_reads, @by_samples and @by_writes */
 	struct responses by_reads, by_samples, by_writes;
@@ -230,15 +230,14 @@ struct service {
 static void service__free(struct service *s)
 {
 	free(s->led_ns);
-	free(s->reads);
+	free(s->read_ns);
 }
 
 static void count_response(const struct service *s, struct responses *x, int node, int64_t t_ns)
 {
 	if (t_ns >= s->until_ns)
 		return;
-	x->shared +=
-		(x->n && node != x->node) || (s->first_led_ns < t_ns && t_ns < s->led_ns[node]);
+	x->shared += x->n && node != x->node;
 	x->node = node;
 	x->n++;
 }
@@ -254,16 +253,23 @@ static void note_leader(struct service *s, int node, int64_t t_ns)
 	s->first_led_ns = MIN(s->first_led_ns, t_ns);
 }
 
+/* Any fault may cause a failover, but one that is there from the start may only model the network. */
+static bool is_environment(const struct history *h, const struct history_fault *f)
+{
+	return f->actual.v[0].start_ns < NS_PER_S &&
+	       (f->mild || f->actual.v[0].end_ns > h->duration_ns - NS_PER_S);
+}
+
 static void service__compute(const struct history *h, size_t workload, struct service *s)
 {
 	int64_t acked_ns = INT64_MAX;
 
 	*s = (struct service){xcalloc(h->nodes.n + 1, sizeof(*s->led_ns)),
-			      xcalloc(h->nodes.n + 1, sizeof(*s->reads)), INT64_MAX, INT64_MAX};
+			      xcalloc(h->nodes.n + 1, sizeof(*s->read_ns)), INT64_MAX, INT64_MAX};
 	for (size_t i = 0; i < h->nodes.n; i++)
-		s->led_ns[i] = INT64_MAX;
+		s->led_ns[i] = s->read_ns[i] = INT64_MAX;
 	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++)
-		if (f->actual.n && !f->mild)
+		if (f->actual.n && !is_environment(h, f))
 			s->until_ns = MIN(s->until_ns, f->actual.v[0].start_ns);
 	for (size_t r = 0; r < h->n_resources; r++) {
 		const bool serves = resource__serves(h, workload, r);
@@ -278,7 +284,7 @@ static void service__compute(const struct history *h, size_t workload, struct se
 		if (o.workload != (int)workload || o.outcome != OP_OK)
 			continue;
 		if (o.kind == OP_READ) {
-			s->reads[o.node] = true;
+			s->read_ns[o.node] = MIN(s->read_ns[o.node], o.return_ns);
 		} else {
 			note_leader(s, o.node, o.invoke_ns);
 			acked_ns = MIN(acked_ns, o.return_ns);
@@ -292,7 +298,7 @@ static void service__compute(const struct history *h, size_t workload, struct se
 
 		if (x->workload != (int)workload || x->t_ns - SAMPLE_MAX_NS <= acked_ns)
 			continue;
-		s->reads[x->node] = true;
+		s->read_ns[x->node] = MIN(s->read_ns[x->node], x->t_ns);
 		count_response(s, &s->by_samples, x->node, x->t_ns);
 	}
 }
@@ -300,13 +306,20 @@ static void service__compute(const struct history *h, size_t workload, struct se
 /* Returns whether a node need not be the leader to serve reads. */
 static bool followers_read(const struct history *h, const struct service *s)
 {
-	for (size_t i = 0; i < h->nodes.n; i++)
-		if (s->reads[i] && s->led_ns[i] == INT64_MAX)
+	const struct responses *reads =
+		s->by_reads.n > s->by_samples.n ? &s->by_reads : &s->by_samples;
+
+	for (size_t i = 0; i < h->nodes.n; i++) {
+		if (s->read_ns[i] < INT64_MAX && s->led_ns[i] == INT64_MAX)
 			return true;
+		/* After a failover in a pair, both have led. */
+		if (MAX(s->read_ns[i], s->first_led_ns) < s->until_ns &&
+		    s->led_ns[i] >= s->until_ns)
+			return true;
+	}
 	/* A follower may forward writes and still refuse reads, so writes are the last resort. */
-	if (!s->by_reads.n && !s->by_samples.n)
-		return are_shared(&s->by_writes);
-	return are_shared(s->by_reads.n > s->by_samples.n ? &s->by_reads : &s->by_samples);
+	return are_shared(reads->n >= SHARED_MIN * SHARED_ONE_IN ? reads : &s->by_writes) ||
+	       are_shared(reads);
 }
 
 bool finals__is_read_replica(const struct history *h, size_t workload, int node)
@@ -314,7 +327,7 @@ bool finals__is_read_replica(const struct history *h, size_t workload, int node)
 	_cleanup_(service__free) struct service s;
 
 	service__compute(h, workload, &s);
-	return followers_read(h, &s) && (s.reads[node] || s.led_ns[node] < INT64_MAX);
+	return followers_read(h, &s) && MIN(s.read_ns[node], s.led_ns[node]) < INT64_MAX;
 }
 
 /* Decides whether the node whose last read @f has failed is a replica. */
