@@ -38,7 +38,7 @@ spec:
                     if time.monotonic() - m < 0.001:
                         return m, wall - m
             start = offset()[1]
-            never = multiprocessing.Semaphore(0)
+            never = multiprocessing.get_context('fork').Semaphore(0)
             def futex():  # as std::future waits: FUTEX_WAIT_BITSET | FUTEX_CLOCK_REALTIME
                 deadline = (ctypes.c_long * 2)(*divmod(time.time_ns() + 10**8, 10**9))
                 ctypes.CDLL(None).syscall({'x86_64': 202, 'aarch64': 98}[os.uname().machine], ctypes.byref(ctypes.c_int()), 9 | 256, 0, deadline, None, -1)
@@ -121,7 +121,7 @@ else
 fi
 cat >"$tmp/tick.py" <<'END'
 import multiprocessing, time
-never, due = multiprocessing.Semaphore(0), time.time()
+never, due = multiprocessing.get_context('fork').Semaphore(0), time.time()
 while True:
     due += 0.1
     while time.time() < due:

@@ -17,7 +17,8 @@ log() { cat "$tmp/$1/nodes/$2/python3.log"; }
 # Two threads sync a file in memory, and print errno and the duration in ms. Python would retry after EINTR.
 cat >"$tmp/syncs.py" <<'END'
 import ctypes, os, signal, threading, time
-libc, fd = ctypes.CDLL(None, use_errno=True), os.memfd_create('data')
+libc = ctypes.CDLL(None, use_errno=True)
+fd = libc.memfd_create(b'data', 0)  # Python lacks it if it was built for an old glibc.
 def sync(call):
     while True:
         start = time.monotonic()
