@@ -6,6 +6,7 @@
 #ifndef CHAOS_CLOCK_H
 #define CHAOS_CLOCK_H
 
+#include <pthread.h>
 #include <stdint.h>
 #include <time.h>
 
@@ -95,6 +96,17 @@ static inline int64_t clock__from_realtime(int64_t realtime_ns)
 		offset = real - (before + elapsed / 2);
 	}
 	return realtime_ns - offset;
+}
+
+/* Makes the timed waits for @c use the clock of clock__now(). glibc 2.28 has no pthread_cond_clockwait(). */
+static inline void clock__cond_init(pthread_cond_t *c)
+{
+	pthread_condattr_t a;
+
+	pthread_condattr_init(&a);
+	pthread_condattr_setclock(&a, CLOCK_MONOTONIC);
+	pthread_cond_init(c, &a);
+	pthread_condattr_destroy(&a);
 }
 
 #endif

@@ -200,8 +200,7 @@ static void *send_heartbeats(void *store)
 
 		if (!q->heartbeat_ns)
 			pthread_cond_wait(&q->changed, &q->lock);
-		else if (pthread_cond_clockwait(&q->changed, &q->lock, CLOCK_MONOTONIC, &due) &&
-			 q->heartbeat_ns &&
+		else if (pthread_cond_timedwait(&q->changed, &q->lock, &due) && q->heartbeat_ns &&
 			 (!is_alive(q) || amqp.amqp_send_frame(q->conn, &heartbeat)))
 			disconnect(q);
 	}
@@ -588,7 +587,7 @@ static void rabbit_open(void *store)
 	struct rabbit *q = store;
 
 	pthread_mutex_init(&q->lock, NULL);
-	pthread_cond_init(&q->changed, NULL);
+	clock__cond_init(&q->changed);
 }
 
 static void rabbit_close(void *store)

@@ -89,22 +89,12 @@ enum outcome zookeeper__outcome(int rc)
 
 /* --- requests --------------------------------------------------------------------------------- */
 
-static void init_cond(pthread_cond_t *c)
-{
-	pthread_condattr_t a;
-
-	pthread_condattr_init(&a);
-	pthread_condattr_setclock(&a, CLOCK_MONOTONIC);
-	pthread_cond_init(c, &a);
-	pthread_condattr_destroy(&a);
-}
-
 static struct zookeeper_call *call_new(void)
 {
 	struct zookeeper_call *c = xcalloc(1, sizeof(*c));
 
 	pthread_mutex_init(&c->lock, NULL);
-	init_cond(&c->cond);
+	clock__cond_init(&c->cond);
 	return c;
 }
 
@@ -465,7 +455,7 @@ static void zookeeper_open(void *store)
 
 	snprintf(z->path, sizeof(z->path), "/chaos-%.240s", z->store.spec.name);
 	pthread_mutex_init(&z->lock, NULL);
-	init_cond(&z->changed);
+	clock__cond_init(&z->changed);
 }
 
 static void zookeeper_close_store(void *store)
