@@ -1005,6 +1005,33 @@ static void allow_for_requests_in_flight(const struct history *h, struct evaluat
 		j->value = (struct metric_value){VALUE_AT_LEAST, j->value.number * ended};
 }
 
+/*
+ * A refusal counts as that of a standby only once another node has acknowledged a write. Returns whether
+ * a workload has had so few requests that they may all have missed its primary.
+ */
+static bool seeks_primary(const struct history *h)
+{
+	enum { REQUESTS_PER_NODE = 3 };
+
+	for (size_t w = 0; w < h->n_workloads; w++) {
+		const size_t nodes = h->workloads[w].nodes.n;
+		size_t refused = 0, i = 0;
+
+		for (; nodes > 1 && i < h->n_ops && refused < REQUESTS_PER_NODE * nodes; i++) {
+			const struct history_op o = history__op(h, i);
+
+			if (o.workload != (int)w || (o.kind == OP_READ && o.outcome == OP_OK))
+				continue;
+			if (o.outcome != OP_FAIL || o.kind == OP_REQUEST)
+				break;
+			refused++;
+		}
+		if (refused && i == h->n_ops)
+			return true;
+	}
+	return false;
+}
+
 int verdict__evaluate(const struct history *h, const json_t *summary, const char *text,
 		      struct error *why)
 {
@@ -1017,6 +1044,8 @@ int verdict__evaluate(const struct history *h, const json_t *summary, const char
 	r = expect__parse(text, &j.e, why);
 	if (r)
 		return r;
+	if (j.e->metric->failures && seeks_primary(h))
+		return err__set(why, -ENODATA, "only standbys may have had requests so far");
 	analyzed = j.e->phase != IN_WHOLE_RUN || j.e->percentile;
 	if (analyzed)
 		analysis__run(h, &a);

@@ -192,6 +192,27 @@ static void a_guard_takes_never_for_not_yet(void **state)
 	assert_int_equal(verdict__evaluate(h, s, "recovery.time > 11s", &err), -ENODATA);
 }
 
+/* The first requests go to a standby. Refusals that go on are errors. */
+static void a_guard_waits_for_the_primary(void **state)
+{
+	(void)state;
+	for (int n = 2; n <= 20; n += 18) {
+		_cleanup_(cleanup_history) struct history *h = NULL;
+		_cleanup_json_ json_t *s = NULL;
+		struct error err = {0};
+		struct ev_record e;
+
+		ev__run(&e, (struct ev_run){.expect = ""});
+		for (int k = 1; k <= n; k++)
+			ev__add(&e, "n2", k, 100 * k, 100 * k + 5, "fail");
+		ev__end(&e, 100 * n + 50, "aborted", 0);
+		h = ev__history(&e);
+		s = judge__summary(h);
+		assert_int_equal(verdict__evaluate(h, s, "requests.failed > 1", &err),
+				 n == 2 ? -ENODATA : 1);
+	}
+}
+
 static void a_missing_phase_is_unknown(void **state)
 {
 	_cleanup_(cleanup_history) struct history *h = NULL, *whole = a_run("");
@@ -539,6 +560,7 @@ int main(void)
 		cmocka_unit_test(each_phase_has_its_own_metrics),
 		cmocka_unit_test(a_matrix_has_the_window_of_its_cells),
 		cmocka_unit_test(a_guard_takes_never_for_not_yet),
+		cmocka_unit_test(a_guard_waits_for_the_primary),
 		cmocka_unit_test(a_missing_phase_is_unknown),
 		cmocka_unit_test(verdicts_of_phases),
 		cmocka_unit_test(bad_phases_and_names),
