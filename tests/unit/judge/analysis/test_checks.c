@@ -359,9 +359,11 @@ static void a_refused_release_may_have_taken_effect(void **state)
 		      "{\"name\":\"w\",\"system\":\"mine\",\"check\":\"lock\",\"nodes\":[\"n1\",\"n2\"]}",
 		      NULL);
 		op(&e, 1, 11000, 11001, "acquire", "1", "ok", ",\"lease_ns\":3000000000");
+		op(&e, 1, 11500, 11501, "renew", "1", "ok", ",\"lease_ns\":3000000000");
 		op(&e, 1, 12500, 12501, "release", "1", "fail", ",\"cause\":\"conflict\"");
 		op(&e, 2, ms, ms + 1, "acquire", "2", "ok", ",\"lease_ns\":3000000000");
 		s = finish(&e);
+		assert_false(ev__has_finding(s, "w-renewals failed"));
 		assert_string_at(s, "checks.0.verdict", ms > 12500 ? "pass" : "fail");
 	}
 }

@@ -282,6 +282,13 @@ static int64_t lease_end(const struct checks *c, const struct check_op *acquire,
 	return acquire->invoke_ns + lease_ns;
 }
 
+/* A proxy may have repeated the release, and only the repetition was refused. */
+static bool may_have_released(const struct checks *c, const struct history_op *o)
+{
+	return o->verb == VERB_RELEASE && o->cause == CAUSE_CONFLICT &&
+	       (o->resent || !system__find(c->h->workloads[c->workload].system));
+}
+
 static void add_op(struct checks *c, size_t i, const struct history_op *o)
 {
 	static const enum check_kind kinds[VERB_COUNT] = {
@@ -302,9 +309,7 @@ static void add_op(struct checks *c, size_t i, const struct history_op *o)
 		append_op(c, (int)i, op);
 		return;
 	}
-	/* A proxy may have repeated the release, and only the repetition was refused. */
-	if (o->verb == VERB_RELEASE && o->cause == CAUSE_CONFLICT &&
-	    (o->resent || !system__find(c->h->workloads[c->workload].system))) {
+	if (may_have_released(c, o)) {
 		op.outcome = CHECK_UNKNOWN;
 		append_op(c, (int)i, op);
 		return;
@@ -1378,9 +1383,10 @@ static void check_tokens(const struct history *h, size_t w, bool accepted, json_
 }
 
 /* Returns whether @o has shown that its client no longer held the lock. */
-static bool finds_lock_lost(const struct history_op *o)
+static bool finds_lock_lost(const struct checks *c, const struct history_op *o)
 {
-	return (o->verb == VERB_RENEW || o->verb == VERB_RELEASE) && o->cause == CAUSE_CONFLICT;
+	return (o->verb == VERB_RENEW || o->verb == VERB_RELEASE) && o->cause == CAUSE_CONFLICT &&
+	       !may_have_released(c, o);
 }
 
 /* Checks each request that found its lock lost, against the last one before it that was granted. */
@@ -1395,7 +1401,7 @@ static void check_renewals(const struct history *h, size_t w, json_t *out)
 		struct history_op o;
 
 		if (!read_op(&c, i, &o) || o.invoke_ns == HISTORY_NONE ||
-		    (o.outcome == OP_OK ? o.lease_ns == HISTORY_NONE : !finds_lock_lost(&o)))
+		    (o.outcome == OP_OK ? o.lease_ns == HISTORY_NONE : !finds_lock_lost(&c, &o)))
 			continue;
 		renews |= o.verb == VERB_RENEW;
 		op = to_check_op(h, &o);
