@@ -317,6 +317,22 @@ static void the_backlog_of_a_workload_is_no_flood(void **state)
 	}
 }
 
+/* A proxy opens a connection for each request that it gets on a persistent one. */
+static void a_connection_per_request_is_no_flood(void **state)
+{
+	_cleanup_json_ json_t *s = NULL;
+	struct ev_record e;
+
+	(void)state;
+	start_with_partition(&e, NULL);
+	bins(&e, (struct herd_series){"n1", "n2", 80, 100, 300, flood_syn});
+	for (int bin = 0, id = 0; bin < 300; bin++)
+		for (int k = 0, ms = 100 * bin; k < flood_syn(bin); k++, ms++)
+			request(&e, id++, 0, ms, ms, ms + 1, "ok", "");
+	s = ev__until(&e, 30000, "end");
+	assert_false(any_contains(at(s, "herd.evidence"), "kind", "reconnect flood"));
+}
+
 static void the_reads_of_a_replica_are_no_flood(void **state)
 {
 	(void)state;
@@ -983,6 +999,7 @@ int main(void)
 		cmocka_unit_test(a_flood_may_follow_error_responses),
 		cmocka_unit_test(the_backlog_of_one_client_is_no_flood),
 		cmocka_unit_test(a_short_connect_timeout_is_no_retry),
+		cmocka_unit_test(a_connection_per_request_is_no_flood),
 		cmocka_unit_test(the_reads_of_a_replica_are_no_flood),
 		cmocka_unit_test(a_metastable_failure),
 		cmocka_unit_test(slow_requests_are_no_metastable_failure),

@@ -163,7 +163,8 @@ static int64_t resumed_at(const struct history *h, const struct history_op *a)
 /*
  * Counts the first attempts of each workload that may have opened a connection. Only HTTP clients
  * record whether they did. A backlog may also open connections further upstream, and so may a
- * request that was held up, shortly before it succeeds.
+ * request that was held up, shortly before it succeeds. The other first attempts follow in
+ * @by_workload, from index n_workloads on.
  */
 static void count_first_attempts(const struct history *h, struct bin_counts *by_workload)
 {
@@ -174,9 +175,12 @@ static void count_first_attempts(const struct history *h, struct bin_counts *by_
 		if (!history__attempt(h, i, &a) || a.attempt)
 			continue;
 		c = &by_workload[a.workload];
-		if (bin_at(c, a.invoke_ns) < c->n && (a.new_conn || a.kind != OP_REQUEST ||
-						      a.invoke_ns - a.scheduled_ns > HERD_BIN_NS))
-			c->v[bin_at(c, a.invoke_ns)]++;
+		if (bin_at(c, a.invoke_ns) < c->n) {
+			const bool may_connect = a.new_conn || a.kind != OP_REQUEST ||
+						 a.invoke_ns - a.scheduled_ns > HERD_BIN_NS;
+
+			c[may_connect ? 0 : h->n_workloads].v[bin_at(c, a.invoke_ns)]++;
+		}
 		if (bin_at(c, a.return_ns) < c->n && a.outcome == OP_OK &&
 		    a.return_ns - a.invoke_ns > 2 * c->width_ns)
 			c->v[bin_at(c, a.return_ns)]++;
@@ -195,6 +199,7 @@ static void collect_service(const struct history *h, const struct herd *x,
 			    const struct bin_counts *first_attempts, struct connections *c)
 {
 	_cleanup_(bin_counts__free) struct bin_counts own = bin_counts__like(first_attempts);
+	_cleanup_(bin_counts__free) struct bin_counts reused = bin_counts__like(first_attempts);
 	struct window baseline = x->run.baseline;
 	double fan_out = 1;
 
@@ -202,8 +207,18 @@ static void collect_service(const struct history *h, const struct herd *x,
 	c->herd = bin_counts__like(&own);
 	for (size_t k = 0; k < x->n; k++)
 		if (herd_metric__reaches(h, &x->v[k], c->m))
-			for (size_t i = 0; i < own.n; i++)
-				own.v[i] += first_attempts[x->v[k].workload].v[i];
+			for (size_t i = 0; i < own.n; i++) {
+				const struct bin_counts *of = &first_attempts[x->v[k].workload];
+
+				own.v[i] += of->v[i];
+				reused.v[i] += of[h->n_workloads].v[i];
+			}
+	/* A proxy may open a connection for each request that it gets on a persistent one. */
+	if (sum_in(&reused, baseline) >= BURST_MIN &&
+	    sum_in(&c->all, baseline) >=
+		    sum_in(&own, baseline) / 2 + sum_in(&reused, baseline) * 0.9)
+		for (size_t i = 0; i < own.n; i++)
+			own.v[i] += reused.v[i];
 	for (size_t i = 0; i < x->episodes.n && sum_in(&own, baseline) < BURST_MIN; i++)
 		baseline = x->episodes.v[i].baseline;
 	if (sum_in(&own, baseline) >= BURST_MIN)
@@ -664,10 +679,11 @@ static void check_queues(const struct history *h, struct herd *x, const struct c
 
 void connections__find(const struct history *h, const struct timing *t, struct herd *x)
 {
-	struct bin_counts *first_attempts = xcalloc(h->n_workloads + 1, sizeof(*first_attempts));
+	struct bin_counts *first_attempts =
+		xcalloc(2 * h->n_workloads + 1, sizeof(*first_attempts));
 
 	first_attempts[0] = bin_counts__new(h, t);
-	for (size_t w = 1; w <= h->n_workloads; w++)
+	for (size_t w = 1; w <= 2 * h->n_workloads; w++)
 		first_attempts[w] = bin_counts__like(first_attempts);
 	count_first_attempts(h, first_attempts);
 	for (size_t i = 0; i < x->n; i++) {
@@ -694,7 +710,7 @@ void connections__find(const struct history *h, const struct timing *t, struct h
 		check_queues(h, x, &c);
 	}
 	check_queues(h, x, NULL);
-	for (size_t w = 0; w <= h->n_workloads; w++)
+	for (size_t w = 0; w <= 2 * h->n_workloads; w++)
 		bin_counts__free(&first_attempts[w]);
 	free(first_attempts);
 }
