@@ -262,7 +262,9 @@ static void a_rejecting_node_is_a_replica_if_followers_read(void **state)
 		const char *name, *writes, *reads;
 		bool is_replica;
 	} cases[] = {
-		{"failovers", "1111122222111112222211111", "1111122222111112222211111", false},
+		{"two elections", "1112211111", "1112211111", false},
+		{"a slow node", "1111211111112111111121111111111111",
+		 "1111211111112111111121111111111111", true},
 		{"forwarded writes", "12121212121212121212", "11111111111111111111", false},
 		{"too few reads to tell", "121212121212", "111111111111", true},
 		{"side by side", "121212121212", "121212121212", true},

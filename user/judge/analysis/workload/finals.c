@@ -207,7 +207,7 @@ static bool served_reads(const struct history *h, size_t workload, int node)
 	return served_ns != HISTORY_NONE && served_ns >= end_ns - NS_PER_S;
 }
 
-/* Failovers explain fewer responses from another node than the last, or a smaller share. */
+/* Elections explain fewer responses from another node than the last; under a fault, a smaller share. */
 #define SHARED_MIN 4
 #define SHARED_ONE_IN 4
 
@@ -224,6 +224,7 @@ struct service {
 	int64_t *read_ns;     /* by node: when it first had served a read */
 	int64_t first_led_ns; /* of any node */
 	int64_t until_ns;     /* of @by_reads, @by_samples and @by_writes */
+	bool disturbed;	      /* a fault was active before that */
 	struct responses by_reads, by_samples, by_writes;
 };
 
@@ -242,9 +243,9 @@ static void count_response(const struct service *s, struct responses *x, int nod
 	x->n++;
 }
 
-static bool are_shared(const struct responses *x)
+static bool are_shared(const struct service *s, const struct responses *x)
 {
-	return x->shared >= SHARED_MIN && x->shared * SHARED_ONE_IN >= x->n;
+	return x->shared >= SHARED_MIN && (!s->disturbed || x->shared * SHARED_ONE_IN >= x->n);
 }
 
 static void note_leader(struct service *s, int node, int64_t t_ns)
@@ -254,9 +255,9 @@ static void note_leader(struct service *s, int node, int64_t t_ns)
 }
 
 /* Any fault may cause a failover, but one that is there from the start may only model the network. */
-static bool is_environment(const struct history *h, const struct history_fault *f)
+static bool is_environment(const struct history *h, size_t workload, const struct history_fault *f)
 {
-	return f->actual.v[0].start_ns < NS_PER_S &&
+	return f->actual.v[0].start_ns < h->workloads[workload].active.start_ns + NS_PER_S &&
 	       (f->mild || f->actual.v[0].end_ns > h->duration_ns - NS_PER_S);
 }
 
@@ -269,7 +270,9 @@ static void service__compute(const struct history *h, size_t workload, struct se
 	for (size_t i = 0; i < h->nodes.n; i++)
 		s->led_ns[i] = s->read_ns[i] = INT64_MAX;
 	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++)
-		if (f->actual.n && !is_environment(h, f))
+		if (f->actual.n && is_environment(h, workload, f))
+			s->disturbed = true;
+		else if (f->actual.n)
 			s->until_ns = MIN(s->until_ns, f->actual.v[0].start_ns);
 	for (size_t r = 0; r < h->n_resources; r++) {
 		const bool serves = resource__serves(h, workload, r);
@@ -318,8 +321,8 @@ static bool followers_read(const struct history *h, const struct service *s)
 			return true;
 	}
 	/* A follower may forward writes and still refuse reads, so writes are the last resort. */
-	return are_shared(reads->n >= SHARED_MIN * SHARED_ONE_IN ? reads : &s->by_writes) ||
-	       are_shared(reads);
+	return are_shared(s, reads->n >= SHARED_MIN * SHARED_ONE_IN ? reads : &s->by_writes) ||
+	       are_shared(s, reads);
 }
 
 bool finals__is_read_replica(const struct history *h, size_t workload, int node)
@@ -344,7 +347,7 @@ static void classify_failed_read(const struct history *h, const struct history_f
 		state != SERVER_EXITED &&
 		(!f->no_replica || served_reads(h, workload, f->node) || followers_read(h, &s));
 	/* Only the time before the faults tells a former leader from one of several that is busy. */
-	has_baseline = s.by_reads.n + s.by_samples.n + s.by_writes.n >= SHARED_MIN;
+	has_baseline = MAX(s.by_samples.n, MAX(s.by_reads.n, s.by_writes.n)) / 2 >= SHARED_MIN;
 	x->loading |= (state == SERVER_RESTARTED || (state == SERVER_RUNNING && !has_baseline)) &&
 		      has_acknowledged(h, workload, f->node);
 }
