@@ -1554,7 +1554,7 @@ spec:
                                     type: string
                                     description: "Regular expression for a response line whose first group captures a value, if `ok` does not."
                                 type: object
-                                description: Increments the counter.
+                                description: "Increments the counter. A number that `ok` captures must be the new total."
                             required: [read, inc]
                             type: object
                             description: Operations of check counter.

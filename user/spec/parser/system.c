@@ -307,7 +307,9 @@ static const struct option_def cas_options[] = {
 };
 static const struct option_def counter_options[] = {
 	OPERATION("read", "Reads the counter.", .required = true),
-	OPERATION("inc", "Increments the counter.", .required = true),
+	OPERATION("inc",
+		  "Increments the counter. A number that `ok` captures must be the new total.",
+		  .required = true),
 };
 static const struct option_def queue_options[] = {
 	OPERATION("push", "Enqueues ${value}.", .required = true),
