@@ -92,12 +92,13 @@ def lease(m):
     """
     Client 0 renews a lease of 1 s for 4 s, while client 1 tries to get the lock. The server may forget the lock, or ignore
     the renewals that it confirms. The holder may also pause for longer than its lease, which is no fault of the server.
-    It may learn of a loss from a release instead of a renewal.
+    It may learn of a loss from a release instead of a renewal. A proxy of a custom system may have repeated that.
     """
     how, contends = m.rng.choice(['sound', 'forgets', 'ignores', 'pauses']), m.rng.random() < 0.6
     releases = m.rng.random() < 0.5
     holder, expires, renewed, stolen, lost, holds = 0, 1.5, 0.5, 0, 0, True
-    m.declare('lock')
+    system = m.rng.choice(['truth', 'etcd'])
+    m.declare('lock', system=system)
     m.op(0.5, 0, 'acquire', 1, lease_ns=ns(1), token=1)
     for at in (0.5 + i * 0.3 for i in range(1, 14)):
         if at > expires or how == 'forgets' and at > 3:
@@ -110,13 +111,15 @@ def lease(m):
         if releases and at > 3 and holder != 0:
             m.op(at, 0, 'release', 1, 'fail', cause='conflict')
             holds, lost = False, int(at < renewed + 1)
+            lost = None if lost and system == 'truth' else lost
         elif holder == 0:
             m.op(at, 0, 'renew', 1, lease_ns=ns(1))
             renewed, expires = at, expires if how == 'ignores' else at + 1.1
         else:
             m.op(at, 0, 'renew', 1, 'fail', cause='conflict', lease_ns=ns(1))
             holds, lost = False, int(at < renewed + 1)
-    m.violations, m.pattern = {'w': stolen if holder == 1 else None, 'w-tokens': 0, 'w-renewals': lost}, 'or release was refused'
+    m.violations = {'w': stolen if holder == 1 else None, 'w-tokens': 0, 'w-renewals': lost}
+    m.pattern = 'two clients held' if lost is None else 'or release was refused'
 
 
 MODELS = [session, bank, lease]

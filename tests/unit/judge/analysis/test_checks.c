@@ -363,7 +363,7 @@ static void a_refused_release_may_have_taken_effect(void **state)
 		op(&e, 1, 12500, 12501, "release", "1", "fail", ",\"cause\":\"conflict\"");
 		op(&e, 2, ms, ms + 1, "acquire", "2", "ok", ",\"lease_ns\":3000000000");
 		s = finish(&e);
-		assert_false(ev__has_finding(s, "w-renewals failed"));
+		assert_true(ev__has_finding(s, "a proxy may have repeated it"));
 		assert_string_at(s, "checks.0.verdict", ms > 12500 ? "pass" : "fail");
 	}
 }

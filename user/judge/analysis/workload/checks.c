@@ -1383,14 +1383,13 @@ static void check_tokens(const struct history *h, size_t w, bool accepted, json_
 }
 
 /* Returns whether @o has shown that its client no longer held the lock. */
-static bool finds_lock_lost(const struct checks *c, const struct history_op *o)
+static bool finds_lock_lost(const struct history_op *o)
 {
-	return (o->verb == VERB_RENEW || o->verb == VERB_RELEASE) && o->cause == CAUSE_CONFLICT &&
-	       !may_have_released(c, o);
+	return (o->verb == VERB_RENEW || o->verb == VERB_RELEASE) && o->cause == CAUSE_CONFLICT;
 }
 
 /* Checks each request that found its lock lost, against the last one before it that was granted. */
-static void check_renewals(const struct history *h, size_t w, json_t *out)
+static void check_refusals(const struct history *h, size_t w, bool only_certain, json_t *out)
 {
 	_cleanup_(cleanup_checks) struct checks c = checks__init(h, w, NULL);
 	bool renews = false;
@@ -1401,7 +1400,8 @@ static void check_renewals(const struct history *h, size_t w, json_t *out)
 		struct history_op o;
 
 		if (!read_op(&c, i, &o) || o.invoke_ns == HISTORY_NONE ||
-		    (o.outcome == OP_OK ? o.lease_ns == HISTORY_NONE : !finds_lock_lost(&c, &o)))
+		    (o.outcome == OP_OK ? o.lease_ns == HISTORY_NONE : !finds_lock_lost(&o)) ||
+		    (only_certain && may_have_released(&c, &o)))
 			continue;
 		renews |= o.verb == VERB_RENEW;
 		op = to_check_op(h, &o);
@@ -1420,6 +1420,36 @@ static void check_renewals(const struct history *h, size_t w, json_t *out)
 		run_checker(&c, CHECKER_LEASE, "-renewals", "lease", out);
 	else if (count_if_all_failed(&c, VERB_RENEW) > 0)
 		add_result(&c, "-renewals", "lease", "unknown", NULL, "no renewal succeeded", out);
+}
+
+static bool has_verdict(const json_t *result, const char *verdict)
+{
+	return !strcmp(json_string_value(json_object_get(result, "verdict")), verdict);
+}
+
+static bool any_failed(const json_t *results)
+{
+	for (size_t i = 0; i < json_array_size(results); i++)
+		if (has_verdict(json_array_get(results, i), "fail"))
+			return true;
+	return false;
+}
+
+static void check_renewals(const struct history *h, size_t w, json_t *out)
+{
+	_cleanup_(cleanup_checks) struct checks c = checks__init(h, w, NULL);
+	json_auto_t *all = json_array(), *certain = json_array();
+
+	check_refusals(h, w, false, all);
+	if (any_failed(all))
+		check_refusals(h, w, true, certain);
+	if (any_failed(all) && !any_failed(certain))
+		add_result(
+			&c, "-renewals", "lease", "unknown", NULL,
+			"a release was refused before its lease had ended, but a proxy may have repeated it; a server can accept the repetition",
+			out);
+	else
+		json_array_extend(out, any_failed(all) ? certain : all);
 }
 
 static void check_final(struct checks *all, json_t *out)
@@ -1592,11 +1622,6 @@ static const char *why_session_unknown(const struct checks *c)
 	return tested ? NULL : "no client read a key after it had written or read a value of it";
 }
 
-static bool has_verdict(const json_t *result, const char *verdict)
-{
-	return !strcmp(json_string_value(json_object_get(result, "verdict")), verdict);
-}
-
 /* Makes @result unknown if it is a pass. */
 static void withdraw_pass(json_t *result, const char *why)
 {
@@ -1625,14 +1650,6 @@ static void run_checks(const struct history *h, size_t w, const struct finals *f
 			json_array_get(out, json_array_size(out) - 1),
 			"long after the faults, a pop found nothing although more messages were waiting than pops had timed out; if the broker holds them until a redelivery, set a longer `duration`");
 	check_additional(&c, checker, out);
-}
-
-static bool any_failed(const json_t *results)
-{
-	for (size_t i = 0; i < json_array_size(results); i++)
-		if (has_verdict(json_array_get(results, i), "fail"))
-			return true;
-	return false;
 }
 
 static bool has_ops_on(const struct history *h, size_t w, size_t host)
