@@ -81,6 +81,6 @@ is "github: from its own release, a pass passes the job" "0 verdict=pass" "$? $(
 check "github: the runner can upload the report" test -s chaos-run/report.html -a -z "$(find chaos-run ! -uid $uid)"
 job github source="$release" set='goal=== 0'
 is "github: from a directory, a failed expectation fails it" "1 verdict=fail" "$? $(<output)" || diag "$(tail -n 20 log)"
-check "github: the job summary has the expectation" grep -qE '^\| \*\*fail\*\* \| faults.*hits.dropped == 0 ' summary
+check "github: the job summary has the expectation" grep -qE '^\| \*\*fail\*\* \| .faults.*hits.dropped == 0. ' summary
 wrong_checksum github
 finish
