@@ -106,8 +106,9 @@ check "both are reachable" wait_until 60 eval 'reach 7001 && reach 7002'
 inject --isolate comm:$a || { fail "it starts" "$(cat "$tmp/out")"; finish; }
 check "the first is isolated" is_blocked 7001
 check "the other is not" reach 7002
-kill "$a_pid"
-check "the member that left is logged" wait_until 60 grep -q "$a .*left" "$tmp/out"
+kill_own KILL "$a_pid"
+check "the member that left is logged" wait_until 60 grep -q "$a .*left" "$tmp/out" ||
+	diag "$(cat "$tmp/out"; ps -o pid,stat,args -C "$a")"
 for attempt in 1 2; do
 	kill_own TERM "$a_pid"
 	start=${EPOCHREALTIME/./}
