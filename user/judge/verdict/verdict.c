@@ -1007,11 +1007,12 @@ static void allow_for_requests_in_flight(const struct history *h, struct evaluat
 
 /*
  * A refusal counts as that of a standby only once another node has acknowledged a write. Returns whether
- * a workload has had so few requests that they may all have missed its primary.
+ * a workload has had so few requests that they may all have missed its primary. That suspends the
+ * guards of all workloads, so it lasts for at most WAIT_S.
  */
 static bool seeks_primary(const struct history *h)
 {
-	enum { REQUESTS_PER_NODE = 3 };
+	enum { REQUESTS_PER_NODE = 3, WAIT_S = 5 };
 
 	for (size_t w = 0; w < h->n_workloads; w++) {
 		const size_t nodes = h->workloads[w].nodes.n;
@@ -1022,7 +1023,9 @@ static bool seeks_primary(const struct history *h)
 
 			if (o.workload != (int)w || (o.kind == OP_READ && o.outcome == OP_OK))
 				continue;
-			if (o.outcome != OP_FAIL || o.kind == OP_REQUEST)
+			if (o.outcome != OP_FAIL || o.kind == OP_REQUEST ||
+			    history__op(h, h->n_ops - 1).return_ns - o.return_ns >
+				    WAIT_S * NS_PER_S)
 				break;
 			refused++;
 		}

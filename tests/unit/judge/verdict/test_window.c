@@ -213,6 +213,25 @@ static void a_guard_waits_for_the_primary(void **state)
 	}
 }
 
+/* The wait ends, although there are no further requests that could end it. */
+static void a_guard_does_not_wait_for_the_primary_forever(void **state)
+{
+	_cleanup_(cleanup_history) struct history *h = NULL;
+	_cleanup_json_ json_t *s = NULL;
+	struct error err = {0};
+	struct ev_record e;
+
+	(void)state;
+	ev__run(&e, (struct ev_run){.expect = ""});
+	ev__add(&e, "n2", 1, 100, 105, "fail");
+	ev__add(&e, "n2", 2, 200, 205, "fail");
+	ev__read(&e, "n2", 1, 6000, 6005, "ok", false);
+	ev__end(&e, 6050, "aborted", 0);
+	h = ev__history(&e);
+	s = judge__summary(h);
+	assert_int_equal(verdict__evaluate(h, s, "requests.failed > 1", &err), 1);
+}
+
 static void a_missing_phase_is_unknown(void **state)
 {
 	_cleanup_(cleanup_history) struct history *h = NULL, *whole = a_run("");
@@ -561,6 +580,7 @@ int main(void)
 		cmocka_unit_test(a_matrix_has_the_window_of_its_cells),
 		cmocka_unit_test(a_guard_takes_never_for_not_yet),
 		cmocka_unit_test(a_guard_waits_for_the_primary),
+		cmocka_unit_test(a_guard_does_not_wait_for_the_primary_forever),
 		cmocka_unit_test(a_missing_phase_is_unknown),
 		cmocka_unit_test(verdicts_of_phases),
 		cmocka_unit_test(bad_phases_and_names),
