@@ -688,6 +688,10 @@ spec:
                             maximum: 65535
                             x-kubernetes-preserve-unknown-fields: true
                             description: "Persistent connection of each client, for `send`."
+                          not_leader:
+                            minLength: 1
+                            type: string
+                            description: "Regular expression for the response line with which a follower refuses any operation. Such a request has had no effect, and is no error while another node serves; all other failures are. Without it, chaos infers from the run which nodes are followers."
                           set:
                             properties:
                               add:

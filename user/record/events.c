@@ -133,6 +133,7 @@ static const struct field_spec workload_plan[] = {
 	{"method", STRING, SINCE(2), .help = "That method."},
 	{"path", STRING, SINCE(2), .help = "The path in the URL of an HTTP workload."},
 	{"wants_rejections", BOOL, SINCE(2), .help = "It expects only statuses of errors, as a client that must stay banned."},
+	{"not_leader", BOOL, SINCE(2), .help = "Its custom system has this pattern, so each refusal of a follower has the cause read_only."},
 	{"total", COUNT, SINCE(2), .help = "The sum of the balances of a bank."},
 	{"ordered", BOOL, .help = "The queue must be FIFO."},
 	{"at_ns", DURATION, SINCE(2), .help = "When it starts, if not with the run."},

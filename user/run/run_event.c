@@ -501,6 +501,8 @@ static json_t *workloads_json(const struct experiment *e)
 		if (w->for_ns)
 			json_object_set_new(o, "for_ns", json_integer(w->for_ns));
 		add_effect(e, w, o);
+		if (custom_of(e, w) && custom__names_refusals(custom_of(e, w)))
+			json_object_set_new(o, "not_leader", json_true());
 		if (!strcmp(w->check, "bank"))
 			json_object_set_new(o, "total",
 					    json_integer((json_int_t)w->accounts * w->balance));

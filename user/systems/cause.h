@@ -24,7 +24,7 @@ enum cause {
 	 * server.
 	 */
 	CAUSE_STALLED,
-	CAUSE_READ_ONLY, /* the server refused a write because it is a read-only replica */
+	CAUSE_READ_ONLY, /* the server refused it because it is not the leader */
 	CAUSE_OTHER,	 /* an error in the client, or one that cannot be attributed */
 	CAUSE_INVALID_VALUE, /* a read returned a value that no client can have written, or an invariant none */
 	CAUSE_COUNT

@@ -44,6 +44,9 @@ static int health_open(void *state, struct error *err)
 		return r;
 	http__bind_ports(c->local_port, c->n_local_ports);
 	probe->store = store__open(&store_custom, &spec);
+	/* An open connection would hide a server that accepts no new ones. */
+	((struct custom_store *)probe->store)->connection_per_request =
+		c->purpose == PURPOSE_HEALTH;
 	if (agent_link__is_used_by(c->exchange)) {
 		const int fd = agent_link__connect(c->resource, c->node);
 

@@ -135,6 +135,42 @@ def advertise(world):
         previous = mac
 
 
+@prop
+def named_refusals_tell_followers_from_broken_nodes(t, _):
+    """With `not_leader`, any kind of follower passes, and one that fails otherwise does not, even from the start."""
+    if t.s['family'] != 'failover' or t.real or t.s['seed'] % 2:
+        return
+    rng = random.Random(t.s['seed'])
+    s = emptied(t.s, duration=22, roles=rng.choice([None, 0.1]), traffic=None, settle=None, resends=False, queue=None)
+    add_nodes(s, 3)
+    s['followers'] = {'reads': rng.choice(['serve', 'refuse']), 'writes': rng.choice(['refuse', 'forward']),
+                      'witness': rng.choice([None, 'n3'])}
+    add_workload(s, 'kv', s['servers'], rate=24, reads=rng.choice([0.1, 0.5]), timeout=0.5)
+    at = rng.choice([0, 3])
+    if rng.random() < 0.5:
+        add_fault(s, 'delay', at, 3, source='n1', target='n2', latency=0.001)
+        add_episode(s, 'lead', ['n1'], epoch=1)
+    else:
+        add_fault(s, 'pause', at + 0.5, 3, target='n1')
+        add_episode(s, 'lead', ['n1'], 0, at + 1, epoch=1)
+        add_episode(s, 'lead', ['n2'], at + 1.5, epoch=2)
+    harm = rng.choice([None, None, 'node', 'reads', 'final read'])
+    if harm == 'node':
+        add_episode(s, 'errors', [rng.choice(s['servers'])], rng.choice([-1, at + 1]))
+    elif harm == 'reads':
+        add_episode(s, 'errors', s['servers'], at + 1, op='read')
+    elif harm:
+        add_episode(s, 'unlisted', ['n3'])
+    truth, own = chaos.run_virtual(s)
+    failed = sum(a.cause not in (None, 'read_only') for a in truth.attempts)
+    if own.summary['requests']['failed'] < failed:
+        yield f"{own.summary['requests']['failed']} of {failed} errors count as failed"
+    # An old leader that resumes may have carried out its writes itself, instead of forwarding them.
+    undecided = s['roles'] and s['followers']['writes'] == 'forward' and s['faults'][0]['kind'] == 'pause'
+    if own.summary['verdict'] not in {None: ['pass'] + ['unknown'] * bool(undecided), 'final read': ['unknown']}.get(harm, ['fail']):
+        yield f"{s['followers']} with the harm {harm} gives {own.summary['verdict']}: {own.summary['findings'][:2]}"
+
+
 # ---- what the log implies ----
 
 
@@ -908,6 +944,8 @@ defect('leadership: a claim that outlives the heal is L5, whatever it serves', S
 defect('leadership: a leader that returns from a pause is never L5', SPLIT,
        '\tadd_late_overlaps(&g->t->foreground, &w, error, &healed);\n',
        '\tadd_late_overlaps(&(struct windows){0}, &w, error, &healed);\n', family='returning_leader', caught_by='split_brain.level')
+defect('leadership: the errors of a custom system are refusals in spite of not_leader', 'user/judge/analysis/workload/outcomes.c',
+       'return w->names_refusals || (', 'return (', family='failover', caught_by='named_refusals_tell_followers_from_broken_nodes')
 defect('leadership: lost writes are L4 without writes on both sides', SPLIT, 'if (!served.both)',
        'if (!served.both && !data_loss)', family='failover', caught_by='split_brain.level')
 defect("leadership: the client's node is taken for the server", CONNECTIVITY, 'x->target >= 0 ? x->target : node', 'node',

@@ -53,5 +53,5 @@ class Leadership:
     def write_policy(self):
         """Returns what this node does with a write now, as a value of `then`."""
         if not self.term:
-            return 'refuse' if self.terms else 'merge'
+            return 'refuse' if self.terms and not self.node.scenario.get('followers') else 'merge'
         return self.term['then'] if self.env.now >= self.term.get('deposed', float('inf')) else 'merge'

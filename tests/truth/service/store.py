@@ -20,6 +20,11 @@ Episodes, each optionally with `ratio` and `workload`:
     denied              a write takes effect, and is refused
     mute                a final read gets no response
     unlisted            a final read is refused
+
+With `scenario['followers']`, a node that does not lead refuses with the status 'follower' instead of 'fail'. It is a dict:
+    reads      'serve' or 'refuse'
+    writes     'refuse', or 'forward', for which it accepts them as a leader would
+    witness    the name of a node that refuses everything, or None
 """
 from collections import Counter, defaultdict
 
@@ -44,7 +49,14 @@ class Store:
             link.release(len(self.changes))
 
     def execute(self, request, respond):
-        getattr(self, 'op_' + request['op'])(request, respond)
+        if self.refuses('writes' if request['op'] == 'add' else 'reads'):
+            respond('follower')
+        else:
+            getattr(self, 'op_' + request['op'])(request, respond)
+
+    def refuses(self, what):
+        followers = self.node.scenario.get('followers')
+        return followers and not self.node.leadership.term and (followers[what] == 'refuse' or followers['witness'] == self.node.name)
 
     def op_read(self, request, respond):
         respond('ok' if self.values[request['workload']][request['value']] > 0 else 'none')
@@ -67,6 +79,8 @@ class Store:
             return
         if self.node.active('unlisted', request):
             reply('fail', None)
+        elif self.refuses('reads'):
+            reply('follower', None)
         else:
             reply('ok', sorted(self.values[request['workload']].elements()))
 

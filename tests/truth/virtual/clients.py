@@ -15,7 +15,7 @@ BUDGET_TOKENS = 10
 RETRY_AFTER_END = 3
 ERRORS = {'not_sent': 'not sent: the client was still waiting for earlier responses',
           'timeout': 'no response within the timeout', 'connection': 'Connection refused', 'error_response': 'refused',
-          'stalled': 'the client got no CPU time'}
+          'stalled': 'the client got no CPU time', 'read_only': 'follower'}
 SUB_BITS = 7  # of the histograms in lib/algo/hist.h
 
 
@@ -64,6 +64,7 @@ class Workload:
                           'cap_ns': ns(retry['cap']), 'attempts': retry['attempts'], 'budget': float(retry['budget'])},
                 'connections': w['connections'], 'target': w['target'], 'ordered': False, **pace,
                 **({'writes': True, 'method': w['more']['method']} if w['more'].get('method', 'GET') != 'GET' else {}),
+                **({'not_leader': True} if self.world.s.get('followers') else {}),
                 **{key + '_ns': ns(w['more'][key]) for key in ('at', 'for') if key in w['more']}}
 
     def running(self):
@@ -249,7 +250,9 @@ class Client:
             return
         if a.op == 'request':
             a.status = status
-        if not self.is_success(status):
+        if status == 'follower':
+            a.outcome, a.cause = 'fail', 'read_only'
+        elif not self.is_success(status):
             a.outcome, a.cause = 'fail', 'error_response'
         elif body == 'wrong' and 'ok' in self.spec['more']:
             a.outcome, a.cause = 'fail', 'wrong_response'

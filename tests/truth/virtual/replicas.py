@@ -40,7 +40,7 @@ class Sampler:
     def responds(self):
         process, faults = self.world.processes[self.server], self.world.network.faults
         read = {'api': 'kv', 'op': 'read', 'workload': self.spec['name']}
-        return (process.alive and process.held is None and
+        return (process.alive and process.held is None and not process.node.store.refuses('reads') and
                 not faults.get((self.node, self.server)) and not faults.get((self.server, self.node)) and
                 not any(e['from'] <= self.world.now < e['to'] and all(e.get(k, v) == v for k, v in read.items())
                         for what in ('hang', 'errors', 'silent') for e in process.node.episodes(what)))

@@ -20,11 +20,12 @@ def read(world, workload, node, attempt):
     process, replies = world.processes[workload['target'] or node], []
     if process.alive and process.held is None:
         process.node.request({'api': 'kv', 'op': 'list', 'workload': workload['name'], 'value': None},
-                             lambda _, values: replies.append(values))
+                             lambda status, values: replies.extend((values, status)))
     event = {'workload': workload['name'], 'node': node, 'attempt': attempt}
     if not replies or replies[0] is None:
-        world.record('final', ok=False, error='refused', no_replica=bool(replies), **event)
-        return 'declined' if replies else 'unresponsive'
+        declined = bool(replies) and (replies[1] == 'follower' or not world.s.get('followers'))
+        world.record('final', ok=False, error='refused', no_replica=declined, **event)
+        return 'declined' if declined else 'unresponsive'
     values = Counter(replies[0])
     world.record('final', ok=True, values=ranges(values), duplicates=ranges(v for v in values if values[v] > 1), **event)
     return values

@@ -483,14 +483,63 @@ static void client_limit(struct finding *f)
 		n > 1 ? "their" : "its", as_plural(sum, "request was", "requests were").v);
 }
 
+/* Counts error messages. */
+struct error_tally {
+	json_t *counts; /* by message */
+	const char *commonest;
+	int64_t n, most; /* of all errors; of those with the message @commonest */
+};
+
+static void error_tally__add(struct error_tally *t, const char *error)
+{
+	int64_t same;
+
+	t->n++;
+	if (!error)
+		return;
+	t->counts = t->counts ?: json_object();
+	same = json__integer(t->counts, error, 0) + 1;
+	json_object_set_new_nocheck(t->counts, error, json_integer(same));
+	if (same > t->most) {
+		t->commonest = error;
+		t->most = same;
+	}
+}
+
+/* Returns the words that introduce the most common message. */
+static const char *error_tally__prefix(const struct error_tally *t)
+{
+	return t->most == t->n ? "" : t->most == 1 ? "for example: " : "most often: ";
+}
+
+static void error_tally__free(struct error_tally *t)
+{
+	json_decref(t->counts);
+}
+
 static void declined(struct finding *f)
 {
-	if (finding__count(f, "requests.declined"))
+	_cleanup_(error_tally__free) struct error_tally inferred = {0};
+
+	if (!finding__count(f, "requests.declined"))
+		return;
+	finding__add(
+		f,
+		"Replicas refused %s of %s while another node accepted writes; these do not count as failed",
+		as_count(finding__count(f, "requests.declined")).v,
+		as_plural(finding__count(f, "requests.due"), "request", "requests").v);
+	for (size_t i = 0; i < f->h->n_ops; i++) {
+		const struct history_op o = history__op(f->h, i);
+
+		if (f->a->outcomes.result[i] == REQUEST_REPLICA_REFUSED &&
+		    o.cause == CAUSE_ERROR_RESPONSE)
+			error_tally__add(&inferred, o.error);
+	}
+	if (inferred.commonest)
 		finding__add(
 			f,
-			"Replicas refused %s of %s while another node accepted writes; these do not count as failed",
-			as_count(finding__count(f, "requests.declined")).v,
-			as_plural(finding__count(f, "requests.due"), "request", "requests").v);
+			". Their errors (%s%.100s) were assumed to mean that the node is a follower; to be sure, set `not_leader` in the workload of the system",
+			error_tally__prefix(&inferred), inferred.commonest);
 }
 
 static void shed(struct finding *f)
@@ -635,34 +684,21 @@ static int by_frequency(const void *a, const void *b)
 static void add_errors(const struct finding *f, enum cause cause, const char *what,
 		       struct failure_causes *c)
 {
-	json_auto_t *counts = json_object();
-	const char *commonest = NULL;
-	int64_t n = 0, most = 0;
+	_cleanup_(error_tally__free) struct error_tally t = {0};
 
 	for (size_t i = 0; i < f->h->n_ops; i++) {
 		const struct history_op o = history__op(f->h, i);
-		int64_t same;
 
 		if (o.cause != cause || o.status >= 300 || o.invoke_ns == HISTORY_NONE ||
 		    !request__has_failed(f->a->outcomes.result[i]) ||
 		    (cause == CAUSE_WRONG_RESPONSE && o.status))
 			continue;
-		n++;
-		if (!o.error)
-			continue;
-		same = json__integer(counts, o.error, 0) + 1;
-		json_object_set_new_nocheck(counts, o.error, json_integer(same));
-		commonest = same > most ? o.error : commonest;
-		most = same > most ? same : most;
+		error_tally__add(&t, o.error);
 	}
-	if (commonest)
-		add_cause(c, n, "with %s (%s%.100s)", what,
-			  most == n   ? ""
-			  : most == 1 ? "for example: "
-				      : "most often: ",
-			  commonest);
+	if (t.commonest)
+		add_cause(c, t.n, "with %s (%s%.100s)", what, error_tally__prefix(&t), t.commonest);
 	else
-		add_cause(c, n, "with %s", what);
+		add_cause(c, t.n, "with %s", what);
 }
 
 /* Adds the failures that have an error status. A gRPC status is given by its own name. */
@@ -702,7 +738,7 @@ static void describe_causes(struct finding *f)
 		[CAUSE_ERROR_RESPONSE] = "an error response",
 		[CAUSE_WRONG_RESPONSE] = "an unexpected result",
 		[CAUSE_CONFLICT] = "a conflict while no write was acknowledged",
-		[CAUSE_READ_ONLY] = "a read-only error from a replica",
+		[CAUSE_READ_ONLY] = "the refusal of a replica",
 		[CAUSE_OTHER] = "an error",
 	};
 	const struct requests *r = &f->a->requests;
@@ -747,22 +783,52 @@ static void describe_unretried(struct finding *f)
 			as_plural(n, "write was", "writes were").v);
 }
 
+/* Returns whether a node of a custom system failed before the faults in a way that a follower might. */
+static bool may_be_refusals(const struct finding *f)
+{
+	const struct timing *t = &f->a->timing;
+
+	for (size_t i = 0; i < f->h->n_ops; i++) {
+		const struct history_op o = history__op(f->h, i);
+		const struct history_workload *w = &f->h->workloads[o.workload];
+
+		if (t->faults.n && o.return_ns >= t->first_fault_ns)
+			break;
+		if (o.cause == CAUSE_ERROR_RESPONSE && f->a->outcomes.result[i] == REQUEST_FAILED &&
+		    w->target < 0 && w->nodes.n > 1 &&
+		    !workload__has_typed_refusals(f->h, (size_t)o.workload))
+			return true;
+	}
+	return false;
+}
+
 static void failed_requests(struct finding *f)
 {
-	const int64_t failed = finding__count(f, "requests.failed");
+	const int64_t failed = finding__count(f, "requests.failed"),
+		      due = finding__count(f, "requests.due");
+	const int64_t would_fail = f->a->requests.all.would_fail;
 	const double percent = 100 * finding__number(f, "requests.error_rate");
+	struct formatted rate;
 
 	if (!failed)
 		return;
-	finding__add(
-		f, "%s of %s failed (%s%.1f %%%s)", as_count(failed).v,
-		as_plural(finding__count(f, "requests.due"), "request", "requests").v,
-		percent < 0.05 ? "<" : "", percent < 0.05 ? 0.1 : percent,
-		f->a->requests.all.would_fail
-			? " with the writes that a replica declined and the primary would have failed"
-			: "");
+	snprintf(rate.v, sizeof(rate.v), "%s%.1f %%", percent < 0.05 ? "<" : "",
+		 percent < 0.05 ? 0.1 : percent);
+	finding__add(f, "%s of %s failed", as_count(failed).v,
+		     as_plural(due, "request", "requests").v);
+	if (!would_fail)
+		finding__add(f, " (%s)", rate.v);
 	describe_causes(f);
+	if (would_fail)
+		finding__add(
+			f,
+			". The error rate is %s, including %s that a replica refused while the primary was failing",
+			rate.v, as_count(would_fail).v);
 	describe_unretried(f);
+	if (may_be_refusals(f))
+		finding__add(
+			f,
+			". If followers refuse requests with such an error, match it with `not_leader` in the workload of the system");
 	if (f->a->requests.only_unmatched)
 		finding__add(
 			f,

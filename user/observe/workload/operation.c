@@ -57,14 +57,15 @@ static void record(const struct load_client *c, const struct operation *op)
 }
 
 /*
- * True for the refusal of a replica, which in a custom system is any error, and for a conflict.
- * Whether these are failures depends on the other nodes, and only the judge knows (outcomes.c).
+ * True for the refusal of a replica, which without `not_leader` is any error of a custom system, and
+ * for a conflict. Whether these are failures depends on the other nodes, and only the judge knows (outcomes.c).
  */
 static bool is_refusal(const struct load *l, enum cause cause)
 {
 	if (cause == CAUSE_READ_ONLY || cause == CAUSE_CONFLICT)
 		return true;
-	return l->cfg.custom && (!cause || cause == CAUSE_OTHER || cause == CAUSE_ERROR_RESPONSE);
+	return l->cfg.custom && !custom__names_refusals(l->cfg.custom) &&
+	       (!cause || cause == CAUSE_OTHER || cause == CAUSE_ERROR_RESPONSE);
 }
 
 static void count(const struct load *l, struct instance_counts *p, const struct operation *op)

@@ -176,6 +176,7 @@ struct history_workload {
 	const char *method;    /* of those requests, or NULL */
 	const char *path;      /* in their URL, or NULL */
 	bool wants_rejections; /* it expects only statuses of errors */
+	bool names_refusals;   /* its custom system has the pattern `not_leader` */
 	bool ordered;	       /* a queue that must be FIFO */
 	bool closed;  /* closed loop: a client waits for the response, then for its think time */
 	bool poisson; /* open loop with random arrivals */

@@ -337,6 +337,7 @@ static void parse_workload(struct event_parser *ep, struct history *h, const jso
 	x->routes = event__bool(ep, o, "routes") || (x->system && system__routes(x->system));
 	x->writes = event__bool(ep, o, "writes");
 	x->wants_rejections = event__bool(ep, o, "wants_rejections");
+	x->names_refusals = event__bool(ep, o, "not_leader");
 	x->method = event__string(ep, o, "method");
 	x->path = event__string(ep, o, "path");
 	x->ordered = event__bool(ep, o, "ordered");

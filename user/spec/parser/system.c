@@ -450,6 +450,8 @@ static const struct option_def workload_options[] = {
 	       .forms = FORM_MAP | FORM_SCALAR, .local_only = true),
 	OPTION("tcp", CUSTOM, .parse = workload_tcp, .sub = &tcp_table,
 	       .forms = FORM_MAP | FORM_SCALAR),
+	OPTION("not_leader", MANUAL, .value_type = OPTION_STRING, .example = "NotWritablePrimary",
+	       .help = "Regular expression for the response line with which a follower refuses any operation. Such a request has had no effect, and is no error while another node serves; all other failures are. Without it, chaos infers from the run which nodes are followers."),
 	OPTION("set", MANUAL, .sub = &set_table),
 	OPTION("register", MANUAL, .sub = &register_table),
 	OPTION("cas", MANUAL, .sub = &cas_table),
@@ -460,10 +462,24 @@ static const struct option_def workload_options[] = {
 	OPTION("request", MANUAL, .sub = &exchange_table,
 	       .help = "Operation of check none. Without it, that check repeats add, write, inc or push."),
 };
-/* The checks follow setup, session and tcp in the table. */
-enum { FIRST_CHECK = 3 };
+/* The checks follow setup, session, tcp and not_leader in the table. */
+enum { FIRST_CHECK = 4 };
 static const struct option_table custom_workload_table = KEYS(
 	"a workload of a system", "Client operations for one or more checks.", workload_options);
+
+/* The pattern applies to all operations of @w. */
+static void read_not_leader(struct reader *r, const struct yaml_node *n, struct custom_workload *w)
+{
+	_cleanup_free_ char *pattern = NULL;
+
+	parse_pattern(r, n, true, 0, NULL, &pattern);
+	for (size_t i = 0; pattern && i < w->n_exchanges; i++) {
+		char **own = &w->exchanges[i].patterns[CUSTOM_NOT_LEADER];
+
+		free(*own);
+		*own = xstrdup(pattern);
+	}
+}
 
 static void read_operations(struct reader *r, const struct yaml_node *n, struct custom_workload *w)
 {
@@ -486,6 +502,8 @@ static void read_operations(struct reader *r, const struct yaml_node *n, struct 
 		else
 			parse_check(r, check, &workload_options[i], w);
 	}
+	if (yaml__get(n, "not_leader"))
+		read_not_leader(r, yaml__get(n, "not_leader"), w);
 	if (!found)
 		reader__error(
 			r, n->pos,

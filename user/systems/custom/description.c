@@ -9,8 +9,12 @@
 #include <math.h>
 
 const char *const custom_pattern_names[CUSTOM_PATTERNS] = {
-	[CUSTOM_UNKNOWN] = "unknown", [CUSTOM_FAIL] = "fail",	[CUSTOM_NONE] = "none",
-	[CUSTOM_OK] = "ok",	      [CUSTOM_VALUE] = "value",
+	[CUSTOM_NOT_LEADER] = "not_leader",
+	[CUSTOM_UNKNOWN] = "unknown",
+	[CUSTOM_FAIL] = "fail",
+	[CUSTOM_NONE] = "none",
+	[CUSTOM_OK] = "ok",
+	[CUSTOM_VALUE] = "value",
 };
 
 const struct custom_exchange *custom__find(const struct custom_workload *w, const char *check,
@@ -28,6 +32,11 @@ const struct custom_exchange *custom__request(const struct custom_workload *w)
 	return custom__find(w, "none", "request") ?: custom__find(w, "set", "add") ?:
 	       custom__find(w, "register", "write") ?: custom__find(w, "counter", "inc") ?:
 	       custom__find(w, "queue", "push");
+}
+
+bool custom__names_refusals(const struct custom_workload *w)
+{
+	return w->n_exchanges && w->exchanges->patterns[CUSTOM_NOT_LEADER];
 }
 
 bool custom__drains(const struct custom_workload *w)

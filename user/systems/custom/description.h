@@ -23,9 +23,10 @@ enum custom_via {
 
 enum custom_pattern {
 	/* Patterns, in the order in which they are tried. */
-	CUSTOM_UNKNOWN, /* the operation may have taken effect */
-	CUSTOM_FAIL,	/* the operation certainly did not take effect */
-	CUSTOM_NONE,	/* a read or pop succeeded and found no value */
+	CUSTOM_NOT_LEADER, /* a follower has refused the operation */
+	CUSTOM_UNKNOWN,	   /* the operation may have taken effect */
+	CUSTOM_FAIL,	   /* the operation certainly did not take effect */
+	CUSTOM_NONE,	   /* a read or pop succeeded and found no value */
 	CUSTOM_OK,
 	CUSTOM_VALUE, /* extracts the values; by default the first group of `ok` does */
 	CUSTOM_PATTERNS
@@ -103,6 +104,8 @@ const struct custom_exchange *custom__find(const struct custom_workload *w, cons
  * writes unconditionally. NULL if there is neither.
  */
 const struct custom_exchange *custom__request(const struct custom_workload *w);
+/* Return whether @w has the pattern `not_leader`, so that no other error is the refusal of a follower. */
+bool custom__names_refusals(const struct custom_workload *w);
 /* Return whether the queue of @w must be drained to be read, for lack of a `list` exchange. */
 bool custom__drains(const struct custom_workload *w);
 /* Return whether the clients of @w execute commands, which decides their sandbox. */

@@ -76,6 +76,11 @@ static char **build_argv(struct custom_store *s, const char *command, bool sh,
 	return argv;
 }
 
+static bool is_definite_failure(const struct match_result *match)
+{
+	return match->decided && (match->by == CUSTOM_FAIL || match->by == CUSTOM_NOT_LEADER);
+}
+
 /* Set @resp from the patterns that matched. Returns false if none decided the outcome. */
 static bool classify(const struct match_result *match, struct response *resp)
 {
@@ -89,10 +94,11 @@ static bool classify(const struct match_result *match, struct response *resp)
 		return false;
 	if (match->by == CUSTOM_OK || match->by == CUSTOM_NONE)
 		resp->outcome = OUTCOME_OK;
+	else if (match->by == CUSTOM_NOT_LEADER)
+		response__fail(resp, OUTCOME_FAIL, CAUSE_READ_ONLY, "%s", match->line);
 	else
 		response__error(resp, match->by == CUSTOM_FAIL ? OUTCOME_FAIL : OUTCOME_UNKNOWN,
 				"%s", match->line);
-	resp->retry_elsewhere = match->by == CUSTOM_FAIL;
 	return true;
 }
 
@@ -539,6 +545,7 @@ static void exchange_http(struct custom_store *s, const struct custom_exchange *
 				  .method = x->method,
 				  .body = body,
 				  .options = &x->http,
+				  .closes = s->connection_per_request,
 				  .changes_state = x->action &&
 						   !system__has("read list request", x->action)};
 	struct error err = {0};
@@ -571,8 +578,7 @@ static void exchange_http(struct custom_store *s, const struct custom_exchange *
 	resp->unframed = http__is_unframed(h);
 	expected = x->has_statuses ? statuses__has(&x->statuses, h->status) : h->status / 100 == 2;
 	matcher__match_http(matcher, (int)h->status, expected, h->body, h->len, match);
-	if ((expected || !x->has_statuses || (match->decided && match->by == CUSTOM_FAIL)) &&
-	    classify(match, resp))
+	if ((expected || !x->has_statuses || is_definite_failure(match)) && classify(match, resp))
 		return;
 	if (matcher->v[CUSTOM_OK] || !expected)
 		set_http_error(h, expected ? CAUSE_WRONG_RESPONSE : CAUSE_ERROR_RESPONSE, resp);
@@ -722,5 +728,9 @@ void custom__exchange(struct custom_store *s, const struct custom_exchange *x,
 		if (text && custom__unescape(text))
 			exchange_stream(s, x, text, &matcher, match, resp);
 	}
+	/* Without `not_leader`, any definite failure may be the refusal of a follower. */
+	resp->retry_elsewhere =
+		match->decided && !match->error &&
+		match->by == (x->patterns[CUSTOM_NOT_LEADER] ? CUSTOM_NOT_LEADER : CUSTOM_FAIL);
 	matcher__reset(&matcher);
 }

@@ -15,6 +15,7 @@ struct custom_store {
 	int fd;		    /* the connection; -1 = none */
 	struct http http;
 	bool has_http;
+	bool connection_per_request; /* of HTTP */
 	/* received data that is not used yet; for commands and HTTP, the whole response */
 	char *buf;
 	size_t len, cap;

@@ -163,7 +163,7 @@ void matcher__match_line(const struct matcher *matcher, const char *line, size_t
 	len = without_cr(line, len);
 	if (len)
 		save_line(line, len, match);
-	for (int p = CUSTOM_UNKNOWN; p <= CUSTOM_OK; p++)
+	for (int p = CUSTOM_NOT_LEADER; p <= CUSTOM_OK; p++)
 		if (decide(matcher, (enum custom_pattern)p, line, len, match))
 			break;
 	extract_values(matcher, line, len, match);
@@ -213,7 +213,7 @@ void matcher__match_all(const struct matcher *matcher, const char *text, size_t 
 			struct match_result *match)
 {
 	extract_all(matcher, text, len, match);
-	for (enum custom_pattern p = CUSTOM_UNKNOWN; p <= CUSTOM_OK; p++)
+	for (enum custom_pattern p = CUSTOM_NOT_LEADER; p <= CUSTOM_OK; p++)
 		if (decide_by_any_line(matcher, p, text, len, match))
 			return;
 }
@@ -247,7 +247,7 @@ void matcher__match_http(const struct matcher *matcher, int status, bool success
 	if (matcher->names_status[CUSTOM_VALUE])
 		extract_values(matcher, line, n, match);
 	extract_all(matcher, body, len, match);
-	for (enum custom_pattern p = CUSTOM_UNKNOWN; p <= CUSTOM_OK; p++) {
+	for (enum custom_pattern p = CUSTOM_NOT_LEADER; p <= CUSTOM_OK; p++) {
 		const bool by_error =
 			p < CUSTOM_NONE || (p == CUSTOM_NONE && is_about_data(status));
 

@@ -19,7 +19,7 @@ struct matcher {
 /* What the patterns found in a response. */
 struct match_result {
 	bool decided;
-	enum custom_pattern by; /* CUSTOM_UNKNOWN ... CUSTOM_OK */
+	enum custom_pattern by; /* CUSTOM_NOT_LEADER ... CUSTOM_OK */
 	bool has_value;		/* a value was found */
 	bool bad_value;		/* a value was found, but it is not a valid number */
 	int64_t value;

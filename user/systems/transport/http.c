@@ -414,7 +414,7 @@ static void set_request(struct http *h, const struct http_request *rq)
 	}
 	if (h->any_certificate)
 		ca_store__use(c, NULL);
-	if (rq->options && rq->options->http2 && http__repeats_preface())
+	if (rq->closes || (rq->options && rq->options->http2 && http__repeats_preface()))
 		curl_easy_setopt(c, CURLOPT_FORBID_REUSE, 1L);
 }
 

@@ -112,6 +112,7 @@ struct http_request {
 	const char *body;   /* NULL = none */
 	struct curl_slist *headers;
 	const struct http_options *options; /* may be NULL; its headers are not sent */
+	bool closes;			    /* its connection is not reused */
 	bool changes_state; /* even as a GET, it is resent only if the server never got it */
 };
 /* As http__request(), for any method. */

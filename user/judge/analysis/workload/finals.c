@@ -307,7 +307,7 @@ static void service__compute(const struct history *h, size_t workload, struct se
 }
 
 /* Returns whether a node need not be the leader to serve reads. */
-static bool followers_read(const struct history *h, const struct service *s)
+static bool followers_read(const struct history *h, size_t workload, const struct service *s)
 {
 	const struct responses *reads =
 		s->by_reads.n > s->by_samples.n ? &s->by_reads : &s->by_samples;
@@ -321,8 +321,14 @@ static bool followers_read(const struct history *h, const struct service *s)
 			return true;
 	}
 	/* A follower may forward writes and still refuse reads, so writes are the last resort. */
-	return are_shared(s, reads->n >= SHARED_MIN * SHARED_ONE_IN ? reads : &s->by_writes) ||
-	       are_shared(s, reads);
+	return are_shared(s, reads) ||
+	       (reads->n < SHARED_MIN * SHARED_ONE_IN && !h->workloads[workload].names_refusals &&
+		are_shared(s, &s->by_writes));
+}
+
+static bool has_served(const struct service *s, int node)
+{
+	return MIN(s->read_ns[node], s->led_ns[node]) < INT64_MAX;
 }
 
 bool finals__is_read_replica(const struct history *h, size_t workload, int node)
@@ -330,7 +336,7 @@ bool finals__is_read_replica(const struct history *h, size_t workload, int node)
 	_cleanup_(service__free) struct service s;
 
 	service__compute(h, workload, &s);
-	return followers_read(h, &s) && MIN(s.read_ns[node], s.led_ns[node]) < INT64_MAX;
+	return followers_read(h, workload, &s) && has_served(&s, node);
 }
 
 /* Decides whether the node whose last read @f has failed is a replica. */
@@ -339,13 +345,18 @@ static void classify_failed_read(const struct history *h, const struct history_f
 {
 	const size_t workload = (size_t)f->workload;
 	const enum server_state state = server_state(h, workload, f->node);
+	const bool is_follower = f->no_replica && h->workloads[workload].names_refusals;
 	_cleanup_(service__free) struct service s;
 	bool has_baseline;
 
 	service__compute(h, workload, &s);
+	/* One that has never served is a witness if it says so, and otherwise may be broken. */
 	x->is_replica[f->node] =
 		state != SERVER_EXITED &&
-		(!f->no_replica || served_reads(h, workload, f->node) || followers_read(h, &s));
+		(!f->no_replica || served_reads(h, workload, f->node) ||
+		 (followers_read(h, workload, &s) && (!is_follower || has_served(&s, f->node))));
+	if (is_follower)
+		return;
 	/* Only the time before the faults tells a former leader from one of several that is busy. */
 	has_baseline = MAX(s.by_samples.n, MAX(s.by_reads.n, s.by_writes.n)) / 2 >= SHARED_MIN;
 	x->loading |= (state == SERVER_RESTARTED || (state == SERVER_RUNNING && !has_baseline)) &&

@@ -52,6 +52,9 @@ static inline bool request__is_accepted(const struct history_op *o)
 	return o->outcome == OP_OK && !request__is_shed(o);
 }
 
+/* Returns whether the record marks the refusals of replicas in @workload, so that they are not inferred. */
+bool workload__has_typed_refusals(const struct history *h, size_t workload);
+
 /* Returns whether @workload wanted goodput, and had none because it was shed, even without a fault. */
 bool workload__was_always_shed(const struct history *h, size_t workload);
 
