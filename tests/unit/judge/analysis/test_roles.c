@@ -220,15 +220,22 @@ static void an_old_leader_reads_like_its_follower(void **state)
 static void another_program_may_exit(void **state)
 {
 	(void)state;
-	for (int variant = 0; variant < 3; variant++) {
-		const bool serves = variant == 1, crashed = variant < 2;
+	for (int variant = 0; variant < 4; variant++) {
+		const bool serves = variant == 1, crashed = variant < 2, shut_down = variant == 3;
+		const char *action =
+			"{\"name\":\"stop\",\"parts\":[\"command\"],\"windows\":[[900" MS_JSON
+			",950" MS_JSON "]],\"edges\":[]}";
 		_cleanup_json_ json_t *s = NULL;
 		struct ev_record e;
 
-		ev__run(&e, (struct ev_run){.faults = "",
+		ev__run(&e, (struct ev_run){.faults = shut_down ? action : "",
 					    .resources = "",
 					    .workloads = WORKLOAD_OF("own")});
 		ev__add(&e, "n1", 0, 100, 101, "ok");
+		if (shut_down) {
+			ev__armed(&e, "stop", 900);
+			ev__cleared(&e, "stop", 950, 1);
+		}
 		ev__line(
 			&e,
 			"{\"t_ns\":1000000000,\"type\":\"server_exit\",\"node\":\"n2\",\"status\":%d}",
@@ -240,7 +247,7 @@ static void another_program_may_exit(void **state)
 		ev__end(&e, 3200, "complete", 0);
 		s = ev__summary(&e);
 		assert_int_equal(ev__has_finding(s, "a replica did not respond"),
-				 serves || !crashed);
+				 serves || !(crashed || shut_down));
 	}
 }
 

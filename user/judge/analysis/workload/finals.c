@@ -146,6 +146,15 @@ static bool served_after(const struct history *h, size_t workload, int node, int
 	return false;
 }
 
+/* A script that sets the server up ends by itself, and successfully. So does a server that an action shuts down. */
+static bool is_setup_exit(const struct history *h, const struct history_node_event *e)
+{
+	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++)
+		if (f->command && f->actual.n && f->actual.v[0].start_ns <= e->t_ns)
+			return false;
+	return !e->fault && !strcmp(e->status, "exit status 0");
+}
+
 enum server_state { SERVER_RUNNING, SERVER_RESTARTED, SERVER_EXITED };
 
 static enum server_state server_state(const struct history *h, size_t workload, int node)
@@ -157,9 +166,7 @@ static enum server_state server_state(const struct history *h, size_t workload, 
 
 		if (e->node == node && !strcmp(e->event, "started"))
 			started_ns = e->t_ns;
-		/* A script that sets the server up ends by itself, and successfully. */
-		if (e->node != node || strcmp(e->event, "server_exit") != 0 ||
-		    (!e->fault && !strcmp(e->status, "exit status 0")))
+		if (e->node != node || strcmp(e->event, "server_exit") != 0 || is_setup_exit(h, e))
 			continue;
 		exited_ns = MAX(exited_ns, exit_time(h, e));
 		recorded_ns = MAX(recorded_ns, e->t_ns);
