@@ -3506,7 +3506,7 @@ spec:
                         minLength: 1
                         maxLength: 255
                         x-kubernetes-preserve-unknown-fields: true
-                        description: "Kills processes with SIGKILL. When the fault ends, a lab node is restarted with its directory and data. chaos does not restart any other process."
+                        description: "Kills processes with SIGKILL. At the end of `for`, a lab node is restarted with its directory and data; without `for`, it stays down, also for the final reads. chaos does not restart any other process."
                       restart:
                         properties:
                           process:

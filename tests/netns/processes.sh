@@ -19,7 +19,7 @@ served()
 	jq -es '[.[] | select(.type == "op" and .outcome == "ok").return_ns / 1e9 | floor] | contains([2, 4, 6])' \
 		"$tmp/run/events.jsonl" >/dev/null
 }
-expected_exits="again exit status 0, crash SIGKILL, slow SIGKILL"
+expected_exits="again exit status 0, crash SIGKILL, gone SIGKILL, slow SIGKILL"
 
 if command -v redis-server >/dev/null; then
 	cat >"$tmp/x.yaml" <<-'YAML'
@@ -33,12 +33,14 @@ if command -v redis-server >/dev/null; then
 		        run: "redis-server --bind 0.0.0.0 --protected-mode no --appendonly yes --appendfsync no --dir ${dir} --save ''"
 		        ready: {tcp: 6379, within: 120s}
 		      n2: {}
+		      n4: {run: sleep 600}
 		      n3: {sh: true, run: "trap : TERM; while :; do sleep 1; done"}
 		  faults:
 		    - {name: slow, at: 500ms, to: n3, restart: true}
 		    - {name: stop, at: 1s, for: 1s, to: n1, pause: true}
 		    - {name: within, at: 1200ms, for: 200ms, to: n1, pause: true}
 		    - {name: crash, at: 3s, for: 1s, to: n1, kill: redis-server}
+		    - {name: gone, at: 4s, to: n4, kill: true}
 		    - {name: again, at: 5s, to: n1, restart: true}
 		    - {name: nobody, at: 1s, for: 1s, to: n2, pause: true}
 		    - {name: never, after: {writes: 1000000, within: 1s}, for: 1s, to: n1, pause: true}
@@ -51,7 +53,9 @@ if command -v redis-server >/dev/null; then
 	is "a server that was paused, killed and restarted has not crashed, and keeps its data" "0 0" \
 		"$(summary '"\(.servers.crashed) \(.writes.lost)"')" || diag "$(cat "$tmp/out")"
 	is "every exit is attributed to a fault, including the forced one" "$expected_exits" "$exits"
-	like "the report says so" "Fault crash: redis-server in n1 was killed at .3\.[0-9] s, until .4\.[0-9] s" "$(summary '.findings[]')"
+	like "the report says so" "Fault crash: redis-server in n1 was killed at .3\.[0-9] s, until .4\.[0-9] s, and then restarted" "$(summary '.findings[]')"
+	is "a server that is killed without \`for\` stays down" 1 \
+		"$(jq -s 'map(select(.type == "node" and .node == "n4" and .event == "started")) | length' "$tmp/run/events.jsonl")"
 	check "clients got no response from a paused server" \
 		jq -es '[.[] | select(.type == "op" and .outcome == "ok" and .invoke_ns > 1.4e9 and .return_ns < 2e9)] == []' "$tmp/run/events.jsonl"
 	check "they did after each fault" served

@@ -25,6 +25,16 @@ static void add_first_exit(struct finding *f, const struct history_fault *x)
 	}
 }
 
+static bool was_restarted(const struct history *h, const struct history_fault *x)
+{
+	for (const struct history_node_event *e = h->node_events;
+	     e && e < h->node_events + h->n_node_events; e++)
+		if (!strcmp(e->event, "started") && e->t_ns > x->actual.v[0].start_ns &&
+		    history_fault__has_processes_of(h, x, e->node))
+			return true;
+	return false;
+}
+
 static void process_fault(struct finding *f)
 {
 	/* The fault type, and the phrases for one node and for several. */
@@ -58,6 +68,8 @@ static void process_fault(struct finding *f)
 	}
 	if (x->actual.n > OCCURRENCES_MAX)
 		finding__add(f, " %s times", as_count(finding__count(f, ".occurrences")).v);
+	if (!strcmp(x->types.v[0], "kill") && was_restarted(h, x))
+		finding__add(f, ", and then restarted");
 	if (finding__has(f, ".syncs"))
 		finding__add(f, "; it affected %s",
 			     as_plural(finding__count(f, ".syncs"), "sync call", "sync calls").v);

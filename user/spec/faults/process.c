@@ -62,7 +62,7 @@ TYPE(pause, options, "a pause",
      .examples = {
 	     {"pause processes and resume them at the end", "pause --to container:web --for 10s"}});
 TYPE(kill, kill_options, "a kill",
-     "Kills processes with SIGKILL. When the fault ends, a lab node is restarted with its directory and data. chaos does not restart any other process.",
+     "Kills processes with SIGKILL. At the end of `for`, a lab node is restarted with its directory and data; without `for`, it stays down, also for the final reads. chaos does not restart any other process.",
      .forms = {{NULL, NULL, "", {NULL}}}, .examples = {{"kill processes", "kill --to unit:redis"}});
 /* It has no command-line form, because `chaos inject` has no lab. */
 TYPE(restart, options, "a restart",
