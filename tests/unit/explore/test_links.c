@@ -41,6 +41,8 @@ struct scenario {
 	bool flaky;	     /* one request in ten fails, with or without a fault */
 	bool route; /* only every fifth request needs db, and the one after it takes @route_ms */
 	int route_ms;
+	bool keys;    /* the route of a request is its key */
+	bool exports; /* two requests in five take @route_ms */
 	double retries_at_most;
 	bool spaced;   /* the retries begin in the last second of the fault */
 	bool indirect; /* the fault is on a link behind db */
@@ -61,8 +63,9 @@ static void write_request(FILE *f, const struct scenario *x, int at_ms, int i)
 			      at_ms >= BEGIN_MS + x->lag_ms &&
 			      (at_ms < END_MS + x->lag_ms || x->never_recovers) &&
 			      (!x->only || i < BEGIN_MS / 100 + x->only);
-	const int end_ms = x->tail && i % 8 == 1	      ? at_ms + 3500
-			   : x->route_ms && i % 5 == 1	      ? at_ms + x->route_ms
+	const int end_ms = x->tail && i % 8 == 1 ? at_ms + 3500
+			   : x->route_ms && (i % 5 == 1 || (x->exports && i % 5 == 2))
+				   ? at_ms + x->route_ms
 			   : !affected			      ? at_ms + (x->work_ms ?: 20)
 			   : x->one_ends && at_ms == BEGIN_MS ? END_MS - 100
 			   : x->latency_ms		      ? at_ms + x->latency_ms
@@ -71,11 +74,11 @@ static void write_request(FILE *f, const struct scenario *x, int at_ms, int i)
 	fprintf(f,
 		"{\"t_ns\":%d000000,\"type\":\"op\",\"workload\":\"visit\",\"client\":%d,\"node\":"
 		"\"user\","
-		"\"op\":\"request\",\"intent\":%d,\"value\":null,\"status\":%s,\"intended_ns\":%"
-		"d000000,"
+		"\"op\":\"request\",\"intent\":%d,\"value\":null,\"key\":%d,\"status\":%s,"
+		"\"intended_ns\":%d000000,"
 		"\"invoke_ns\":%d000000,\"return_ns\":%d000000,\"outcome\":\"%s\"}\n",
-		end_ms, i % 40, i, affected && strcmp(x->outcome, "ok") != 0 ? "502" : "200", at_ms,
-		at_ms, end_ms,
+		end_ms, i % 40, i, x->keys ? i % 5 : 0,
+		affected && strcmp(x->outcome, "ok") != 0 ? "502" : "200", at_ms, at_ms, end_ms,
 		x->flaky && i % 10 == 0 ? "fail"
 		: affected		? x->outcome
 					: "ok");
@@ -249,6 +252,16 @@ static void impact_is_classified(void **state)
 		{"retries of slow requests", 1200, "fail", 6, false, "errors", 6, .work_ms = 1200},
 		{"no timeout beside a slow route", 0, "ok", 1, false, "unknown", 1, .route = true,
 		 .route_ms = 2200},
+		{"no timeout beside a route that is slower than the fault", 0, "ok", 1, false,
+		 "unknown", 1, .route = true, .route_ms = 4500},
+		{"the same, with a key for each route", 0, "ok", 1, false, "hangs", 1,
+		 .route = true, .route_ms = 4500, .keys = true},
+		{"many slow requests are no hang", 10, "fail", 1, false, "errors", 1, .route = true,
+		 .route_ms = 4500, .exports = true},
+		{"a timeout beside such a route", 900, "fail", 1, false, "errors", 1, .route = true,
+		 .route_ms = 4500},
+		{"only such a route", 20, "ok", 1, false, "unaffected", 1, .route = true,
+		 .route_ms = 4500},
 		{"slow work beside a fast route", 3100, "ok", 1, false, "unknown", 1,
 		 .work_ms = 1100, .route_ms = 20},
 		{"a slow tail of its own", 20, "ok", 0, false, "unaffected", 1, .tail = true},

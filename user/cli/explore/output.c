@@ -471,7 +471,7 @@ static void print_table(const json_t *links)
 		printf(ROW, name, table_cell(link, "cut"), table_cell(link, "delay"),
 		       table_cell(link, "reset"));
 		if (retries >= 2)
-			printf("   (link: retry amplification %dx)", (int)retries);
+			printf("   (link: retry amplification %.0fx)", retries);
 		printf("\n");
 	}
 }

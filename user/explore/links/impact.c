@@ -11,10 +11,12 @@
 #include "lib/array.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
+#include "lib/compare.h"
 #include "lib/algo/binary_search.h"
 #include "lib/algo/fisher.h"
 #include "lib/algo/hist.h"
 #include "lib/json.h"
+#include "lib/memory.h"
 #include "lib/text.h"
 
 #include <math.h>
@@ -39,6 +41,8 @@
 #define HANDSHAKE_SEGMENTS_MAX 16
 /* Fewer calls than this are not a retry storm. */
 #define CALLS_MIN 10
+/* Fewer requests for a key do not show that it is always slow. */
+#define KEY_SAMPLES_MIN 3
 /* Amplification is known to within this factor, because the heal cuts the last retries short. */
 #define RETRIES_ERROR 1.1
 
@@ -57,12 +61,14 @@ static int64_t median(const struct hist *h)
 struct link_run {
 	const struct history *h;
 	struct history_op *v;
-	size_t n;
+	bool *has_slow_key; /* by request; see mark_slow_keys() */
+	size_t n, n_slow;
 };
 
 static void cleanup_run(struct link_run *run)
 {
 	free(run->v);
+	free(run->has_slow_key);
 }
 
 /*
@@ -92,6 +98,40 @@ static struct link_run read_run(const struct history *h)
 	return run;
 }
 
+struct key_latency {
+	int workload, key;
+	int64_t ns;
+};
+ORDER_BY(by_key, struct key_latency, workload, key, ns);
+
+/* Marks the requests of @run whose key is always slow in @control, as that of a report or an export is. */
+static void mark_slow_keys(struct link_run *run, const struct link_run *control)
+{
+	_cleanup_free_ struct key_latency *v = xcalloc(control->n + 1, sizeof(*v));
+	_cleanup_free_ struct hist *all = xcalloc(1, sizeof(*all));
+	int64_t slow_ns;
+
+	for (size_t i = 0; i < control->n; i++) {
+		const struct history_op *o = &control->v[i];
+
+		v[i] = (struct key_latency){o->workload, o->key, o->return_ns - o->invoke_ns};
+		hist__add(all, v[i].ns);
+	}
+	qsort(v, control->n, sizeof(*v), by_key);
+	slow_ns = 2 * hist__quantile(all, 0.1) + SLOWER_NS;
+	run->has_slow_key = xcalloc(run->n + 1, sizeof(*run->has_slow_key));
+	for (size_t i = 0; i < run->n; i++) {
+		const struct key_latency own = {run->v[i].workload, run->v[i].key, 0};
+		const size_t first = LOWER_BOUND(control->n, k, by_key(&v[k], &own) < 0),
+			     last = first + KEY_SAMPLES_MIN - 1;
+
+		run->has_slow_key[i] = own.key != HISTORY_KEY_NONE && last < control->n &&
+				       v[last].workload == own.workload && v[last].key == own.key &&
+				       v[first].ns > slow_ns;
+		run->n_slow += run->has_slow_key[i];
+	}
+}
+
 /* The fault of a trial, and its recovery period up to @end_ns. */
 struct link_episode {
 	const struct history *h;
@@ -100,7 +140,8 @@ struct link_episode {
 	int64_t fault_start_ns;
 	int64_t end_ns;
 	const struct link_run *trial, *control; /* the latter is the run without faults */
-	bool never_recovered;			/* according to the verdict of the trial */
+	bool fast_keys;	      /* only the requests for keys that are not always slow count */
+	bool never_recovered; /* according to the verdict of the trial */
 	/* requests */
 	struct hist baseline, ok, failed; /* latencies */
 	struct hist healed; /* those of the successes that were sent after the fault */
@@ -200,7 +241,8 @@ static bool get_request(const struct link_episode *x, const struct link_run *run
 			struct history_op *ret)
 {
 	*ret = run->v[i];
-	return x->workload < 0 || ret->workload == x->workload;
+	return (x->workload < 0 || ret->workload == x->workload) &&
+	       !(x->fast_keys && run->has_slow_key[i]);
 }
 
 /*
@@ -296,7 +338,7 @@ static bool is_more(double k, double n, double k0, double n0)
  */
 static bool is_beyond_chance(const struct link_episode *x, size_t k, size_t n)
 {
-	const double others = (double)x->baseline.n + (double)x->control->n;
+	const double others = (double)(x->baseline.n + x->usual.n);
 
 	return k && pow((double)n / ((double)n + others), (double)k) < 0.01;
 }
@@ -347,12 +389,46 @@ static double slow_fraction(const struct link_episode *x, const struct hist *tim
 	return median(times) > slow_ns || is_more(slow, n, slow_before, n_before) ? slow / n : 0;
 }
 
+/*
+ * Returns whether more requests of the first half of the fault ended within @horizon_ns after the heal than the
+ * response times of the control run predict. This finds a hang that is shorter than a slow route. Only a
+ * request that has failed shows a timeout then.
+ */
+static bool piles_up(const struct link_episode *x, int64_t horizon_ns)
+{
+	const int64_t least_ns = MAX(window__length(x->w) / 2, x->failed.max + SLOWER_NS);
+	struct error_count late = {0};
+	struct history_op o;
+	double expected = 0;
+
+	for (size_t i = 0; i < x->trial->n; i++) {
+		int64_t age_ns;
+
+		if (!get_request(x, x->trial, i, &o) || o.invoke_ns < x->w.start_ns)
+			continue;
+		age_ns = x->w.end_ns - o.invoke_ns;
+		if (age_ns < least_ns)
+			continue;
+		late.n++;
+		late.failed += o.return_ns > x->w.end_ns && o.return_ns - x->w.end_ns <= horizon_ns;
+		expected += count_above(&x->usual, age_ns) -
+			    count_above(&x->usual, age_ns + horizon_ns);
+	}
+	return late.failed > 1 && x->usual.n &&
+	       fisher__test(late, (struct error_count){(double)x->usual.n,
+						       round(expected / late.n)}) < 0.05;
+}
+
 /* Returns whether a request has waited until the heal, and no timeout or slow tail explains that. */
 static bool may_hang(const struct link_episode *x)
 {
-	return x->timeout_uncertain ||
-	       x->outlasting_ns >
-		       MAX(x->slowest_usual_ns, hist__quantile(&x->baseline, 1)) + LONG_WAIT_MIN_NS;
+	const int64_t slowest_ns = MAX(x->slowest_usual_ns, hist__quantile(&x->baseline, 1));
+
+	if (x->timeout_uncertain || x->outlasting_ns > slowest_ns + LONG_WAIT_MIN_NS)
+		return true;
+	/* TCP retransmits a SYN after a second, but backs off for data. */
+	return x->outlasting_ns && slowest_ns > LONG_WAIT_MIN_NS &&
+	       (piles_up(x, NS_PER_S + SLOWER_NS) || piles_up(x, x->end_ns));
 }
 
 /* Without a read timeout, only the first requests hang: they get the connections of the pool. */
@@ -367,9 +443,28 @@ static size_t count_until_last_pending(const struct link_episode *x)
 	return MAX(n, x->pending);
 }
 
+/* Returns whether about as many requests are pending at the same time of the control run, and for as long. */
+static bool is_usually_pending(const struct link_episode *x)
+{
+	double early = 0, pending = 0;
+	struct history_op o;
+
+	for (size_t i = 0; i < x->control->n; i++) {
+		if (!get_request(x, x->control, i, &o) ||
+		    o.invoke_ns - x->w.start_ns >= window__length(x->w) / 3)
+			continue;
+		early += o.invoke_ns >= x->w.start_ns || o.return_ns > x->w.end_ns;
+		pending += o.return_ns > x->w.end_ns;
+	}
+	return pending && x->longest_pending_ns <= x->slowest_usual_ns + SLOWER_NS &&
+	       !is_more((double)x->pending, (double)x->early, pending, early);
+}
+
 /* A link may serve few requests, and the service may make some wait by itself. */
 static bool hangs(const struct link_episode *x)
 {
+	if (is_usually_pending(x))
+		return false;
 	/* Requests that take as long after the heal are not waiting for the link. */
 	if (x->healed.n >= CALLS_MIN &&
 	    hist__quantile(&x->healed, 0.02) + SLOWER_NS > x->longest_pending_ns)
@@ -487,17 +582,25 @@ static int severity(struct link_episode *x)
 									     : 2 * (int)impact;
 }
 
-/* Replaces @x by the workload with the worst impact, if the requests of the others hide that. */
+static void narrow_if_worse(struct link_episode *x, int workload, bool fast_keys)
+{
+	struct link_episode own = {x->h,      workload, x->w,	    x->fault_start_ns,
+				   x->end_ns, x->trial, x->control, fast_keys};
+
+	read_requests(&own);
+	if (classify(&own) != IMPACT_UNKNOWN && severity(&own) > severity(x))
+		*x = own;
+}
+
+/* Replaces @x by the part of its requests with the worst impact, if the others hide that. */
 static void narrow_to_worst(struct link_episode *x)
 {
-	for (size_t i = 0; x->h->n_workloads > 1 && i < x->h->n_workloads; i++) {
-		struct link_episode own = {x->h,      (int)i,	x->w,	   x->fault_start_ns,
-					   x->end_ns, x->trial, x->control};
+	const int n = x->h->n_workloads > 1 ? (int)x->h->n_workloads : 0;
 
-		read_requests(&own);
-		if (classify(&own) != IMPACT_UNKNOWN && severity(&own) > severity(x))
-			*x = own;
-	}
+	for (int i = 0; i < n; i++)
+		narrow_if_worse(x, i, false);
+	for (int i = -1; i < n && x->control->n_slow; i++)
+		narrow_if_worse(x, i, true);
 }
 
 /* ---- calls between services ---- */
@@ -848,17 +951,39 @@ static bool is_silent(const struct link_episode *x, int node)
 
 /* ---- description ---- */
 
+/* Returns the fraction of @times that is above @ns, beyond that of the control run. */
+static double excess_above(const struct link_episode *x, const struct hist *times, int64_t ns)
+{
+	return count_above(times, ns) / (double)times->n -
+	       count_above(&x->usual, ns) / fmax(1, (double)x->usual.n);
+}
+
+/* The slow responses that the service always has must count neither in the fraction nor in the time. */
+static void describe_slow(const struct link_episode *x, const struct hist *times, struct text *t)
+{
+	const int64_t slow_ns = 2 * usual_time(x) + SLOWER_NS;
+	const double excess = excess_above(x, times, slow_ns), n = (double)times->n;
+	int64_t ns = median(times);
+
+	if (excess <= 0.5) {
+		text__add(t, "%.0f %% took ", 100 * excess);
+		for (size_t i = times->n - (size_t)count_above(times, slow_ns); i < times->n; i++) {
+			ns = hist__quantile(times, ((double)i + 0.5) / n);
+			if (excess_above(x, times, ns) <= excess / 2)
+				break;
+		}
+	}
+	text__seconds(t, ns);
+}
+
 static void describe_impact(struct link_episode *x, enum link_impact impact, struct text *t)
 {
 	const struct hist *times = slow_fraction(x, &x->ok) ? &x->ok : &x->healed;
-	const double slow = slow_fraction(x, times);
 
 	switch (impact) {
 	case IMPACT_SLOWER:
 		text__add(t, "slower%s: ", times == &x->healed ? " after the fault" : "");
-		if (slow <= 0.5)
-			text__add(t, "%.0f %% took ", 100 * slow);
-		text__seconds(t, hist__quantile(times, slow > 0.5 ? 0.5 : 1 - slow / 2));
+		describe_slow(x, times, t);
 		text__add(t, " instead of ");
 		text__seconds(t, usual_time(x));
 		if (x->failed.n)
@@ -1145,6 +1270,8 @@ json_t *link__judge(const struct history *h, const json_t *summary,
 
 	if (!f->actual.n)
 		return link__not_tested(f->name, "the fault was never armed");
+	mark_slow_keys(&trial, &usual);
+	mark_slow_keys(&usual, &usual);
 	x.w = f->actual.v[0];
 	x.fault_start_ns = x.w.start_ns;
 	x.never_recovered =
