@@ -1762,7 +1762,7 @@ const struct metric metric_table[] = {
 	 .good = "none",
 	 .choices = CHOICES("none", "cache stampede", "reconnect flood", "connection storm",
 			    "retry storm"),
-	 .help = "The kind of thundering herd, or none. Between services, only connections and packets are seen: calls that share a TCP segment, as those that a cut has queued in a socket, count once.",
+	 .help = "The kind of thundering herd, or none. A retry storm is load that grows because requests fail; only in a workload are the attempts known to be retries. Between services, only connections and packets are seen: calls that share a TCP segment, as those that a cut has queued in a socket, count once.",
 	 .why = OF(herd.kind_unknown)},
 	/* This precedes the rows of herd.metrics, so that herd.metastable means the whole run. */
 	{.path = "herd.metastable",

@@ -223,6 +223,28 @@ static int relayed(int i)
 	return i < 100 || i >= 200 ? relay(i) : 0;
 }
 
+/* It sends for half of the fault, until it has noticed the failure. */
+static int slow_relay(int i)
+{
+	return i >= 100 && i < 150 ? 2 : relay(i);
+}
+
+/* Its messages come from the requests of the workload, so one client may have queued all of them. */
+static void work_that_a_server_has_queued_is_no_flood(void **state)
+{
+	_cleanup_json_ json_t *s = NULL;
+	struct ev_record e;
+
+	(void)state;
+	start_with_partition(&e, NULL);
+	request(&e, 0, 0, 100, 100, 101, "ok", "");
+	bins(&e, (struct herd_series){"n1", "n2", 8080, 100, 300, steady});
+	bins(&e,
+	     (struct herd_series){"n2", "n3", 80, 100, 300, slow_relay, .first_bytes = relayed});
+	s = ev__until(&e, 30000, "end");
+	assert_null_at(s, "herd.kind");
+}
+
 static void the_backlog_of_a_relay_is_no_flood(void **state)
 {
 	_cleanup_json_ json_t *s = NULL;
@@ -978,6 +1000,7 @@ int main(void)
 		cmocka_unit_test(metrics_of_a_service),
 		cmocka_unit_test(a_mass_close),
 		cmocka_unit_test(the_backlog_of_a_gateway_is_no_flood),
+		cmocka_unit_test(work_that_a_server_has_queued_is_no_flood),
 		cmocka_unit_test(the_backlog_of_a_relay_is_no_flood),
 		cmocka_unit_test(short_connections_are_not_a_mass_close),
 		cmocka_unit_test(steady_traffic_is_not_a_herd),

@@ -584,6 +584,61 @@ static void fragments_of_pages_prove_no_stampede(void **state)
 	assert_true(json_is_null(at(s, "herd.kind")));
 }
 
+static int one_page(int i)
+{
+	return i == 150 ? 24 : i % 50 == 0;
+}
+
+static int one_page_end(int i)
+{
+	return i < 8 ? 0 : one_page(i - 8);
+}
+
+/* All fetches begin at once, and none for the requests that keep arriving. */
+static void a_page_may_have_many_fragments(void **state)
+{
+	_cleanup_json_ json_t *s = NULL;
+	struct ev_record e;
+
+	(void)state;
+	ev__run(&e, (struct ev_run){.faults = "", .workloads = HTTP});
+	bins(&e,
+	     (struct herd_series){"n1", "n2", 80, 100, 300, downstream, downstream, downstream});
+	bins(&e,
+	     (struct herd_series){"n2", "n3", 8080, 100, 300, one_page, one_page, one_page_end});
+	for (int ms = 14600; ms < 15800; ms += 20)
+		request(&e, ms, 0, ms, ms, 15850, "ok", ",\"key\":0");
+	s = ev__until(&e, 30000, "end");
+	assert_null_at(s, "herd.kind");
+}
+
+static int extra_calls;
+
+static int with_misses(int i)
+{
+	return 10 + (i >= 150 && i < 160) * extra_calls;
+}
+
+/* Each request calls the database, from which the server may also cache something. */
+static void calls_for_each_request_hide_no_stampede(void **state)
+{
+	(void)state;
+	for (extra_calls = 2; extra_calls <= 10; extra_calls += 8) {
+		_cleanup_json_ json_t *s = NULL;
+		struct ev_record e;
+
+		start_with_partition(&e, NULL);
+		bins(&e, (struct herd_series){"n1", "n2", 80, 100, 300, .bytes = ten, .data = ten,
+					      .responses = ten});
+		bins(&e, (struct herd_series){"n2", "n3", 8080, 100, 300, .bytes = with_misses,
+					      .data = with_misses, .responses = with_misses});
+		request(&e, 0, 0, 100, 100, 101, "ok", "");
+		s = ev__until(&e, 30000, "end");
+		assert_string_equal(json_string_value(at(s, "herd.kind")) ?: "unknown",
+				    extra_calls > 2 ? "unknown" : "none");
+	}
+}
+
 static bool coalesced;
 
 /* After the first twelve fetches, four of each key follow as soon as the last have ended, or a steady stream. */
@@ -708,6 +763,8 @@ int main(void)
 		cmocka_unit_test(a_failover_is_not_a_stampede),
 		cmocka_unit_test(repeated_stampedes),
 		cmocka_unit_test(a_stampede_behind_persistent_connections),
+		cmocka_unit_test(a_page_may_have_many_fragments),
+		cmocka_unit_test(calls_for_each_request_hide_no_stampede),
 		cmocka_unit_test(fragments_of_pages_prove_no_stampede),
 		cmocka_unit_test(a_lasting_stampede_may_begin_with_its_peak),
 		cmocka_unit_test(a_pool_may_hide_a_stampede),

@@ -178,6 +178,29 @@ static void no_period_in_poisson_arrivals(void **state)
 	assert_true(below <= 20);
 }
 
+/* Poisson arrivals, each with nine retries 80 ms apart. */
+static void no_period_in_clusters(void **state)
+{
+	int found = 0;
+
+	(void)state;
+	for (uint64_t k = 0; k < 1000; k++) {
+		_cleanup_(arrivals__free) struct arrivals a = {0};
+		uint64_t seed = 1000 + k;
+		struct synchrony s;
+
+		for (double t = -1; (t += exponential(&seed, 0.25)) < 10;)
+			for (int i = 0; i < 10; i++)
+				push(&a, t + 0.08 * i, 1);
+		sort(&a);
+		synchrony__find(&a, window(0, 10), &s);
+		found += s.period_ns != HISTORY_NONE;
+	}
+	print_message("%d periods in 1000\n", found);
+	/* The test for independent arrivals alone finds 27. */
+	assert_true(found <= 16);
+}
+
 /* One burst, two bursts, a step and a slow decay are not periodic, however low the p-value. */
 static void a_single_burst_has_no_period(void **state)
 {
@@ -285,6 +308,7 @@ int main(void)
 		cmocka_unit_test(r_by_definition),
 		cmocka_unit_test(a_planted_period_is_found),
 		cmocka_unit_test(no_period_in_poisson_arrivals),
+		cmocka_unit_test(no_period_in_clusters),
 		cmocka_unit_test(a_single_burst_has_no_period),
 		cmocka_unit_test(a_backlog_has_no_period),
 		cmocka_unit_test(a_harmonic_is_not_the_period),

@@ -405,6 +405,28 @@ static double count_tried(const struct history *h, const struct herd_metric *m,
 	       (double)windows__length(&e->active) / NS_PER_S;
 }
 
+/*
+ * Returns whether the burst in @heal may be work that one client has queued during @fault: that client had
+ * stopped trying, and either few attempts had failed, or the workloads' requests have caused that much work.
+ */
+static bool may_be_queued_work(const struct history *h, const struct herd *x,
+			       const struct connections *c, const struct episode *e,
+			       struct window fault, struct window heal)
+{
+	const struct window late = {fault.end_ns - window__length(fault) / 3, fault.end_ns};
+	const double surplus = surplus_in(c, heal),
+		     usual = c->baseline * (double)window__length(fault) / (double)c->all.width_ns;
+	bool is_driven = false;
+
+	for (const struct herd_metric *w = x->v; w < x->v + x->n; w++)
+		is_driven |= herd_metric__reaches(h, w, c->m) == REACH_INDIRECT;
+	if (is_driven && mean_in(&c->all, late) < c->baseline / 2 &&
+	    !exceeds(surplus, usual, 1.25, 4))
+		return true;
+	return BACKLOG_FACTOR * count_tried(h, c->m, e) < surplus &&
+	       mean_in(&c->all, fault) < c->baseline / 2;
+}
+
 /* A burst after the heal of an episode. */
 struct burst {
 	enum herd_sign sign; /* HERD_SIGNS if there is none */
@@ -461,10 +483,9 @@ static struct burst find_burst(const struct history *h, const struct timing *t, 
 	else if (!failed)
 		x->kind_unknown =
 			"a burst of connections followed a heal, but the traffic does not show whether their clients had got errors, as a workload had";
-	else if (BACKLOG_FACTOR * count_tried(h, c.m, e) < surplus_in(&c, b.heal) &&
-		 mean_in(&c.all, fault) < c.baseline / 2)
+	else if (may_be_queued_work(h, x, &c, e, fault, b.heal))
 		x->kind_unknown =
-			"far more connections followed a heal than had failed, so they may be the backlog of a single client, such as the relay of an outbox";
+			"more connections followed a heal than had failed, so they may be the backlog of a single client, such as the relay of an outbox";
 	else
 		b.sign = SIGN_RECONNECTS;
 	return b;

@@ -20,7 +20,8 @@
  *
  * A node that forwards most requests even before the fault is an ordinary client, not a cache, also
  * if it fails over to another replica or balances its load over several. If the baseline has almost
- * no traffic, the whole run decides this.
+ * no traffic, the whole run decides this. Such a node may still cache something else of the same
+ * server, so the kind is unknown if it makes many more calls per request during a fault.
  * Members of a cluster are not caches of each other either: a node is not a cache of a server that
  * also connects to it, or that serves other clients on the same port as the node. But an origin may
  * purge its cache, or be probed, so a stampede of the workloads' reads between such nodes is unknown.
@@ -57,7 +58,7 @@
 #define FETCHES_MIN 3
 #define FETCHES_PER_S_MIN 4
 #define SPIKE 5
-#define FRAGMENTS_MAX 10 /* the keys of the origin that one key of the cache may need */
+#define FRAGMENTS_MAX 10 /* of one key of the cache, if its fetches are too brief to show more */
 #define BINS_MAX 1000000
 #define REDIS_PORT 6379
 #define MEMCACHED_PORT 11211
@@ -552,10 +553,10 @@ static bool continues_without_limit(const struct history *h, const struct conn_s
 /*
  * In a stampede, each request causes a fetch until the first one has its response. Returns whether the
  * fetches died down well before that, as they do once all keys of the origin are being fetched,
- * or were too brief to tell.
+ * or were too brief to tell and not @too_many for the fragments of a page.
  */
 static bool may_be_fan_out(const struct history *h, const struct conn_series *up,
-			   const struct open_peak *c)
+			   const struct open_peak *c, bool too_many)
 {
 	size_t first = c->rise_bin + !up->opened[c->rise_bin], end = c->bin, middle;
 	double requests[2] = {0};
@@ -575,9 +576,10 @@ static bool may_be_fan_out(const struct history *h, const struct conn_series *up
 
 		requests[bin >= middle] += bin >= first && bin < end;
 	}
-	return end - first <= 2 ||
-	       2 * (double)sum(up->opened, middle, end, up->n) * requests[0] <
-		       (double)sum(up->opened, first, middle, up->n) * requests[1];
+	if (end - first <= 2)
+		return !too_many;
+	return 2 * (double)sum(up->opened, middle, end, up->n) * requests[0] <
+	       (double)sum(up->opened, first, middle, up->n) * requests[1];
 }
 
 /* Returns the second of @w in which the most packets with payload were sent, without retransmissions. */
@@ -786,8 +788,7 @@ static void evaluate(const struct history *h, const struct timing *t, const stru
 		return;
 	}
 	awaited = 2 * most_reads_waiting(h, rise) >= fetches;
-	if (keys > 0 && (fetches <= FRAGMENTS_MAX * keys || !awaited) &&
-	    may_be_fan_out(h, &up, &c)) {
+	if (keys > 0 && may_be_fan_out(h, &up, &c, awaited && fetches > FRAGMENTS_MAX * keys)) {
 		best->doubt =
 			"a service got several connections at once for each key of a cache, but they were not seen to grow with the requests, so each key may need several of the service";
 		return;
@@ -801,6 +802,35 @@ static void evaluate(const struct history *h, const struct timing *t, const stru
 	c.open = certainly_open(&up, &c);
 	*best = (struct stampede){.fetches = fetches, .peak = c};
 	describe(h, edge->client, up_name, &c, peak.start_ns, keys, times, &best->text);
+}
+
+/* Returns whether the node of @edge made more calls in a second of a fault than its requests explain. */
+static bool has_extra_calls(const struct history *h, const struct timing *t, const struct herd *x,
+			    const struct history_bins *edge, const struct history_bins *service)
+{
+	_cleanup_(conn_series__free) struct conn_series up = {0}, in = {0};
+	const struct window baseline = x->run.baseline;
+	int64_t usual_calls, usual_requests, requests, calls;
+	double expected;
+
+	if (!h->n_attempts || window__length(baseline) < HERD_BASELINE_MIN_NS)
+		return false;
+	conn_series__collect(h, t, edge, edge->client, &up);
+	conn_series__collect(h, t, service, ALL_CLIENTS, &in);
+	busiest_second(&up, baseline, &usual_calls);
+	busiest_second(&in, baseline, &usual_requests);
+	busiest_second(&in, x->run.fault, &requests);
+	/* After a failover, one server gets the calls of all. */
+	expected = fmax((double)usual_calls, forwarding_in(h, edge, service, baseline).sent /
+						     SECONDS(window__length(baseline))) *
+		   fmax(1, (double)requests / fmax(1, (double)usual_requests));
+	for (size_t i = 0; i < x->run.active.n; i++) {
+		busiest_second(&up, x->run.active.v[i], &calls);
+		if ((double)calls >=
+		    fmax(1.5 * expected, expected + fmax(2 * SPIKE, 4 * sqrt(expected))))
+			return true;
+	}
+	return false;
 }
 
 /* Evaluates the client of @edge, which uses service @up, if it is a cache for some service. */
@@ -820,8 +850,13 @@ static void check_cache(const struct history *h, const struct timing *t, const s
 		if (service->proto != IPPROTO_TCP || service->server != edge->client)
 			continue;
 		f = usual_forwarding(h, t, x, edge, service);
-		if (forwards_most(f) && !may_only_share_port(h, x, edge, service, f))
+		if (forwards_most(f) && !may_only_share_port(h, x, edge, service, f)) {
+			if (!best->doubt && !are_peers(h, edge->client, edge->server, service) &&
+			    has_extra_calls(h, t, x, edge, service))
+				best->doubt =
+					"a server made many more calls per request during a fault, and the traffic does not show whether they were retries, or fetches of a cache";
 			continue;
+		}
 		if (!forwards_most(f) && !are_peers(h, edge->client, edge->server, service)) {
 			evaluate(h, t, x, down, edge, up->service, best);
 			continue;

@@ -22,6 +22,10 @@
  * arrivals in the half cycle around the mean phase (3 standard deviations more than in the other
  * half). Half of its R must also remain without the largest burst. Among such periods with an R of
  * at least 0.8 of the highest, the longest is the fundamental.
+ *
+ * Arrivals need not be independent: a request that fails is followed by its retries. Such clusters
+ * raise the whole low end of the spectrum. So a period must also stand out from its neighbors, as
+ * in the test for a peak in red noise (Vaughan, Astronomy and Astrophysics 431, 2005).
  */
 #include "judge/analysis/herd/synchrony.h"
 #include "judge/analysis/intervals.h"
@@ -39,6 +43,8 @@
 #define OVERSAMPLING 4
 #define CANDIDATES 16
 #define CYCLES_MIN 3
+/* The power of noise is exponential, and exceeds its median this much once in 2^12 frequencies. */
+#define PEAK_TO_MEDIAN 12
 
 struct spectrum {
 	const struct arrivals *a;
@@ -229,6 +235,24 @@ static size_t peaks(const struct spectrum *s, size_t lo, size_t hi, size_t *ret)
 	return n + longest;
 }
 
+/*
+ * Returns whether frequency @k has far more power than most of those within 2/3 of it on either side. The
+ * first harmonic is beyond that band, and the peak itself is too narrow to move the median.
+ */
+static bool stands_out(const struct spectrum *s, size_t k)
+{
+	const size_t lo = k / 3, hi = 2 * k - lo, width = s->size / s->n_bins;
+	size_t n = 0, below = 0;
+
+	for (size_t i = lo; i <= hi; i++) {
+		if (i + width > k && i < k + width)
+			continue;
+		n++;
+		below += sqrt(PEAK_TO_MEDIAN) * r_at(s, i) <= r_at(s, k);
+	}
+	return 2 * below >= n;
+}
+
 static double bonferroni_p(const struct spectrum *s, double r, size_t tested)
 {
 	return fmin(1, (double)tested * exp(-s->total * r * r));
@@ -244,7 +268,8 @@ static void select_period(const struct spectrum *s, const size_t *candidates, si
 	for (size_t i = 0; i < n; i++) {
 		double r = r_at(s, candidates[i]), bins, width;
 
-		if (r < 0.9 * SYNCHRONY_R || bonferroni_p(s, r, tested) >= SYNCHRONY_P)
+		if (r < 0.9 * SYNCHRONY_R || bonferroni_p(s, r, tested) >= SYNCHRONY_P ||
+		    !stands_out(s, candidates[i]))
 			continue;
 		bins = refine(s, candidates[i]);
 		r = cabs(sum_at(s, bins)) / s->total;
