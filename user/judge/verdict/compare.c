@@ -520,6 +520,7 @@ static void read_phase(struct compare_rows *r, const json_t *phase, const json_t
 		return;
 	read_column(r, phase, values, "p50_ms", "latency.intended_ms.p50");
 	read_column(r, phase, values, "p95_ms", "latency.intended_ms.p95");
+	read_column(r, phase, values, "p99_ms", "latency.intended_ms.p99");
 }
 
 static void read_summary(struct compare_rows *r, size_t run, const json_t *summary)
