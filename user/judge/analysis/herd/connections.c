@@ -160,13 +160,16 @@ static int64_t resumed_at(const struct history *h, const struct history_op *a)
 	return HISTORY_T_MAX;
 }
 
+struct first_attempts {
+	struct bin_counts connecting; /* those that may have opened a connection */
+	struct bin_counts reusing;
+};
+
 /*
- * Counts the first attempts of each workload that may have opened a connection. Only HTTP clients
- * record whether they did. A backlog may also open connections further upstream, and so may a
- * request that was held up, shortly before it succeeds. The other first attempts follow in
- * @by_workload, from index n_workloads on.
+ * Only HTTP clients record whether an attempt has opened a connection. A backlog may also open
+ * connections further upstream, and so may a request that was held up, shortly before it succeeds.
  */
-static void count_first_attempts(const struct history *h, struct bin_counts *by_workload)
+static void count_first_attempts(const struct history *h, struct first_attempts *by_workload)
 {
 	for (size_t i = 0; i < h->n_attempts; i++) {
 		struct history_op a;
@@ -174,12 +177,13 @@ static void count_first_attempts(const struct history *h, struct bin_counts *by_
 
 		if (!history__attempt(h, i, &a) || a.attempt)
 			continue;
-		c = &by_workload[a.workload];
+		c = &by_workload[a.workload].connecting;
 		if (bin_at(c, a.invoke_ns) < c->n) {
 			const bool may_connect = a.new_conn || a.kind != OP_REQUEST ||
 						 a.invoke_ns - a.scheduled_ns > HERD_BIN_NS;
 
-			c[may_connect ? 0 : h->n_workloads].v[bin_at(c, a.invoke_ns)]++;
+			(may_connect ? c : &by_workload[a.workload].reusing)
+				->v[bin_at(c, a.invoke_ns)]++;
 		}
 		if (bin_at(c, a.return_ns) < c->n && a.outcome == OP_OK &&
 		    a.return_ns - a.invoke_ns > 2 * c->width_ns)
@@ -188,7 +192,7 @@ static void count_first_attempts(const struct history *h, struct bin_counts *by_
 	/* After a heal, chaos reads many values to see whether a replica has caught up. */
 	for (size_t i = 0; i < h->n_replica_samples; i++) {
 		const struct history_replica_sample *s = &h->replica_samples[i];
-		struct bin_counts *c = &by_workload[s->workload];
+		struct bin_counts *c = &by_workload[s->workload].connecting;
 
 		if (bin_at(c, s->t_ns) < c->n && s->reads > 0)
 			c->v[bin_at(c, s->t_ns)] += s->reads;
@@ -196,10 +200,11 @@ static void count_first_attempts(const struct history *h, struct bin_counts *by_
 }
 
 static void collect_service(const struct history *h, const struct herd *x,
-			    const struct bin_counts *first_attempts, struct connections *c)
+			    const struct first_attempts *first_attempts,
+			    const struct bin_counts *like, struct connections *c)
 {
-	_cleanup_(bin_counts__free) struct bin_counts own = bin_counts__like(first_attempts);
-	_cleanup_(bin_counts__free) struct bin_counts reused = bin_counts__like(first_attempts);
+	_cleanup_(bin_counts__free) struct bin_counts own = bin_counts__like(like);
+	_cleanup_(bin_counts__free) struct bin_counts reused = bin_counts__like(like);
 	struct window baseline = x->run.baseline;
 	double fan_out = 1;
 
@@ -208,10 +213,10 @@ static void collect_service(const struct history *h, const struct herd *x,
 	for (size_t k = 0; k < x->n; k++)
 		if (herd_metric__reaches(h, &x->v[k], c->m))
 			for (size_t i = 0; i < own.n; i++) {
-				const struct bin_counts *of = &first_attempts[x->v[k].workload];
+				const struct first_attempts *of = &first_attempts[x->v[k].workload];
 
-				own.v[i] += of->v[i];
-				reused.v[i] += of[h->n_workloads].v[i];
+				own.v[i] += of->connecting.v[i];
+				reused.v[i] += of->reusing.v[i];
 			}
 	/* A proxy may open a connection for each request that it gets on a persistent one. */
 	if (sum_in(&reused, baseline) >= BURST_MIN &&
@@ -700,12 +705,13 @@ static void check_queues(const struct history *h, struct herd *x, const struct c
 
 void connections__find(const struct history *h, const struct timing *t, struct herd *x)
 {
-	struct bin_counts *first_attempts =
-		xcalloc(2 * h->n_workloads + 1, sizeof(*first_attempts));
+	_cleanup_(bin_counts__free) struct bin_counts like = bin_counts__new(h, t);
+	_cleanup_free_ struct first_attempts *first_attempts =
+		xcalloc(h->n_workloads + 1, sizeof(*first_attempts));
 
-	first_attempts[0] = bin_counts__new(h, t);
-	for (size_t w = 1; w <= 2 * h->n_workloads; w++)
-		first_attempts[w] = bin_counts__like(first_attempts);
+	for (size_t w = 0; w < h->n_workloads; w++)
+		first_attempts[w] =
+			(struct first_attempts){bin_counts__like(&like), bin_counts__like(&like)};
 	count_first_attempts(h, first_attempts);
 	for (size_t i = 0; i < x->n; i++) {
 		_cleanup_(connections__free) struct connections c = {.m = &x->v[i]};
@@ -714,9 +720,9 @@ void connections__find(const struct history *h, const struct timing *t, struct h
 			continue;
 		/* Services come first, and a workload has the same connections again. */
 		if (c.m->service)
-			collect_service(h, x, first_attempts, &c);
+			collect_service(h, x, first_attempts, &like, &c);
 		else if (!herd__has_evidence(x, HERD_FLOOD))
-			collect_workload(h, first_attempts, &c);
+			collect_workload(h, &like, &c);
 		else
 			continue;
 		c.baseline = mean_in(&c.all, c.m->windows->baseline);
@@ -731,7 +737,8 @@ void connections__find(const struct history *h, const struct timing *t, struct h
 		check_queues(h, x, &c);
 	}
 	check_queues(h, x, NULL);
-	for (size_t w = 0; w <= 2 * h->n_workloads; w++)
-		bin_counts__free(&first_attempts[w]);
-	free(first_attempts);
+	for (size_t w = 0; w < h->n_workloads; w++) {
+		bin_counts__free(&first_attempts[w].connecting);
+		bin_counts__free(&first_attempts[w].reusing);
+	}
 }
