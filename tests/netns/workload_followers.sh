@@ -50,7 +50,7 @@ cat >"$tmp/e.yaml" <<'END'
 apiVersion: netchaos.dev/v1alpha1
 kind: Experiment
 spec:
-  vars: {third: witness, named: true}
+  vars: {third: witness, named: true, killed: false}
   duration: 4s
   settle: 2s
   lab:
@@ -67,6 +67,7 @@ spec:
           add: {http: "http://${ip}:8080/add/${value}", fail: HTTP 503}
           read: {http: "http://${ip}:8080/has/${value}", ok: true, none: false, fail: HTTP 503}
           list: {http: "http://${ip}:8080/list", value: '([0-9]+)', fail: HTTP 503}
+  faults: {if: killed, then: [{at: 1s, to: n1, kill: true}]}
   observe:
     workloads: [{name: set, system: store, check: set, endpoints: [n1, n2, n3], rate: 30/s, reads: 50%, timeout: 30s}]
 END
@@ -88,6 +89,11 @@ is "each of its errors counts" "$(refusals broken '.node == "n3"')" "$(jq .reque
 run inferred --set named=false
 check "without the pattern, a finding suggests it" grep -q 'match it with `not_leader`' "$tmp/inferred/summary.json" ||
 	diag "$(cat "$tmp/inferred.out")"
+
+# No write succeeds after the kill, so the samples of n1 have nothing new to read.
+run killed --set killed=true
+is "a dead server has no samples" 0 "$(jq -s '(map(select(.type == "server_exit"))[0].t_ns + 1e9) as $dead |
+	map(select(.type == "replica" and .node == "n1" and .t_ns > $dead)) | length' "$tmp/killed/events.jsonl")"
 
 cat >"$tmp/e.yaml" <<'END'
 apiVersion: netchaos.dev/v1alpha1

@@ -10,6 +10,7 @@
 #include "lib/memory.h"
 
 #include <string.h>
+#include <sys/param.h>
 
 /* Some time always passes between two operations. Without a fault, a shorter gap is normal. */
 #define PAUSE_NS (2 * NS_PER_S)
@@ -91,6 +92,27 @@ static void add_node_gap(struct finding *f)
 			     finding__seconds(f, "availability.gap_s").v);
 }
 
+/* A real client there could not have gone to the primary either, but that was not measured. */
+static void add_replica_sides(struct finding *f)
+{
+	const struct timing *t = &f->a->timing;
+	int64_t longest_ns = 0;
+
+	for (size_t s = 0; s < t->n_sides; s++)
+		longest_ns = MAX(longest_ns, f->a->availability.side_gap[s].time.ns);
+	if (!t->partitioned || longest_ns >= windows__length(&t->cut))
+		return;
+	for (size_t s = 0; s < t->n_sides; s++) {
+		const struct demand *d = demands__of_side(&f->a->demands, s, ALL_WORKLOADS);
+
+		if (d->declined && !d->served)
+			return finding__add(
+				f,
+				"; that does not cover the clients on the side of %s, which used only replicas",
+				t->side_names[s]);
+	}
+}
+
 static void unavailability(struct finding *f)
 {
 	const char *success =
@@ -134,6 +156,8 @@ static void unavailability(struct finding *f)
 		add_node_gap(f);
 	if (described && has_long_idle_time(f))
 		finding__add(f, ", not counting the time in which no request was due");
+	if (described)
+		add_replica_sides(f);
 	if (listed && history__is_incomplete(f->h) && has_resumed_record(f->h))
 		finding__add(f, ", but this may include time that is missing from the record");
 }

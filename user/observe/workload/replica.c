@@ -99,9 +99,10 @@ struct replica_reader {
 	int64_t latency_ns;	    /* of the last read */
 	struct acked_write arrived; /* late, and is read @rechecks more times */
 	int rechecks;
-	bool uneven;   /* in this sample, an old write was found and was missing again */
-	bool failed;   /* a read of this sample has failed */
-	bool was_down; /* it may have restarted since the last sample */
+	bool uneven;	  /* in this sample, an old write was found and was missing again */
+	bool failed;	  /* a read of this sample has failed */
+	bool last_failed; /* the last read, which may be that of an earlier sample */
+	bool was_down;	  /* it may have restarted since the last sample */
 	bool rate_limited;
 	bool unavailable;	/* the last read got the HTTP status 503 */
 	int64_t unavailable_ns; /* when that last began */
@@ -132,7 +133,7 @@ static bool has(struct replica_reader *r, int64_t value)
 	r->read_ns = clock__now();
 	resp = store__execute(r->store, &rq, r->read_ns + r->load->cfg.w.timeout_ns);
 	r->latency_ns = clock__now() - r->read_ns;
-	r->failed = resp.outcome != OUTCOME_OK;
+	r->failed = r->last_failed = resp.outcome != OUTCOME_OK;
 	r->was_down |= r->failed && resp.cause != CAUSE_TIMEOUT;
 	detect_rate_limit(r, &resp);
 	return !r->failed && resp.found;
@@ -581,7 +582,7 @@ static bool sample(struct replica_reader *r, bool all)
 	/* A single server that has restarted may lack a write again. */
 	if (r->was_down)
 		r->rechecks = 0;
-	if (++r->samples % SAMPLES_PER_OLDEST == 0)
+	if (++r->samples % SAMPLES_PER_OLDEST == 0 || r->last_failed)
 		check_oldest(r);
 	update_positions(r, all);
 	if (!r->failed) {
@@ -597,7 +598,8 @@ static bool sample(struct replica_reader *r, bool all)
 	recheck(r, start + SAMPLE_EVERY_NS);
 	if (r->samples % 2)
 		spot_check(r);
-	if (r->failed)
+	/* A sample that had nothing to read does not show that the server is back. */
+	if (r->failed || r->last_failed)
 		return false;
 	value = ledger__next_indeterminate(r->load->ledger, &r->indeterminate);
 	if (value != NO_VALUE && has(r, value))

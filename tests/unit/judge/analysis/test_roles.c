@@ -251,6 +251,33 @@ static void another_program_may_exit(void **state)
 	}
 }
 
+/* n2 lacks the last write of n1, which is dead. It may have it in its log, unless it has gone on without it. */
+static void a_loss_needs_a_server_that_has_taken_over(void **state)
+{
+	(void)state;
+	for (int took_over = 0; took_over < 2; took_over++) {
+		_cleanup_json_ json_t *s = NULL;
+		struct ev_record e;
+
+		ev__run(&e, (struct ev_run){.faults = "",
+					    .resources = "",
+					    .workloads = WORKLOAD_OF("own")});
+		ev__add(&e, "n1", 1, 100, 101, "ok");
+		ev__add(&e, "n1", 2, 900, 901, "ok");
+		ev__line(
+			&e,
+			"{\"t_ns\":1000000000,\"type\":\"server_exit\",\"node\":\"n1\",\"status\":1}");
+		ev__add(&e, "n2", 0, 2000, 2001, took_over ? "ok" : "unknown");
+		ev__phase(&e, 3000, "final");
+		ev__final(&e, "n1", 1, 3100, false, "");
+		ev__final(&e, "n2", 1, 3100, true, "[0,1]");
+		ev__end(&e, 3200, "complete", 0);
+		s = ev__summary(&e);
+		assert_string_equal(json__text(at(s, "bounds"), "writes.lost", "exact"),
+				    took_over ? "exact" : "at most");
+	}
+}
+
 static json_t *reject_final_read(struct ev_record *e, const char *values_of_n1)
 {
 	ev__phase(e, 30000, "final");
@@ -1336,6 +1363,7 @@ int main(void)
 		cmocka_unit_test(another_program_may_exit),
 		cmocka_unit_test(a_rejecting_node_is_a_replica_if_followers_read),
 		cmocka_unit_test(without_a_baseline_a_rejecting_writer_may_have_the_data),
+		cmocka_unit_test(a_loss_needs_a_server_that_has_taken_over),
 		cmocka_unit_test(one_of_several_writers_is_no_replica),
 		cmocka_unit_test(a_dead_node_is_not_where_requests_are_redirected),
 		cmocka_unit_test(a_primary_that_refuses_excuses_nobody),

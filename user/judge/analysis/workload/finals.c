@@ -6,6 +6,7 @@
  * enough. If several hosts have emptied a queue, its final state is what they have popped together.
  */
 #include "judge/analysis/workload/finals.h"
+#include "judge/analysis/timing.h"
 #include "lib/algo/binary_search.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
@@ -157,7 +158,8 @@ static bool is_setup_exit(const struct history *h, const struct history_node_eve
 
 enum server_state { SERVER_RUNNING, SERVER_RESTARTED, SERVER_EXITED };
 
-static enum server_state server_state(const struct history *h, size_t workload, int node)
+static enum server_state server_state(const struct history *h, size_t workload, int node,
+				      int64_t *ret_exited_ns)
 {
 	int64_t started_ns = HISTORY_NONE, exited_ns = HISTORY_NONE, recorded_ns = 0;
 
@@ -171,6 +173,7 @@ static enum server_state server_state(const struct history *h, size_t workload, 
 		exited_ns = MAX(exited_ns, exit_time(h, e));
 		recorded_ns = MAX(recorded_ns, e->t_ns);
 	}
+	*ret_exited_ns = exited_ns;
 	if (exited_ns == HISTORY_NONE)
 		return SERVER_RUNNING;
 	if (started_ns >= exited_ns)
@@ -186,6 +189,19 @@ static bool has_acknowledged(const struct history *h, size_t workload, int node)
 
 		if (o.workload == (int)workload && o.node == node && o.kind != OP_READ &&
 		    o.outcome == OP_OK)
+			return true;
+	}
+	return false;
+}
+
+/* Returns whether a write of @workload succeeded that was sent after a kill at @t_ns had taken effect. */
+static bool has_write_after(const struct history *h, size_t workload, int64_t t_ns)
+{
+	for (size_t i = h->n_ops; i-- && history__op(h, i).return_ns > t_ns;) {
+		const struct history_op o = history__op(h, i);
+
+		if (o.workload == (int)workload && o.kind != OP_READ && o.outcome == OP_OK &&
+		    o.invoke_ns - SIMULTANEOUS_NS > t_ns)
 			return true;
 	}
 	return false;
@@ -351,7 +367,8 @@ static void classify_failed_read(const struct history *h, const struct history_f
 				 struct finals *x)
 {
 	const size_t workload = (size_t)f->workload;
-	const enum server_state state = server_state(h, workload, f->node);
+	int64_t exited_ns;
+	const enum server_state state = server_state(h, workload, f->node, &exited_ns);
 	const bool is_follower = f->no_replica && h->workloads[workload].names_refusals;
 	_cleanup_(service__free) struct service s;
 	bool has_baseline;
@@ -362,6 +379,9 @@ static void classify_failed_read(const struct history *h, const struct history_f
 		state != SERVER_EXITED &&
 		(!f->no_replica || served_reads(h, workload, f->node) ||
 		 (followers_read(h, workload, &s) && (!is_follower || has_served(&s, f->node))));
+	/* Until another server takes over, a follower may have writes that it cannot commit yet. */
+	x->loading |= state == SERVER_EXITED && has_acknowledged(h, workload, f->node) &&
+		      !has_write_after(h, workload, exited_ns);
 	if (is_follower)
 		return;
 	/* Only the time before the faults tells a former leader from one of several that is busy. */

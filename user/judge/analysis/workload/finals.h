@@ -29,16 +29,16 @@ struct finals {
 	const struct history_final *leader; /* that of the sole leader at the end, or NULL */
 	bool *is_replica;		    /* by node; false if it is gone or rejects reads */
 	size_t responded;
-	bool attempted;	   /* there is a final read, if only one that failed */
-	bool differ;	   /* the replicas that responded have different values */
-	bool only_total;   /* of a bank: replicas that agree in it may still differ */
-	bool unresponsive; /* a replica did not respond, so it may have anything */
-	bool loading;	   /* a server with writes gave no data, and may still load or merge them */
-	bool changing;	   /* replicas were still changing when the run stopped waiting */
-	bool overlapped;   /* another host may have hidden messages from a read of a queue */
-	bool unsettled;	   /* a difference between the replicas may be due to that, or mere lag */
-	const char *hidden;	/* why all reads may lack the end of a log, or NULL */
-	int64_t hidden_from_ns; /* what was acknowledged before this is not hidden */
+	bool attempted;	    /* there is a final read, if only one that failed */
+	bool differ;	    /* the replicas that responded have different values */
+	bool only_total;    /* of a bank: replicas that agree in it may still differ */
+	bool unresponsive;  /* a replica did not respond, so it may have anything */
+	bool loading;	    /* a server with writes gave no data, and they may yet appear */
+	bool changing;	    /* replicas were still changing when the run stopped waiting */
+	bool overlapped;    /* another host may have hidden messages from a read of a queue */
+	bool unsettled;	    /* a difference between the replicas may be due to that, or mere lag */
+	const char *hidden; /* why all reads may lack the end of a log, or NULL */
+	int64_t hidden_from_ns;		       /* what was acknowledged before this is not hidden */
 	struct range_set any, all, duplicates; /* on any replica; on all; more than once on any */
 };
 
