@@ -145,7 +145,7 @@ def named_refusals_tell_followers_from_broken_nodes(t, _):
     add_nodes(s, 3)
     s['followers'] = {'reads': rng.choice(['serve', 'refuse']), 'writes': rng.choice(['refuse', 'forward']),
                       'witness': rng.choice([None, 'n3'])}
-    add_workload(s, 'kv', s['servers'], rate=24, reads=rng.choice([0.1, 0.5]), timeout=0.5)
+    add_workload(s, 'kv', s['servers'], rate=24, reads=rng.choice([0.1, 0.5, 0.9]), timeout=0.5)
     at = rng.choice([0, 3])
     if rng.random() < 0.5:
         add_fault(s, 'delay', at, 3, source='n1', target='n2', latency=0.001)
@@ -154,11 +154,13 @@ def named_refusals_tell_followers_from_broken_nodes(t, _):
         add_fault(s, 'pause', at + 0.5, 3, target='n1')
         add_episode(s, 'lead', ['n1'], 0, at + 1, epoch=1)
         add_episode(s, 'lead', ['n2'], at + 1.5, epoch=2)
-    harm = rng.choice([None, None, 'node', 'reads', 'final read'])
+    harm = rng.choice([None, None, 'node', 'reads', 'no reader', 'final read'])
     if harm == 'node':
         add_episode(s, 'errors', [rng.choice(s['servers'])], rng.choice([-1, at + 1]))
     elif harm == 'reads':
         add_episode(s, 'errors', s['servers'], at + 1, op='read')
+    elif harm == 'no reader':
+        add_episode(s, 'unready', s['servers'], at + 1, s['duration'])
     elif harm:
         add_episode(s, 'unlisted', ['n3'])
     truth, own = chaos.run_virtual(s)

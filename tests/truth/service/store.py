@@ -20,6 +20,7 @@ Episodes, each optionally with `ratio` and `workload`:
     denied              a write takes effect, and is refused
     mute                a final read gets no response
     unlisted            a final read is refused
+    unready             reads are refused as by a follower, even by the leader
 
 With `scenario['followers']`, a node that does not lead refuses with the status 'follower' instead of 'fail'. It is a dict:
     reads      'serve' or 'refuse'
@@ -56,6 +57,8 @@ class Store:
 
     def refuses(self, what):
         followers = self.node.scenario.get('followers')
+        if what == 'reads' and self.node.active('unready'):
+            return True
         return followers and not self.node.leadership.term and (followers[what] == 'refuse' or followers['witness'] == self.node.name)
 
     def op_read(self, request, respond):

@@ -549,7 +549,7 @@ static void declined(struct finding *f)
 		return;
 	finding__add(
 		f,
-		"Replicas refused %s of %s while another node accepted writes; these do not count as failed",
+		"Replicas refused %s of %s while another node was serving; these do not count as failed",
 		as_count(finding__count(f, "requests.declined")).v,
 		as_plural(finding__count(f, "requests.due"), "request", "requests").v);
 	for (size_t i = 0; i < f->h->n_ops; i++) {

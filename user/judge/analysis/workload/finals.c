@@ -335,6 +335,9 @@ static bool followers_read(const struct history *h, size_t workload, const struc
 	const struct responses *reads =
 		s->by_reads.n > s->by_samples.n ? &s->by_reads : &s->by_samples;
 
+	/* The user has said that followers refuse, so only proof of the opposite counts. */
+	if (h->workloads[workload].names_refusals)
+		return are_shared(s, reads);
 	for (size_t i = 0; i < h->nodes.n; i++) {
 		if (s->read_ns[i] < INT64_MAX && s->led_ns[i] == INT64_MAX)
 			return true;
@@ -344,9 +347,8 @@ static bool followers_read(const struct history *h, size_t workload, const struc
 			return true;
 	}
 	/* A follower may forward writes and still refuse reads, so writes are the last resort. */
-	return are_shared(s, reads) ||
-	       (reads->n < SHARED_MIN * SHARED_ONE_IN && !h->workloads[workload].names_refusals &&
-		are_shared(s, &s->by_writes));
+	return are_shared(s, reads->n >= SHARED_MIN * SHARED_ONE_IN ? reads : &s->by_writes) ||
+	       are_shared(s, reads);
 }
 
 static bool has_served(const struct service *s, int node)

@@ -6,8 +6,8 @@
  * refuses all writes: from the start of the run, or from one change of the leader until the end or
  * the next change. A broken server may do the same, so there must be more evidence:
  *
- * - A built-in driver knows the refusal of a replica, and names it by CAUSE_READ_ONLY. So does a
- *   custom system with the pattern `not_leader`, whose followers may refuse reads too.
+ * - A built-in driver knows the refusal of a replica, and names it by CAUSE_READ_ONLY.
+ * - So does a custom system with the pattern `not_leader`, for any operation; see refusals.c.
  * - With any other custom system, or in a record without causes, any error may be such a refusal, unless
  *   the node claims to be the leader. In some systems only the leader serves reads, so a known
  *   follower may refuse reads too. A node without a known role is considered broken if it refuses
@@ -29,6 +29,7 @@
 #include "judge/analysis/intervals.h"
 #include "judge/analysis/leadership/claims.h"
 #include "judge/analysis/workload/finals.h"
+#include "judge/analysis/workload/refusals.h"
 #include "lib/algo/binary_search.h"
 #include "lib/algo/fisher.h"
 #include "lib/algo/hist.h"
@@ -85,8 +86,7 @@ struct site {
 	size_t lookahead;	 /* the operation at which accepts_next() has stopped */
 };
 
-/* Where the requests that only a primary serves have succeeded. */
-struct primary {
+struct writer {
 	int64_t acks, last_ns; /* last_ns begins as the first acknowledgement */
 	int node;	       /* that of last_ns */
 	int64_t other_node_ns; /* the last one at any other node, or HISTORY_NONE */
@@ -118,8 +118,8 @@ struct classifier {
 	const struct history *h;
 	const struct timing *t;
 	struct site *sites;
-	struct primary *writers; /* by workload */
-	struct primary *readers; /* by workload: the same for the reads, with `not_leader` */
+	struct refusals *refusals;
+	struct writer *writers;		   /* by workload */
 	struct baseline_writers *baseline; /* by workload */
 	struct ack_gaps *gaps;		   /* by workload */
 	int64_t baseline_end_ns;	   /* HISTORY_NONE if there is no baseline */
@@ -135,10 +135,10 @@ static void cleanup_classifier(struct classifier *c)
 		free(c->sites[i].replica.v);
 	for (size_t w = 0; w < c->h->n_workloads; w++)
 		free(c->gaps[w].v);
+	refusals__free(c->refusals);
 	free(c->gaps);
 	free(c->sites);
 	free(c->writers);
-	free(c->readers);
 	free(c->baseline);
 	free(c->has_refusals);
 	free(c->typed);
@@ -162,17 +162,6 @@ bool workload__has_typed_refusals(const struct history *h, size_t workload)
 	const struct history_workload *w = &h->workloads[workload];
 
 	return w->names_refusals || (h->version > 1 && system__find(w->system));
-}
-
-/* A follower may forward writes and refuse reads, so only the reads show where they are served. */
-static bool has_own_primary(const struct classifier *c, const struct history_op *o)
-{
-	return o->kind == OP_READ && c->h->workloads[o->workload].names_refusals;
-}
-
-static struct primary *primary_of(const struct classifier *c, const struct history_op *o)
-{
-	return &(has_own_primary(c, o) ? c->readers : c->writers)[o->workload];
 }
 
 /* Records of earlier versions have CAUSE_OTHER for the error messages of servers. */
@@ -233,16 +222,11 @@ static bool is_stopped(const struct history *h, int server, const struct history
 	return false;
 }
 
-/* Returns whether the server of @s need not lead to serve reads. */
-static bool serves_reads(const struct site *s)
-{
-	return s->replica_reads > READS_IN_FLIGHT || s->is_read_replica;
-}
-
 /* Returns whether the server of @o is a replica, as far as its role and its reads show. */
 static bool may_be_replica(const struct classifier *c, const struct history_op *o)
 {
 	const struct site *s = site_of(c, o);
+	const bool serves_reads = s->replica_reads > READS_IN_FLIGHT || s->is_read_replica;
 	const int server = workload__server(c->h, (size_t)o->workload, o->node);
 	bool known_follower = false;
 
@@ -263,12 +247,12 @@ static bool may_be_replica(const struct classifier *c, const struct history_op *
 		known_follower |= is_member(c->h, r, server);
 	}
 	if (o->kind == OP_READ)
-		return known_follower && !serves_reads(s);
+		return known_follower && !serves_reads;
 	if (o->kind == OP_REQUEST)
 		return known_follower && o->outcome == OP_FAIL;
 	if (known_follower)
 		return true;
-	return o->outcome == OP_FAIL && (serves_reads(s) || s->refused_reads <= READS_IN_FLIGHT);
+	return o->outcome == OP_FAIL && (serves_reads || s->refused_reads <= READS_IN_FLIGHT);
 }
 
 /* A leader that refuses writes may go on serving reads until its lease ends. */
@@ -475,7 +459,6 @@ static void find_replicas(struct classifier *c)
 		if (is_write(c, &o) && request__is_served(&o) &&
 		    (o.outcome == OP_OK || (s->acked && s->refusing_ns == HISTORY_NONE)))
 			next_ack_gap(&c->gaps[o.workload], o.return_ns, o.node);
-		c->readers[o.workload].acks += o.kind == OP_READ && o.outcome == OP_OK;
 		if (!is_write(c, &o) || o.outcome != OP_OK)
 			continue;
 		if (is_baseline_write(c, &o))
@@ -484,7 +467,7 @@ static void find_replicas(struct classifier *c)
 		s->acked = true;
 		if (!c->writers[o.workload].acks++)
 			c->writers[o.workload] =
-				(struct primary){1, o.return_ns, o.node, HISTORY_NONE};
+				(struct writer){1, o.return_ns, o.node, HISTORY_NONE};
 	}
 	for (size_t w = 0; w < c->h->n_workloads; w++)
 		if (starts_late(c, w))
@@ -506,8 +489,6 @@ static bool is_replica_at(const struct site *s, int64_t t_ns)
 
 static bool is_refused_by_replica(const struct classifier *c, const struct history_op *o)
 {
-	if (has_own_primary(c, o))
-		return o->cause == CAUSE_READ_ONLY && !serves_reads(site_of(c, o));
 	if (site_of(c, o)->acked_in_baseline && c->baseline[o->workload].several)
 		return false;
 	return (is_refused(c, o, OP_ADD) || is_refused(c, o, OP_READ)) &&
@@ -541,13 +522,13 @@ static bool has_acks_elsewhere(const struct classifier *c, const struct history_
 /* Returns whether another node accepted writes when a replica refused @o. */
 static bool has_primary(const struct classifier *c, const struct history_op *o)
 {
-	const struct primary *w = primary_of(c, o);
+	const struct writer *w = &c->writers[o->workload];
 	const int64_t last = w->node == o->node ? w->other_node_ns : w->last_ns;
 	const struct ack_gap *gap = ack_gap_at(&c->gaps[o->workload], o->return_ns);
 
 	/* All clients of this workload use replicas, and another workload uses the primary. */
 	if (!w->acks)
-		return !has_own_primary(c, o) && has_acks_elsewhere(c, o);
+		return has_acks_elsewhere(c, o);
 	if (c->h->workloads[o->workload].target >= 0 || last == HISTORY_NONE)
 		return false;
 	/* The writes of the primary may be in the missing record. */
@@ -563,7 +544,7 @@ static bool has_primary(const struct classifier *c, const struct history_op *o)
 	       (o->return_ns - last) / RECENT_WRITES <= c->t->end_ns / w->acks;
 }
 
-static void note_success(struct primary *w, const struct history_op *o)
+static void note_write(struct writer *w, const struct history_op *o)
 {
 	if (w->node != o->node)
 		w->other_node_ns = w->last_ns;
@@ -572,7 +553,7 @@ static void note_success(struct primary *w, const struct history_op *o)
 }
 
 /* Once the last writer refuses too, its earlier writes no longer excuse the other nodes. */
-static void note_step_down(struct primary *w, const struct history_op *o)
+static void note_step_down(struct writer *w, const struct history_op *o)
 {
 	if (w->node == o->node)
 		w->last_ns = w->other_node_ns;
@@ -602,8 +583,8 @@ static bool is_stuck(const struct classifier *c, const struct history_op *o)
 
 static enum request_result classify(struct classifier *c, const struct history_op *o)
 {
-	const bool shows_primary = is_write(c, o) || has_own_primary(c, o);
 	struct site *s = site_of(c, o);
+	bool named;
 
 	if (o->kind != OP_READ && o->outcome != OP_FAIL)
 		c->last_write_ns[o->workload] = o->return_ns;
@@ -611,9 +592,9 @@ static enum request_result classify(struct classifier *c, const struct history_o
 		return REQUEST_FAILED;
 	if (is_conflict_at_replica(c, o))
 		return has_primary(c, o) ? REQUEST_REPLICA_REFUSED : REQUEST_FAILED;
-	if (shows_primary && request__is_served(o) &&
+	if (is_write(c, o) && request__is_served(o) &&
 	    (o->outcome == OP_OK || !is_replica_at(s, o->return_ns)))
-		note_success(primary_of(c, o), o);
+		note_write(&c->writers[o->workload], o);
 	if (request__is_served(o))
 		return REQUEST_SUCCEEDED;
 	if (o->cause == CAUSE_STALLED)
@@ -621,10 +602,13 @@ static enum request_result classify(struct classifier *c, const struct history_o
 	if (o->invoke_ns == HISTORY_NONE)
 		return s->last_failure_ns >= o->scheduled_ns ? REQUEST_FAILED
 							     : REQUEST_NO_FREE_CLIENT;
-	if (is_refused_by_replica(c, o)) {
-		if (shows_primary)
-			note_step_down(primary_of(c, o), o);
-		if (has_primary(c, o))
+	/* A workload without any successful write may use only replicas, and another the primary. */
+	named = c->h->workloads[o->workload].names_refusals && o->cause == CAUSE_READ_ONLY &&
+		(!is_write(c, o) || refusals__has_success(c->refusals, o));
+	if (named || is_refused_by_replica(c, o)) {
+		if (is_write(c, o))
+			note_step_down(&c->writers[o->workload], o);
+		if (named ? refusals__is_declined(c->refusals, o) : has_primary(c, o))
 			return REQUEST_REPLICA_REFUSED;
 	}
 	s->last_failure_ns = o->return_ns;
@@ -1168,11 +1152,11 @@ static void measure_failures(const struct history *h, const struct timing *t, st
 void outcomes__compute(const struct history *h, const struct timing *t, struct outcomes *ret)
 {
 	_cleanup_(cleanup_classifier) struct classifier c = {.h = h, .t = t};
+	_cleanup_free_ int *last_server = xcalloc(2 * h->n_workloads + 1, sizeof(*last_server));
 	bool has_conflicts = false;
 
 	c.sites = xcalloc(h->n_workloads * h->nodes.n + 1, sizeof(*c.sites));
 	c.writers = xcalloc(h->n_workloads + 1, sizeof(*c.writers));
-	c.readers = xcalloc(h->n_workloads + 1, sizeof(*c.readers));
 	c.baseline = xcalloc(h->n_workloads + 1, sizeof(*c.baseline));
 	ret->result = xcalloc(h->n_ops + 1, sizeof(*ret->result));
 	ret->at_primary = xcalloc(h->n_ops + 1, sizeof(*ret->at_primary));
@@ -1183,12 +1167,10 @@ void outcomes__compute(const struct history *h, const struct timing *t, struct o
 	c.needs_leader = xcalloc(h->n_workloads + 1, sizeof(*c.needs_leader));
 	for (size_t w = 0; w < h->n_workloads; w++) {
 		c.typed[w] = workload__has_typed_refusals(h, w);
-		/* Reads may be rare, so the primary may get none before the first fault. */
-		c.readers[w] = (struct primary){0, MAX(0, h->workloads[w].active.start_ns), -1,
-						HISTORY_NONE};
 		c.needs_leader[w] = sends_to_leader(h, w);
 	}
 	c.gaps = xcalloc(h->n_workloads + 1, sizeof(*c.gaps));
+	c.refusals = refusals__new(h, t);
 	find_replicas(&c);
 	find_failing_primaries(&c);
 	for (size_t i = 0; i < h->n_ops; i++) {
@@ -1196,7 +1178,12 @@ void outcomes__compute(const struct history *h, const struct timing *t, struct o
 
 		ret->result[i] = (uint8_t)classify(&c, &o);
 		has_conflicts |= o.cause == CAUSE_CONFLICT;
-		ret->at_primary[i] = request__is_served(&o) || o.node == primary_of(&c, &o)->node;
+		if (request__is_served(&o))
+			last_server[request__series(&o)] = o.node;
+		ret->at_primary[i] = request__is_served(&o) ||
+				     o.node == (h->workloads[o.workload].names_refusals
+							? last_server[request__series(&o)]
+							: c.writers[o.workload].node);
 	}
 	for (int side = -1; has_conflicts && side < (t->partitioned ? (int)t->n_sides : 0); side++)
 		fail_conflict_runs(h, t, side, ret);

@@ -1,0 +1,20 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* refusals.h: whether a request that matched `not_leader` could have been served elsewhere. */
+#ifndef CHAOS_ANALYSIS_REFUSALS_H
+#define CHAOS_ANALYSIS_REFUSALS_H
+
+#include "judge/analysis/timing.h"
+#include "record/reader/history.h"
+
+struct refusals;
+
+/* @h must outlive the result. */
+struct refusals *refusals__new(const struct history *h, const struct timing *t);
+void refusals__free(struct refusals *r);
+
+/* Returns whether any request of the series of @o has succeeded; false without `not_leader`. */
+bool refusals__has_success(const struct refusals *r, const struct history_op *o);
+/* Returns whether the refusal @o is no failure, because a client would have gone to another node. */
+bool refusals__is_declined(const struct refusals *r, const struct history_op *o);
+
+#endif
