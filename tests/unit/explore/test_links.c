@@ -41,8 +41,9 @@ struct scenario {
 	bool flaky;	     /* one request in ten fails, with or without a fault */
 	bool route; /* only every fifth request needs db, and the one after it takes @route_ms */
 	int route_ms;
-	bool keys;    /* the route of a request is its key */
-	bool exports; /* two requests in five take @route_ms */
+	bool late_call; /* one request without a timeout begins 0.9 s into the fault */
+	bool keys;	/* the route of a request is its key */
+	bool exports;	/* two requests in five take @route_ms */
 	double retries_at_most;
 	bool spaced;   /* the retries begin in the last second of the fault */
 	bool indirect; /* the fault is on a link behind db */
@@ -66,9 +67,10 @@ static void write_request(FILE *f, const struct scenario *x, int at_ms, int i)
 	const int end_ms = x->tail && i % 8 == 1 ? at_ms + 3500
 			   : x->route_ms && (i % 5 == 1 || (x->exports && i % 5 == 2))
 				   ? at_ms + x->route_ms
-			   : !affected			      ? at_ms + (x->work_ms ?: 20)
-			   : x->one_ends && at_ms == BEGIN_MS ? END_MS - 100
-			   : x->latency_ms		      ? at_ms + x->latency_ms
+			   : !affected				     ? at_ms + (x->work_ms ?: 20)
+			   : x->late_call && at_ms == BEGIN_MS + 900 ? END_MS + 970
+			   : x->one_ends && at_ms == BEGIN_MS	     ? END_MS - 100
+			   : x->latency_ms			     ? at_ms + x->latency_ms
 					   : END_MS + x->work_ms + (x->prompt ? 10 : 500);
 
 	fprintf(f,
@@ -258,6 +260,8 @@ static void impact_is_classified(void **state)
 		 .route = true, .route_ms = 4500, .keys = true},
 		{"many slow requests are no hang", 10, "fail", 1, false, "errors", 1, .route = true,
 		 .route_ms = 4500, .exports = true},
+		{"a timeout on another route", 2200, "ok", 0, false, "unknown", 1,
+		 .late_call = true},
 		{"a timeout beside such a route", 900, "fail", 1, false, "errors", 1, .route = true,
 		 .route_ms = 4500},
 		{"only such a route", 20, "ok", 1, false, "unaffected", 1, .route = true,

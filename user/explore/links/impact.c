@@ -214,8 +214,11 @@ static void count_request(struct link_episode *x, const struct history_op *o)
 	x->requests++;
 	x->shed += request__is_shed(o);
 	x->early += early;
+	/* The timeout of one route says nothing about a request that took much longer than that. */
 	if (!is_delay(x->h->faults) && o->return_ns > x->w.end_ns &&
-	    x->w.end_ns - o->invoke_ns > proven_timeout(x) + SLOWER_NS)
+	    (x->w.end_ns - o->invoke_ns > proven_timeout(x) + SLOWER_NS ||
+	     (proven_timeout(x) > SLOWER_NS &&
+	      latency > proven_timeout(x) + x->slowest_usual_ns + LONG_WAIT_MIN_NS)))
 		x->outlasting_ns = MAX(x->outlasting_ns, latency);
 	/*
 	 * Only requests from the first third of the fault count as pending. For a later one, the

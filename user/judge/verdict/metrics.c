@@ -1497,7 +1497,7 @@ const struct metric metric_table[] = {
 	{.path = "requests.declined",
 	 .performance = true,
 	 .field = OF(requests.all.declined),
-	 .help = "Requests that a replica refused while another node accepted writes. They do not count as failed, and have the latency of the next request to the primary.",
+	 .help = "Requests that a replica refused while another node accepted writes or, with `not_leader`, served requests of their kind. They do not count as failed, and have the latency of the next request to the primary.",
 	 .needs = NEEDS_REQUESTS,
 	 .scope = SCOPE_SCHEDULED},
 	{.path = "requests.shed",
@@ -1763,7 +1763,7 @@ const struct metric metric_table[] = {
 	 .good = "none",
 	 .choices = CHOICES("none", "cache stampede", "reconnect flood", "connection storm",
 			    "retry storm"),
-	 .help = "The kind of thundering herd, or none. A retry storm is load that grows because requests fail; only in a workload are the attempts known to be retries. Between services, only connections and packets are seen: calls that share a TCP segment, as those that a cut has queued in a socket, count once.",
+	 .help = "The kind of thundering herd, or none. A retry storm is load that grows because requests fail; only in a workload are the attempts known to be retries. On a server that calls the origin for most requests anyway, a stampede that adds less than half to those calls, or fewer than chance would, is not seen. Between services, only connections and packets are seen: calls that share a TCP segment, as those that a cut has queued in a socket, count once.",
 	 .why = OF(herd.kind_unknown)},
 	/* This precedes the rows of herd.metrics, so that herd.metastable means the whole run. */
 	{.path = "herd.metastable",

@@ -59,6 +59,7 @@
 #define FETCHES_PER_S_MIN 4
 #define SPIKE 5
 #define FRAGMENTS_MAX 10 /* of one key of the cache, if its fetches are too brief to show more */
+#define BRIEF_NS (3 * HERD_BIN_NS) /* a stampede lasts only as long as one fetch */
 #define BINS_MAX 1000000
 #define REDIS_PORT 6379
 #define MEMCACHED_PORT 11211
@@ -582,24 +583,24 @@ static bool may_be_fan_out(const struct history *h, const struct conn_series *up
 	       (double)sum(up->opened, first, middle, up->n) * requests[1];
 }
 
-/* Returns the second of @w in which the most packets with payload were sent, without retransmissions. */
-static struct window busiest_second(const struct conn_series *up, struct window w,
-				    int64_t *ret_packets)
+/* Returns the @length_ns of @w in which the most packets with payload were sent, without retransmissions. */
+static struct window busiest(const struct conn_series *up, struct window w, int64_t length_ns,
+			     int64_t *ret_packets)
 {
 	struct window most = {0, 0};
 
 	*ret_packets = 0;
 	for (int64_t ns = w.start_ns; ns < w.end_ns; ns += MAX(up->width_ns, HERD_BIN_NS)) {
-		const struct window second =
-			window__intersect(w, (struct window){ns, ns + NS_PER_S});
+		const struct window part =
+			window__intersect(w, (struct window){ns, ns + length_ns});
 		const size_t from = (size_t)(ns / up->width_ns),
-			     to = (size_t)(second.end_ns / up->width_ns);
+			     to = (size_t)(part.end_ns / up->width_ns);
 		const int64_t n =
 			sum(up->data, from, to, up->n) - sum(up->retransmits, from, to, up->n);
 
 		if (n > *ret_packets) {
 			*ret_packets = n;
-			most = second;
+			most = part;
 		}
 	}
 	return most;
@@ -610,11 +611,11 @@ static bool may_hide_stampede(const struct history *h, const struct timing *t, i
 			      const struct conn_series *up, struct window baseline, int64_t fetches)
 {
 	int64_t packets, usual, keys, earlier;
-	const struct window w = busiest_second(
+	const struct window w = busiest(
 		up, (struct window){t->faults.n ? MAX(t->first_fault_ns, 0) : t->end_ns, t->end_ns},
-		&packets);
+		NS_PER_S, &packets);
 
-	busiest_second(up, baseline, &usual);
+	busiest(up, baseline, NS_PER_S, &usual);
 	if (packets < 2 * SPIKE || packets < 2 * usual)
 		return false;
 	keys = distinct_keys(h, cache, w);
@@ -804,9 +805,10 @@ static void evaluate(const struct history *h, const struct timing *t, const stru
 	describe(h, edge->client, up_name, &c, peak.start_ns, keys, times, &best->text);
 }
 
-/* Returns whether the node of @edge made more calls in a second of a fault than its requests explain. */
+/* Returns whether the node of @edge made more calls in @length_ns of a fault than its requests explain. */
 static bool has_extra_calls(const struct history *h, const struct timing *t, const struct herd *x,
-			    const struct history_bins *edge, const struct history_bins *service)
+			    const struct history_bins *edge, const struct history_bins *service,
+			    int64_t length_ns)
 {
 	_cleanup_(conn_series__free) struct conn_series up = {0}, in = {0};
 	const struct window baseline = x->run.baseline;
@@ -817,15 +819,16 @@ static bool has_extra_calls(const struct history *h, const struct timing *t, con
 		return false;
 	conn_series__collect(h, t, edge, edge->client, &up);
 	conn_series__collect(h, t, service, ALL_CLIENTS, &in);
-	busiest_second(&up, baseline, &usual_calls);
-	busiest_second(&in, baseline, &usual_requests);
-	busiest_second(&in, x->run.fault, &requests);
+	busiest(&up, baseline, length_ns, &usual_calls);
+	busiest(&in, baseline, length_ns, &usual_requests);
+	busiest(&in, x->run.fault, length_ns, &requests);
 	/* After a failover, one server gets the calls of all. */
-	expected = fmax((double)usual_calls, forwarding_in(h, edge, service, baseline).sent /
-						     SECONDS(window__length(baseline))) *
+	expected = fmax((double)usual_calls, forwarding_in(h, edge, service, baseline).sent *
+						     (double)length_ns /
+						     (double)window__length(baseline)) *
 		   fmax(1, (double)requests / fmax(1, (double)usual_requests));
 	for (size_t i = 0; i < x->run.active.n; i++) {
-		busiest_second(&up, x->run.active.v[i], &calls);
+		busiest(&up, x->run.active.v[i], length_ns, &calls);
 		if ((double)calls >=
 		    fmax(1.5 * expected, expected + fmax(2 * SPIKE, 4 * sqrt(expected))))
 			return true;
@@ -852,7 +855,8 @@ static void check_cache(const struct history *h, const struct timing *t, const s
 		f = usual_forwarding(h, t, x, edge, service);
 		if (forwards_most(f) && !may_only_share_port(h, x, edge, service, f)) {
 			if (!best->doubt && !are_peers(h, edge->client, edge->server, service) &&
-			    has_extra_calls(h, t, x, edge, service))
+			    (has_extra_calls(h, t, x, edge, service, NS_PER_S) ||
+			     has_extra_calls(h, t, x, edge, service, BRIEF_NS)))
 				best->doubt =
 					"a server made many more calls per request during a fault, and the traffic does not show whether they were retries, or fetches of a cache";
 			continue;
