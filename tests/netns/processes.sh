@@ -40,7 +40,7 @@ if command -v redis-server >/dev/null; then
 		    - {name: stop, at: 1s, for: 1s, to: n1, pause: true}
 		    - {name: within, at: 1200ms, for: 200ms, to: n1, pause: true}
 		    - {name: crash, at: 3s, for: 1s, to: n1, kill: redis-server}
-		    - {name: gone, at: 4s, to: n4, kill: true}
+		    - {name: gone, after: {fault: crash}, to: n4, kill: true}
 		    - {name: again, at: 5s, to: n1, restart: true}
 		    - {name: nobody, at: 1s, for: 1s, to: n2, pause: true}
 		    - {name: never, after: {writes: 1000000, within: 1s}, for: 1s, to: n1, pause: true}

@@ -65,6 +65,7 @@ static const struct field_spec fault_plan[] = {
 	{"process", STRING, SINCE(2), .help = "It affects only the processes, or the container, of this name."},
 	{"total_loss", BOOL, SINCE(2), .help = "It is a loss or a reject of all packets, which is judged as a partition."},
 	{"severe", BOOL, SINCE(2), .help = "It delays packets by a second or loses, resets or corrupts half of them, or more, or passes at most one full packet per second, which a failure detector may take for a partition."},
+	{"permanent", BOOL, SINCE(2), .help = "It is a kill without `for`: its window ends with the run, but nothing is restarted."},
 	{"filtered", BOOL, .help = "It affects only the packets that its `match` selects."},
 	{"match", STRING, SINCE(2), .help = "Its `match` as text: `tcp port 6379`."},
 	{"written_as", STRING,

@@ -68,7 +68,7 @@ static void process_fault(struct finding *f)
 	}
 	if (x->actual.n > OCCURRENCES_MAX)
 		finding__add(f, " %s times", as_count(finding__count(f, ".occurrences")).v);
-	if (!strcmp(x->types.v[0], "kill") && was_restarted(h, x))
+	if (!strcmp(x->types.v[0], "kill") && !x->permanent && was_restarted(h, x))
 		finding__add(f, ", and then restarted");
 	if (finding__has(f, ".syncs"))
 		finding__add(f, "; it affected %s",

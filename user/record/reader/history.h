@@ -115,6 +115,7 @@ struct history_fault {
 	bool command;		    /* an operator's action, which runs in @processes_of */
 	bool slow_disk, pause, clock;
 	bool kill;		/* or a restart */
+	bool permanent;		/* a kill after which nothing is restarted, so its end is no heal */
 	bool severe;		/* a delay or a loss that may look like a partition */
 	bool mild;		/* a service normally works under it, as under a short delay */
 	bool filtered;		/* it affects only the packets that its `match` selects */

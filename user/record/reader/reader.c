@@ -291,6 +291,7 @@ static void parse_fault_plan(struct event_parser *ep, struct history *h, const j
 	f->waits_for = event__string(ep, o, "waits_for");
 	f->partition = event__bool(ep, o, "total_loss");
 	f->severe = event__bool(ep, o, "severe");
+	f->permanent = event__bool(ep, o, "permanent");
 	f->filtered = event__bool(ep, o, "filtered");
 	f->match = event__string(ep, o, "match");
 	f->process = event__string(ep, o, "process");
