@@ -382,6 +382,22 @@ def a_harmless_final_delay_hides_no_damage(t, _):
 
 
 @prop
+def a_recovery_under_a_final_delay_counts(t, _):
+    """The delay begins while the service is still down after a partition. It comes back later, or never."""
+    if t.real or t.s['family'] != 'sparse' or t.s['seed'] % 8 != 1:
+        return
+    for until in 8, 99:
+        s = emptied(t.s, duration=25, invariants=[])
+        add_nodes(s, 1, 1)
+        add_workload(s, 'http', ['c1'], 'n1', rate=30, clients=100)
+        add_fault(s, 'partition', 3, 2, sides=isolate(s, 'n1'))
+        add_fault(s, 'delay', 6.5, 18.5, source='c1', target='n1', latency=0.002)
+        add_episode(s, 'errors', ['n1'], 4, until)
+        if ((verdict := chaos.run_virtual(s)[1].summary['verdict']) == 'pass') != (until == 8):
+            yield f'errors until {until} s give {verdict}'
+
+
+@prop
 def a_workload_that_the_final_fault_hits_hides_no_other(t, _):
     """The final delay fails the requests to n1 at once. Those to n2 stall again and again, or begin to fail, by themselves."""
     if t.real or t.s['family'] != 'sparse' or t.s['seed'] % 4:

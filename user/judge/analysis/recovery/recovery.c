@@ -589,6 +589,18 @@ static void check_final_faults(const struct history *h, const struct timing *t,
 		record_masked(r, i, heal_ns, true);
 }
 
+/* Returns whether series @i is back at its baseline although the last fault never ends, which is as good as after a heal. */
+static bool recovers_under_final_fault(const struct history *h, const struct timing *t,
+				       const struct goodput_bins *b, size_t i)
+{
+	const struct window last = t->faults.v[t->faults.n - 1];
+	const struct window w = {MAX(last.start_ns, last_heal(h, t, INT64_MAX)),
+				 MIN(t->end_ns, b->v[i].load_end_ns)};
+
+	return lasts_to_the_end(h, t, last) && window__length(w) >= RECOVERY_NEVER_NS &&
+	       recovery__is_complete(cusum__recovery(h, t, b, i, w, true));
+}
+
 /* ---- other reasons to doubt a recovery ---- */
 
 /*
@@ -803,6 +815,8 @@ void recovery__compute(const struct history *h, const struct timing *t, const st
 			check_command_rate(h, t, &b, i, ret);
 		if (b.v[i].rejections.bins)
 			check_rejections(h, t, &b, i, ret);
+		if (b.v[i].down_ns && recovers_under_final_fault(h, t, &b, i))
+			b.v[i].down_ns = 0;
 		if (b.v[i].down_ns > ret->down_ns)
 			ret->down_ns = b.v[i].down_ns;
 		if (b.v[i].down_ns >= TAIL_MIN_NS)
