@@ -173,6 +173,31 @@ def named_refusals_tell_followers_from_broken_nodes(t, _):
         yield f"{s['followers']} with the harm {harm} gives {own.summary['verdict']}: {own.summary['findings'][:2]}"
 
 
+@prop
+def named_refusals_follow_the_service(t, _):
+    """A few long timeouts of the leader fail no refusal. A node that stops forwarding is broken, even after a thin baseline."""
+    if t.s['family'] != 'failover' or t.real or t.s['seed'] % 8 != 1:
+        return
+    for hangs in True, False:
+        s = emptied(t.s, duration=22, roles=None, traffic=None, settle=None, resends=False, queue=None)
+        add_nodes(s, 3)
+        s['followers'] = {'reads': 'serve', 'writes': 'refuse', 'witness': None}
+        add_episode(s, 'lead', ['n1'], epoch=1)
+        if hangs:
+            add_workload(s, 'kv', s['servers'], rate=30, reads=0, timeout=10)
+            add_episode(s, 'hang', ['n1'], 3, 3.15)
+            add_episode(s, 'hang', ['n1'], 3.5, 3.65)
+        else:
+            add_workload(s, 'kv', s['servers'], rate=9, reads=0.8, timeout=0.5)
+            add_fault(s, 'delay', 0, 6, source='n1', target='n2', latency=0.001)
+            add_fault(s, 'partition', 4, 2, sides=isolate(s, 'n3'))
+            add_episode(s, 'unready', ['n3'], 5, s['duration'])
+        truth, own = chaos.run_virtual(s)
+        wrong = sum(a.cause == 'timeout' or a.cause == 'read_only' and a.op == 'read' for a in truth.attempts)
+        if not wrong <= own.summary['requests']['failed'] <= wrong + 6:
+            yield f"{own.summary['requests']['failed']} requests failed instead of {wrong}"
+
+
 # ---- what the log implies ----
 
 

@@ -1170,7 +1170,7 @@ void outcomes__compute(const struct history *h, const struct timing *t, struct o
 		c.needs_leader[w] = sends_to_leader(h, w);
 	}
 	c.gaps = xcalloc(h->n_workloads + 1, sizeof(*c.gaps));
-	c.refusals = refusals__new(h, t);
+	c.refusals = refusals__new(h);
 	find_replicas(&c);
 	find_failing_primaries(&c);
 	for (size_t i = 0; i < h->n_ops; i++) {

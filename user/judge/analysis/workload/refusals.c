@@ -4,88 +4,133 @@
  * rates or roles. A real client would try the other nodes. The refusal is therefore a failure only if
  *
  *   - each other node failed both its previous and its next request of the same series; or
- *   - the node need not lead for such requests: it served them alongside another in the baseline.
+ *   - the node has served such requests, and they need no leader: without an outage that could cause
+ *     an election, other nodes often served one between two successes of the same node.
  *
  * The reads and the writes are separate series, since a follower may forward one and refuse the other.
+ * Requests are in the order in which they were due, because a timeout ends long after its neighbors.
  */
 #include "judge/analysis/workload/refusals.h"
 #include "judge/analysis/intervals.h"
 #include "judge/analysis/workload/outcomes.h"
 #include "lib/array.h"
 #include "lib/cleanup.h"
+#include "lib/compare.h"
 #include "lib/memory.h"
 
-#include <sys/param.h>
+/* A handover explains fewer pairs with another node in between, and a smaller share of them. */
+#define INTERLEAVED_MIN 2
+#define INTERLEAVED_ONE_IN 4
+/* With fewer pairs before the first outage, those of the whole run count. */
+#define PAIRS_MIN 3
 
-/* Elections explain fewer successes that follow one of another node, and a smaller share of them. */
-#define ALONGSIDE_MIN 4
-#define ALONGSIDE_ONE_IN 4
+struct due_request {
+	int64_t due_ns;
+	unsigned int series;
+	unsigned int node : 31, served : 1;
+};
+ORDER_BY(by_due_time, struct due_request, due_ns);
 
 /* The requests of one series at one node. */
 struct node_requests {
-	bool exist;
+	bool exist, served;
 	bool failing;	     /* the last one */
-	struct windows down; /* from the first to the last due time of consecutive failures */
-	int64_t served,
-		alongside; /* in the baseline; the latter followed a success at another node */
+	struct windows down; /* from the first to the last of consecutive failures */
+	int64_t last_ns;     /* of the last success */
+};
+
+/* Pairs of consecutive successes at one node. */
+struct success_pairs {
+	size_t n;
+	size_t interleaved; /* another node had one in between */
+};
+
+struct series_service {
+	int last_server; /* the node of the last success, plus 1 */
+	struct success_pairs baseline, all;
 };
 
 struct refusals {
 	const struct history *h;
 	struct node_requests *v; /* by series, then node */
-	int *last_server;	 /* by series: the node of its last success, plus 1 */
+	struct series_service *series;
 };
 
-static struct node_requests *requests_at(const struct refusals *r, const struct history_op *o,
-					 size_t node)
+/* The pops of a queue take the place of its reads. */
+static unsigned int series_of(const struct history_op *o)
 {
-	return &r->v[request__series(o) * r->h->nodes.n + node];
+	return (unsigned int)request__series(o) | (o->verb == VERB_POP);
 }
 
-/* If a workload has hardly run before the first fault, all the time outside of the faults must serve. */
-static bool is_in_baseline(const struct history *h, const struct timing *t,
-			   const struct history_op *o)
+static struct node_requests *requests_at(const struct refusals *r, size_t series, size_t node)
 {
-	if (!t->faults.n ||
-	    t->first_fault_ns > h->workloads[o->workload].active.start_ns + NS_PER_S)
-		return !t->faults.n || o->return_ns < t->first_fault_ns;
-	return !windows__overlap(&t->faults, (struct window){o->scheduled_ns, o->return_ns});
+	return &r->v[series * r->h->nodes.n + node];
 }
 
-static void add_failure(struct node_requests *x, int64_t due_ns)
+/* Returns when faults were active that may cause an election. The caller frees the result. */
+static struct windows find_outages(const struct history *h)
 {
-	struct window *w = x->failing ? &x->down.v[x->down.n - 1] : ARRAY_ADD(x->down.v, x->down.n);
+	struct windows w = {0};
 
-	*w = x->failing ? (struct window){MIN(w->start_ns, due_ns), MAX(w->end_ns, due_ns)}
-			: (struct window){due_ns, due_ns};
+	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++)
+		for (size_t i = 0; !f->mild && i < f->actual.n; i++)
+			*ARRAY_ADD(w.v, w.n) = f->actual.v[i];
+	windows__merge(&w);
+	return w;
 }
 
-struct refusals *refusals__new(const struct history *h, const struct timing *t)
+static void add_pair(struct success_pairs *p, bool interleaved)
 {
+	p->n++;
+	p->interleaved += interleaved;
+}
+
+static void add_request(struct refusals *r, const struct windows *outages, struct due_request q)
+{
+	struct node_requests *x = requests_at(r, q.series, q.node);
+	struct series_service *s = &r->series[q.series];
+	const int server = (int)q.node + 1;
+
+	if (!q.served && x->failing)
+		x->down.v[x->down.n - 1].end_ns = q.due_ns;
+	else if (!q.served)
+		*ARRAY_ADD(x->down.v, x->down.n) = (struct window){q.due_ns, q.due_ns};
+	else if (x->served && !x->failing &&
+		 !windows__overlap(outages, (struct window){x->last_ns, q.due_ns})) {
+		add_pair(&s->all, s->last_server != server);
+		if (!outages->n || q.due_ns <= outages->v[0].start_ns)
+			add_pair(&s->baseline, s->last_server != server);
+	}
+	x->exist = true;
+	x->failing = !q.served;
+	if (!q.served)
+		return;
+	x->served = true;
+	x->last_ns = q.due_ns;
+	s->last_server = server;
+}
+
+struct refusals *refusals__new(const struct history *h)
+{
+	_cleanup_(cleanup_windows) struct windows outages = find_outages(h);
+	_cleanup_free_ struct due_request *v = NULL;
 	struct refusals *r = xcalloc(1, sizeof(*r));
-	const size_t n = 2 * h->n_workloads * h->nodes.n;
+	size_t n = 0;
 
-	*r = (struct refusals){h, xcalloc(n + 1, sizeof(*r->v)),
-			       xcalloc(2 * h->n_workloads + 1, sizeof(*r->last_server))};
+	*r = (struct refusals){h, xcalloc(2 * h->n_workloads * h->nodes.n + 1, sizeof(*r->v)),
+			       xcalloc(2 * h->n_workloads + 1, sizeof(*r->series))};
 	for (size_t i = 0; i < h->n_ops; i++) {
 		const struct history_op o = history__op(h, i);
-		struct node_requests *x = requests_at(r, &o, (size_t)o.node);
-		int *last = &r->last_server[request__series(&o)];
 
-		if (!h->workloads[o.workload].names_refusals || o.cause == CAUSE_STALLED)
-			continue;
-		if (!request__is_served(&o)) {
-			add_failure(x, o.scheduled_ns);
-		} else {
-			x->served += is_in_baseline(h, t, &o);
-			x->alongside += is_in_baseline(h, t, &o) && *last && *last != o.node + 1;
-			*last = o.node + 1;
-		}
-		x->exist = true;
-		x->failing = !request__is_served(&o);
+		if (h->workloads[o.workload].names_refusals && o.cause != CAUSE_STALLED)
+			*ARRAY_ADD(v, n) =
+				(struct due_request){o.scheduled_ns, series_of(&o),
+						     (unsigned int)o.node, request__is_served(&o)};
 	}
+	if (n)
+		qsort(v, n, sizeof(*v), by_due_time);
 	for (size_t i = 0; i < n; i++)
-		windows__merge(&r->v[i].down);
+		add_request(r, &outages, v[i]);
 	return r;
 }
 
@@ -96,25 +141,33 @@ void refusals__free(struct refusals *r)
 	for (size_t i = 0; i < 2 * r->h->n_workloads * r->h->nodes.n; i++)
 		free(r->v[i].down.v);
 	free(r->v);
-	free(r->last_server);
+	free(r->series);
 	free(r);
 }
 
 bool refusals__has_success(const struct refusals *r, const struct history_op *o)
 {
-	return r->last_server[request__series(o)];
+	return r->series[series_of(o)].last_server;
+}
+
+static bool needs_no_leader(const struct series_service *s)
+{
+	const struct success_pairs p = s->baseline.n >= PAIRS_MIN ? s->baseline : s->all;
+
+	return p.interleaved >= INTERLEAVED_MIN && p.interleaved * INTERLEAVED_ONE_IN >= p.n;
 }
 
 bool refusals__is_declined(const struct refusals *r, const struct history_op *o)
 {
-	const struct node_requests *own = requests_at(r, o, (size_t)o->node);
+	const size_t series = series_of(o);
+	const struct node_requests *own = requests_at(r, series, (size_t)o->node);
 
 	/* With a target, the nodes are those of the clients, and there is one server. */
 	if (r->h->workloads[o->workload].target >= 0 || !refusals__has_success(r, o) ||
-	    (own->alongside >= ALONGSIDE_MIN && own->alongside * ALONGSIDE_ONE_IN >= own->served))
+	    (own->served && needs_no_leader(&r->series[series])))
 		return false;
 	for (size_t node = 0; node < r->h->nodes.n; node++) {
-		const struct node_requests *x = requests_at(r, o, node);
+		const struct node_requests *x = requests_at(r, series, node);
 
 		if (x != own && x->exist &&
 		    !windows__overlap(&x->down,

@@ -3,13 +3,12 @@
 #ifndef CHAOS_ANALYSIS_REFUSALS_H
 #define CHAOS_ANALYSIS_REFUSALS_H
 
-#include "judge/analysis/timing.h"
 #include "record/reader/history.h"
 
 struct refusals;
 
 /* @h must outlive the result. */
-struct refusals *refusals__new(const struct history *h, const struct timing *t);
+struct refusals *refusals__new(const struct history *h);
 void refusals__free(struct refusals *r);
 
 /* Returns whether any request of the series of @o has succeeded; false without `not_leader`. */
