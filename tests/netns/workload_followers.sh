@@ -68,7 +68,7 @@ spec:
           read: {http: "http://${ip}:8080/has/${value}", ok: true, none: false, fail: HTTP 503}
           list: {http: "http://${ip}:8080/list", value: '([0-9]+)', fail: HTTP 503}
   faults: {if: killed, then: [{at: 1s, to: n1, kill: true}]}
-  invariants: {if: killed, then: [{name: up, command: "false", within: 1s}]}
+  invariants: {if: killed, then: [{name: up, command: "true", within: 1s}]}
   observe:
     workloads: [{name: set, system: store, check: set, endpoints: [n1, n2, n3], rate: 30/s, reads: 50%, timeout: 30s}]
 END
@@ -95,8 +95,10 @@ check "without the pattern, a finding suggests it" grep -q 'match it with `not_l
 run killed --set killed=true
 is "a dead server has no samples" 0 "$(jq -s '(map(select(.type == "server_exit"))[0].t_ns + 1e9) as $dead |
 	map(select(.type == "replica" and .node == "n1" and .t_ns > $dead)) | length' "$tmp/killed/events.jsonl")"
-like "the end of its kill is no heal" 'invariant `up` was false at the end, but counts from a heal' \
+like "the end of its kill is no heal" 'invariant `up` counts from a heal, and fault .* has none' \
 	"$(jq -r '.verdict_reasons[]' "$tmp/killed/summary.json")"
+is "nor does any other time count from it" "[null,null]" \
+	"$(jq -c '.availability | [.heal_tail_s, .replicas_equal_s]' "$tmp/killed/summary.json")"
 
 cat >"$tmp/e.yaml" <<'END'
 apiVersion: netchaos.dev/v1alpha1

@@ -467,24 +467,25 @@ static void check_times_until_true(const struct windows *heals, struct invariant
 	}
 }
 
-/* Returns whether the invariant was false after @end_ns, at which a killed server did not come back. */
+/*
+ * Returns whether the last fault is a permanent kill, whose end is no heal. The invariant is then
+ * unknown, unless it has counted from @other_heals, and is still true at the end.
+ */
 static bool check_permanent_faults(const struct history *h, struct invariant *inv,
-				   struct evaluations e, int64_t end_ns)
+				   struct evaluations e, bool other_heals)
 {
 	const struct history_fault *f = h->faults;
-	bool was_false = false;
 
 	while (f < h->faults + h->n_faults && !(f->permanent && f->actual.n))
 		f++;
-	for (const struct history_probe_result *x = e.v; x < e.v + e.n; x++)
-		was_false |= is_wrong(x) && x->send_ns >= end_ns;
-	if (f == h->faults + h->n_faults || !was_false)
+	if (f == h->faults + h->n_faults)
 		return false;
-	set_unknown(
-		inv,
-		xasprintf(
-			"invariant `%s` was false at the end, but counts from a heal, and fault `%s` has none; give the kill a `for`, or use `when: end`",
-			inv->probe->name, f->written_as ?: f->name));
+	if (!other_heals || is_wrong(&e.v[e.n - 1]))
+		set_unknown(
+			inv,
+			xasprintf(
+				"invariant `%s` counts from a heal, and fault `%s` has none; give the kill a `for`, or use `when: end`",
+				inv->probe->name, f->written_as ?: f->name));
 	return true;
 }
 
@@ -520,7 +521,7 @@ static void judge_within(const struct history *h, const struct timing *t, struct
 		const struct window w = {faults->v[i].end_ns,
 					 i + 1 < faults->n ? faults->v[i + 1].start_ns : INT64_MAX};
 
-		if (i + 1 == faults->n && check_permanent_faults(h, inv, e, w.start_ns))
+		if (i + 1 == faults->n && check_permanent_faults(h, inv, e, heals.n > 0))
 			break;
 		judge_heal(h, t, inv, e, &at, w);
 		*ARRAY_ADD(heals.v, heals.n) = w;

@@ -65,7 +65,7 @@ static struct windows active_windows(const struct history *h, bool partitions, i
 			x.end_ns += margin_ns;
 			*ARRAY_ADD(w.v, w.n) = x;
 		}
-		ended &= !f->uncleared;
+		ended &= !f->uncleared && !(f->permanent && f->actual.n);
 	}
 	windows__merge(&w);
 	*ret_start_ns = w.n ? w.v[0].start_ns : HISTORY_NONE;

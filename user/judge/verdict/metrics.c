@@ -1367,7 +1367,8 @@ const struct metric metric_table[] = {
 	 .if_at_least = "responses were still slow after the last heal, too few came before the first fault, or the clients at one node waited over 10 s for one; give the run more time without a fault",
 	 .help = "Longest slowdown: a time in which the median service time of a workload, or of its clients at one node, was ten times its baseline, and at least 100 ms above it. "
 		 "Faults, the 5 s after each, and shed requests are excluded. Timeouts extend a slowdown of 3 s or more that they adjoin. "
-		 "It needs 1 s, significantly more slow responses than are usual, and five of them, or three that are each 1 s above the baseline.",
+		 "It needs 1 s, significantly more slow responses than are usual, and five of them, or three that are each 1 s above the baseline. "
+		 "If no response came before the first fault, the time after it is the baseline, so a service that is slow throughout has none.",
 	 .needs = {&need_workloads},
 	 .optional = true,
 	 .if_absent =

@@ -540,11 +540,22 @@ static void add_alternating(const struct history *h, const struct history_final 
 	}
 }
 
+/* Returns whether the writes stopped with a permanent kill. That server may have had the last ones, even without clients. */
+static bool has_halted(const struct history *h, size_t workload)
+{
+	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++)
+		if (f->permanent && f->actual.n &&
+		    !has_write_after(h, workload, f->actual.v[0].start_ns))
+			return true;
+	return false;
+}
+
 void finals__compute(const struct history *h, size_t workload, const struct claims *claims,
 		     struct finals *ret)
 {
 	const struct history_workload *w = &h->workloads[workload];
 	const struct history_final **last = xcalloc(h->nodes.n + 1, sizeof(*last)), *first = NULL;
+	bool halted;
 
 	*ret = (struct finals){.last = last, .changing = w->changing};
 	ret->only_total = !strcmp(w->check, "bank");
@@ -582,9 +593,11 @@ void finals__compute(const struct history *h, size_t workload, const struct clai
 	if (w->target != HISTORY_OTHER && !w->has_read_replica && ret->responded)
 		ret->unresponsive = ret->loading = false;
 	ret->leader = leader_final(h, workload, claims, last);
+	halted = !ret->leader && has_halted(h, workload);
+	ret->loading |= halted;
 	join_popped(h, workload, ret);
-	ret->unsettled =
-		ret->changing || ret->overlapped || ((w->partial || ret->hidden) && ret->differ);
+	ret->unsettled = ret->changing || ret->overlapped ||
+			 ((w->partial || ret->hidden || halted) && ret->differ);
 }
 
 void finals__free(struct finals *f)
