@@ -144,7 +144,7 @@ static json_t *fault_json(const struct plan *plan, const struct dataplane *dp, s
 		json_object_set_new(o, "total_loss", json_true());
 	if (is_severe(f))
 		json_object_set_new(o, "severe", json_true());
-	if (fault__kills_for_good(f))
+	if (fault__is_permanent_kill(f))
 		json_object_set_new(o, "permanent", json_true());
 	if (f->only_if.resource)
 		json_object_set_new(o, "by_role", json_true());

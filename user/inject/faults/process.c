@@ -605,7 +605,7 @@ static int revert_on_node(struct process_faults *pf, const struct process_fault_
 		return 0;
 	}
 	/* A server that came back only for the final reads could take over again, with old data. */
-	if (fault__kills_for_good(f))
+	if (fault__is_permanent_kill(f))
 		return 0;
 	if (is_persistent(f) && is_kept_by_another(pf, f, node))
 		return 0;

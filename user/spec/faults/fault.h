@@ -346,7 +346,7 @@ static inline bool fault__is_kill(const struct fault *f)
 }
 
 /* True if @f is a kill for which the experiment gives no end, so that nothing is restarted. */
-static inline bool fault__kills_for_good(const struct fault *f)
+static inline bool fault__is_permanent_kill(const struct fault *f)
 {
 	return fault__is_kill(f) && f->for_ns < 0 && !f->flap.down.hi_ns && !f->after.step;
 }
