@@ -100,8 +100,8 @@ def add_workload(s, api, on, target=None, *, clients=None, mode='open', rate=20,
 
 def add_fault(s, kind, at, length, *, every=None, times=1, no_hits=False, **parameters):
     """
-    partition: sides; delay: source, target, latency; loss: source, target, probability; kill and pause: target.
-    command: target, status, vacant (the times of further occurrences, which are skipped);
+    partition: sides; delay: source, target, latency; loss: source, target, probability; kill and pause: target;
+    a kill may be `permanent`, in virtual time. command: target, status, vacant (the times of further occurrences, which are skipped);
     disk latency: target, syncs in each occurrence.
     A fault with `no_hits` matches a port that nothing uses.
     """

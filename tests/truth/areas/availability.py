@@ -841,6 +841,9 @@ def an_early_fault_hides_no_slowdown(t, _):
     add_episode(s, 'slow', ['n1'], 8, seconds=0.7)
     if (found := chaos.run_virtual(s)[1].summary['availability']['slow_s']) is None or found < 14:
         yield f'the service was slow for 17 s; found {found}'
+    s['faults'][0]['at'], s['script'][0]['from'] = 0, 0
+    if (verdict := chaos.run_virtual(s)[1].summary['verdict']) != 'unknown':
+        yield f'{verdict} for a service that was slow ever since a fault at the start'
 
 
 def random_schedule(rng, s):

@@ -198,6 +198,68 @@ def named_refusals_follow_the_service(t, _):
             yield f"{own.summary['requests']['failed']} requests failed instead of {wrong}"
 
 
+@prop
+def reads_say_nothing_about_the_writes_of_two_leaders(t, _):
+    if t.s['family'] != 'failover' or t.real or t.s['seed'] % 16:
+        return
+    s = emptied(t.s, duration=14, roles=0.1, traffic=None, settle=None, queue=None)
+    add_nodes(s, 3)
+    add_workload(s, 'http', s['servers'], rate=15)
+    add_fault(s, 'partition', 2, 5, sides=isolate(s, 'n1'))
+    add_episode(s, 'lead', ['n1'], 0, 7, epoch=None)
+    add_episode(s, 'lead', ['n2'], 3, epoch=None)
+    if not any('no client wrote to' in text for text in chaos.run_virtual(s)[1].summary['findings']):
+        yield 'two leaders without epochs got only GET requests, and their level is taken as known'
+
+
+@prop
+def a_replica_whose_reads_fail_has_a_gap(t, _):
+    """The old leader declines writes as it should, but serves nothing for 12 s."""
+    if t.s['family'] != 'failover' or t.real or t.s['seed'] % 16 != 8:
+        return
+    s = emptied(t.s, duration=20, roles=0.1, traffic=None, settle=None, resends=False, queue=None)
+    add_nodes(s, 3)
+    s['followers'] = {'reads': 'serve', 'writes': 'refuse', 'witness': None}
+    add_workload(s, 'kv', s['servers'], rate=30, reads=0.5, timeout=0.5)
+    add_fault(s, 'pause', 3, 1, target='n1')
+    add_episode(s, 'lead', ['n1'], 0, 3.5, epoch=1)
+    add_episode(s, 'lead', ['n2'], 3.6, epoch=2)
+    add_episode(s, 'errors', ['n1'], 3, 15, op='read')
+    if not 10.5 < (gap := chaos.run_virtual(s)[1].summary['availability']['gap_s']) < 13:
+        yield f'the gap is {gap}, but n1 served nothing for 12 s'
+
+
+@prop
+def a_permanent_kill_passes_only_if_the_service_goes_on(t, _):
+    """The leader or a follower stays down, perhaps after or during another fault. Nothing is lost."""
+    if t.s['family'] != 'failover' or t.real or t.s['seed'] % 2 == 0:
+        return
+    rng = random.Random(t.s['seed'])
+    s = emptied(t.s, duration=22, roles=rng.choice([None, 0.1]), traffic=None, settle=None, resends=False, queue=None)
+    add_nodes(s, 3, 1)
+    api, victim, harm = rng.choice(['kv', 'http']), rng.choice(['n1', 'n3']), rng.random() < 0.4
+    at, other = rng.choice([6, 7, 12]), rng.choice([None, 2, 3, 14])
+    if api == 'kv' and rng.random() < 0.5:
+        s['followers'] = {'reads': 'serve', 'writes': 'refuse', 'witness': None}
+    if api == 'kv' or rng.random() < 0.5:
+        add_workload(s, api, s['servers'], rate=24, timeout=0.5, mode=rng.choice(['open', 'open', 'closed']), think=0.15)
+    else:
+        for target in victim, 'n2':
+            add_workload(s, api, ['c1'], target, rate=10, timeout=0.5)
+    if other:
+        add_fault(s, 'pause', other, 2, target='n2')
+    add_fault(s, 'kill', at, s['duration'], target=victim, permanent=True)
+    add_episode(s, 'lead', ['n1'], 0, at if victim == 'n1' else FOREVER, epoch=1)
+    if victim == 'n1':
+        add_episode(s, 'lead', ['n2'], at + uniform(rng, 0.5, 1.5), epoch=2)
+    if harm:
+        add_episode(s, rng.choice(['errors', 'hang']), s['servers'], at, s['duration'])
+    summary = chaos.run_virtual(s)[1].summary
+    if summary['verdict'] not in (['unknown', 'fail'] if harm else ['pass']):
+        yield (f"{summary['verdict']} for {api}, {s['workloads'][0]['mode']} loop, {victim} killed at {at}, pause at {other}, "
+               f"harm {harm}: {summary['findings'][:3]}")
+
+
 # ---- what the log implies ----
 
 
@@ -981,3 +1043,5 @@ defect('leadership: every failover is measured from the first fault', 'user/judg
        'next < n && prolongs(h, c, d[next - 1], d[next]);',
        'next < n && (prolongs(h, c, d[next - 1], d[next]) || true);', family='elections',
        caught_by='availability.t_elect_s')
+defect('leadership: a permanent kill excuses an outage of all other servers', 'user/judge/analysis/recovery/recovery.c',
+       'r->halted = (int)series;', '', family='failover', caught_by='a_permanent_kill_passes')

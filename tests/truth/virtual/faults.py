@@ -27,7 +27,7 @@ class Injector:
         spec = self.spec
         entry = {'name': self.name, 'parts': [spec['kind']], 'windows': [[ns(a), ns(b)] for a, b in self.truth.windows],
                  'edges': self.edges, 'sides': spec.get('sides', []), 'mechanism': MECHANISM,
-                 **{key: spec[key] for key in ('filtered', 'process') if spec.get(key)}}
+                 **{key: spec[key] for key in ('filtered', 'process', 'permanent') if spec.get(key)}}
         if not self.edges:
             entry.update(processes_of=[spec['target']], mechanism='command' if spec['kind'] == 'command' else 'signals')
         return entry
@@ -58,7 +58,7 @@ class Injector:
     def clear(self, occurrence):
         self.occurrence = occurrence
         if self.spec['kind'] == 'kill':
-            if not self.world.processes[self.spec['target']].alive:
+            if not self.world.processes[self.spec['target']].alive and not self.spec.get('permanent'):
                 Process(self.world, self.spec['target'])
                 self.world.record('node', node=self.spec['target'], event='started')
         elif self.spec['kind'] == 'pause':

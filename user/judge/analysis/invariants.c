@@ -474,11 +474,9 @@ static void check_times_until_true(const struct windows *heals, struct invariant
 static bool check_permanent_faults(const struct history *h, struct invariant *inv,
 				   struct evaluations e, bool other_heals)
 {
-	const struct history_fault *f = h->faults;
+	const struct history_fault *f = timing__permanent_kill(h);
 
-	while (f < h->faults + h->n_faults && !(f->permanent && f->actual.n))
-		f++;
-	if (f == h->faults + h->n_faults)
+	if (!f)
 		return false;
 	if (!other_heals || is_wrong(&e.v[e.n - 1]))
 		set_unknown(

@@ -248,7 +248,8 @@ static void recovered(struct finding *f)
 			"Workload %s ended before its goodput had recovered; another workload showed the recovery",
 			f->h->workloads[r->workload].name);
 	if (ns >= IMMEDIATE_NS && f->a->writes.all.lost > 0 &&
-	    f->a->writes.lost.end_ns > r->heal_ns && !f->a->requests.all.failed)
+	    f->a->writes.lost.end_ns > r->heal_ns &&
+	    (!f->a->requests.all.failed || f->a->writes.lost.end_ns > r->heal_ns + ns / 2))
 		return finding__add(
 			f, "Goodput, which excludes lost writes, recovered %s after the heal",
 			finding__seconds(f, "recovery.time_s").v);
@@ -372,12 +373,14 @@ static void never_recovered(struct finding *f)
 static void recovery_unfinished(struct finding *f)
 {
 	const struct recovery *r = &f->a->recovery;
+	const struct history_fault *lasting =
+		r->halted >= 0 ? timing__permanent_kill(f->h) : r->unhealed;
 
-	if (r->unhealed)
+	if (lasting)
 		finding__add(
 			f,
 			"Requests were still failing under fault %s, which lasted until the end of the run, so the recovery from it was not measured",
-			r->unhealed->name);
+			lasting->name);
 	else if (r->degraded)
 		finding__add(f, "After the last heal, %s, unlike before the faults", r->degraded);
 	else if (r->time.open && r->trend)

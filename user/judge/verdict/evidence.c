@@ -615,18 +615,33 @@ const struct evidence need_probe_verdict = {
 static bool recovery_was_seen(const struct metric_at *at)
 {
 	return at->a->recovery.unfinished < 0 && !at->a->recovery.masked_to_end &&
-	       !at->a->recovery.degraded;
+	       !at->a->recovery.degraded && at->a->recovery.halted < 0;
 }
 
 static void explain_recovery(const struct metric_at *at, struct text *t)
 {
+	const struct history_fault *kill = timing__permanent_kill(at->a->h);
+	const int halted = at->a->recovery.halted;
 	const struct history_workload *w;
 
+	if (halted >= 0)
+		return text__add(
+			t,
+			"%s of workload `%s` were failing at the end, and fault `%s` has no heal; if the service should survive that kill, say how with an expectation such as `availability.gap <= 10s`; otherwise set `allow: [recovery.time]`",
+			halted % 2				    ? "all reads"
+			: at->a->h->workloads[halted / 2].reads > 0 ? "all writes"
+								    : "all requests",
+			at->a->h->workloads[halted / 2].name, kill->written_as ?: kill->name);
 	if (at->a->recovery.degraded)
 		return text__add(
 			t,
 			"%s after the last heal; set a longer `duration`, or `allow: [recovery.time]`. If that also happens without a fault, start the first one later, so that the baseline shows it",
 			at->a->recovery.degraded);
+	if (at->a->recovery.unfinished < 0 && kill)
+		return text__add(
+			t,
+			"goodput did not recover after a heal, but fault `%s` has none, and may be the cause; give that kill a `for`, or leave more time between it and the other faults",
+			kill->written_as ?: kill->name);
 	if (at->a->recovery.unfinished < 0)
 		return text__add(
 			t,
@@ -924,6 +939,13 @@ static bool targets(const struct history *h, size_t w, int node)
 	return at;
 }
 
+static bool may_write(const struct history_workload *w)
+{
+	return w->writes || w->opaque || w->command.exists ||
+	       strcmp(w->check ?: "none", "none") != 0 ||
+	       (system__find(w->system) && strcmp(w->system, "http") != 0);
+}
+
 /* Returns a node of an overlapping claim on @resource that no client wrote to, or -1. */
 static int unwritten_claimant(const struct analysis *a, size_t resource)
 {
@@ -936,7 +958,8 @@ static int unwritten_claimant(const struct analysis *a, size_t resource)
 		bool used = false;
 
 		for (size_t w = 0; w < a->h->n_workloads; w++)
-			used |= resource__serves(a->h, w, resource) &&
+			used |= may_write(&a->h->workloads[w]) &&
+				resource__serves(a->h, w, resource) &&
 				targets(a->h, w, s->nodes[i]);
 		if (!used)
 			return s->nodes[i];

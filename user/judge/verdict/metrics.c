@@ -1307,7 +1307,7 @@ const struct metric metric_table[] = {
 		 "Idle time, in which none is due or in flight for over 250 ms, counts only between a failure and a later request; the rest is in its range, from the start of a fault or the last success before a failure. "
 		 "It is an upper bound if over a quarter of it is idle time that is not between two failures, and a lower bound if a gap of 1 s or more had not ended when the clients stopped. "
 		 "A stall of the consumers of a log also counts, and so does a time in which its reads did not succeed either. A shed request is a success here. So is a conflict, unless it counts in requests.failed. "
-		 "A side's gap also ends when it declines a write while another side accepts them, unless a partition separates the two, or the primary is paused or killed. "
+		 "A side's gap also ends when it declines a write while another side accepts them, unless a partition separates the two, the primary is paused or killed, or its reads fail. "
 		 "A side that has declined writes and never accepted one has no gap, even behind a partition; to measure what its clients would see, let them follow redirects, or give them a `target`.",
 	 .needs = {&need_workloads},
 	 .if_absent = "no operation succeeded",
@@ -1368,7 +1368,7 @@ const struct metric metric_table[] = {
 	 .help = "Longest slowdown: a time in which the median service time of a workload, or of its clients at one node, was ten times its baseline, and at least 100 ms above it. "
 		 "Faults, the 5 s after each, and shed requests are excluded. Timeouts extend a slowdown of 3 s or more that they adjoin. "
 		 "It needs 1 s, significantly more slow responses than are usual, and five of them, or three that are each 1 s above the baseline. "
-		 "If no response came before the first fault, the time after it is the baseline, so a service that is slow throughout has none.",
+		 "If no response came before the first fault, the time after it is the baseline. If that is 100 ms or more, it may be a slowdown itself, which the range includes.",
 	 .needs = {&need_workloads},
 	 .optional = true,
 	 .if_absent =

@@ -4,6 +4,7 @@
  * 10 ms or more. A write that the service lost is not served.
  */
 #include "judge/analysis/recovery/bins.h"
+#include "judge/analysis/connectivity.h"
 #include "judge/analysis/intervals.h"
 #include "lib/algo/binary_search.h"
 #include "lib/algo/hist.h"
@@ -222,6 +223,18 @@ static void discount_stalls(const struct windows *stalls, int64_t end_ns, struct
 	o->invoke_ns = CLAMP(o->invoke_ns, o->scheduled_ns, o->return_ns);
 }
 
+/*
+ * No heal brings back a server that was killed permanently, so only the others can show a recovery. A closed
+ * loop is compared with its earlier rate, which includes that server.
+ */
+static bool counts(const struct history *h, const struct history_op *o, enum request_result result)
+{
+	if (result == REQUEST_REPLICA_REFUSED || result == REQUEST_STALLED)
+		return false;
+	return result == REQUEST_SUCCEEDED || h->workloads[o->workload].closed ||
+	       !timing__is_gone(h, workload__server(h, (size_t)o->workload, o->node), o->return_ns);
+}
+
 void goodput_bins__fill(const struct history *h, const struct timing *t, const struct writes *w,
 			const struct outcomes *x, const struct demands *d, struct goodput_bins *b)
 {
@@ -252,7 +265,7 @@ void goodput_bins__fill(const struct history *h, const struct timing *t, const s
 		if (x->result[i] == REQUEST_SUCCEEDED && stalls[o.workload].n)
 			discount_stalls(&stalls[o.workload], b->v[request__series(&o)].load_end_ns,
 					&o);
-		if (x->result[i] != REQUEST_REPLICA_REFUSED && x->result[i] != REQUEST_STALLED)
+		if (counts(h, &o, x->result[i]))
 			add_request(b, t, x, &o, x->result[i], lost[i],
 				    h->workloads[o.workload].command.tests,
 				    h->duration_ns > 0 ? h->duration_ns : t->end_ns);

@@ -16,6 +16,7 @@
  * the same service shows the recovery afterwards. So does a command whose rate stays low.
  */
 #include "judge/analysis/recovery/recovery.h"
+#include "judge/analysis/connectivity.h"
 #include "judge/analysis/intervals.h"
 #include "judge/analysis/recovery/closed_loop.h"
 #include "judge/analysis/recovery/command_rate.h"
@@ -603,6 +604,62 @@ static bool recovers_under_final_fault(const struct history *h, const struct tim
 
 /* ---- other reasons to doubt a recovery ---- */
 
+/* Fewer failures in a row may be those of one backend of a load balancer. */
+#define HALTED_FAILURES 3
+
+/* The last requests of a series, from a kill on. */
+struct last_requests {
+	int64_t served_ns; /* when the last success was due, or the kill */
+	int64_t failed_ns; /* when the last failure ended */
+	int64_t failures;  /* that were due after @served_ns */
+};
+
+/* Returns whether some workload has a server that no permanent kill took. */
+static bool has_survivor(const struct history *h)
+{
+	for (size_t w = 0; w < h->n_workloads; w++)
+		for (size_t i = 0; i < h->workloads[w].nodes.n; i++)
+			if (!timing__is_gone(h, workload__server(h, w, h->workloads[w].nodes.v[i]),
+					     INT64_MAX))
+				return true;
+	return false;
+}
+
+/*
+ * A permanent kill has no heal, so it would excuse every later error. If the other servers have stopped
+ * serving too, the service has not come back. Only the user knows whether it should have.
+ */
+static void check_permanent_kill(const struct history *h, const struct outcomes *x, size_t series,
+				 struct recovery *r)
+{
+	const struct history_fault *kill = timing__permanent_kill(h);
+	const bool survivor = has_survivor(h);
+	struct last_requests last;
+
+	if (!kill || r->time.ns == HISTORY_NEVER || !history__clients_stopped(h))
+		return;
+	last = (struct last_requests){kill->actual.v[0].start_ns};
+	for (size_t i = 0; i < h->n_ops; i++) {
+		const struct history_op o = history__op(h, i);
+
+		if (request__series(&o) != series || o.scheduled_ns < last.served_ns ||
+		    (survivor &&
+		     timing__is_gone(h, workload__server(h, series / 2, o.node), INT64_MAX)))
+			continue;
+		if (x->result[i] == REQUEST_SUCCEEDED) {
+			last = (struct last_requests){o.scheduled_ns};
+		} else if (request__has_failed(x->result[i])) {
+			last.failed_ns = o.return_ns;
+			last.failures++;
+		}
+	}
+	if (last.failures < HALTED_FAILURES || last.failed_ns - last.served_ns < DOWN_MIN_NS)
+		return;
+	r->halted = (int)series;
+	r->unhealed = NULL;
+	record_recovery(r, series, time__open(0), r->heal_ns, RECOVERY_OBSERVED);
+}
+
 /*
  * A command reports only the requests that have ended, so all of them may succeed while most of its
  * clients hang. Its rate shows that, but a command may also lower its load on purpose, so the
@@ -794,7 +851,8 @@ void recovery__compute(const struct history *h, const struct timing *t, const st
 {
 	_cleanup_(goodput_bins__free) struct goodput_bins b = {0};
 
-	*ret = (struct recovery){.time = TIME_NONE, .unfinished = -1, .masked_ns = HISTORY_NONE};
+	*ret = (struct recovery){
+		.time = TIME_NONE, .unfinished = -1, .halted = -1, .masked_ns = HISTORY_NONE};
 	ret->effect_end_ns = xcalloc(t->faults.n + 1, sizeof(*ret->effect_end_ns));
 	ret->by_workload = xcalloc(h->n_workloads + 1, sizeof(*ret->by_workload));
 	ret->hit_by_last_fault = xcalloc(h->n_workloads + 1, sizeof(*ret->hit_by_last_fault));
@@ -834,6 +892,8 @@ void recovery__compute(const struct history *h, const struct timing *t, const st
 	for (size_t i = 0; i < b.n / 2; i++)
 		check_later_stage(h, t, &b, i, ret);
 	check_last_heal(h, t, ret);
+	for (size_t i = 0; i < b.n && ret->halted < 0; i++)
+		check_permanent_kill(h, x, i, ret);
 }
 
 void recovery__allow_for(struct recovery *r, const struct recovery *other, size_t n_workloads)

@@ -7,7 +7,8 @@
  *                   the first request was due that no replica refused, or from the cut if that is
  *                   earlier. Idle time counts only after a failure, and until the last demand
  *                   (demand.h). A gap also ends when the side refuses a write as a replica of
- *                   another side, unless a partition keeps its clients from going there
+ *                   another side, unless a partition keeps its clients from going there, or its
+ *                   reads fail
  *   heal tail       the longer of two times after the worst heal: until the possible end of the
  *                   claim that existed at the cut, and until the first acknowledgement of the
  *                   slowest workload on the slowest side. The wait for a workload that starts
@@ -40,6 +41,7 @@ struct success_series {
 	int64_t last_ns;  /* the start of the current gap, or HISTORY_NONE before the first */
 	int64_t until_ns; /* later successes may be missing from the record */
 	bool served;
+	bool read_failed; /* the last one, where reads count */
 	struct gap longest;
 };
 
@@ -122,8 +124,10 @@ static void add_result(struct success_series *x, const struct history_op *o,
 {
 	(void)w;
 	x->served |= result == REQUEST_SUCCEEDED;
+	if (o->kind == OP_READ)
+		x->read_failed = request__has_failed(result);
 	if (result == REQUEST_SUCCEEDED ||
-	    (result == REQUEST_REPLICA_REFUSED && x->last_ns != HISTORY_NONE &&
+	    (result == REQUEST_REPLICA_REFUSED && !x->read_failed && x->last_ns != HISTORY_NONE &&
 	     o->return_ns > x->last_ns))
 		end_gap(x, o->return_ns);
 }

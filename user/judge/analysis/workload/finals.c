@@ -543,11 +543,9 @@ static void add_alternating(const struct history *h, const struct history_final 
 /* Returns whether the writes stopped with a permanent kill. That server may have had the last ones, even without clients. */
 static bool has_halted(const struct history *h, size_t workload)
 {
-	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++)
-		if (f->permanent && f->actual.n &&
-		    !has_write_after(h, workload, f->actual.v[0].start_ns))
-			return true;
-	return false;
+	const struct history_fault *f = timing__permanent_kill(h);
+
+	return f && !has_write_after(h, workload, f->actual.v[0].start_ns);
 }
 
 void finals__compute(const struct history *h, size_t workload, const struct claims *claims,

@@ -592,6 +592,23 @@ static int64_t upper_baseline(const struct samples *s, int64_t baseline_ns)
 	return 4 * c.slow >= c.n ? c.slow_ns : baseline_ns;
 }
 
+/* Returns the longest time between two faults that the reference covers. */
+static int64_t reference_length(const struct samples *s)
+{
+	struct window part = {0, INT64_MIN};
+	int64_t longest_ns = 0;
+
+	for (const struct request_sample *x = s->v; x < s->v + s->n; x++) {
+		if (!x->is_reference)
+			continue;
+		if (x->sent_ns >= part.end_ns)
+			part = (struct window){x->sent_ns,
+					       fault_free_around(s->t, x->sent_ns).end_ns};
+		longest_ns = MAX(longest_ns, returned(x) - part.start_ns);
+	}
+	return longest_ns;
+}
+
 /*
  * The baseline is the median of the fastest part of the reference, because a slowdown may fill the others.
  * At a low rate, no large part may be free of it, so small ones are tried too.
@@ -606,6 +623,7 @@ static void add_series(const struct history *h, const struct samples *s, size_t 
 	const int64_t lower_ns = MAX(lowest_median(s, FEW_SAMPLES, INT64_MIN), limited_ns);
 	const int64_t upper_ns = MAX(upper_baseline(s, usual_ns), usual_ns);
 	const int64_t before_ns = median_in(s, (struct window){INT64_MIN, first_fault(s->t)}, 1);
+	struct window earlier;
 
 	if (usual_ns != NO_BASELINE) {
 		ret->time.ns = MAX(ret->time.ns, 0);
@@ -621,6 +639,10 @@ static void add_series(const struct history *h, const struct samples *s, size_t 
 
 		ret->time.at_least |= ns >= AFTER_NS && ns > ret->time.ns + AFTER_NS / 2;
 	}
+	/* The reference then follows a fault, which may have slowed all of it down. */
+	if (!s->n_before && usual_ns != NO_BASELINE && usual_ns >= SLOW_MARGIN_NS &&
+	    stages__baseline(h, s->t, series / 2, &earlier) < 0)
+		time__raise(&ret->time, (struct bounded_time){.over_ns = reference_length(s)});
 	ret->time.at_least |=
 		ret->at_end || ends_slow(h, s, timing__load_end(h, s->t, series / 2), upper_ns);
 }
