@@ -198,6 +198,47 @@ def named_refusals_follow_the_service(t, _):
             yield f"{own.summary['requests']['failed']} requests failed instead of {wrong}"
 
 
+def five_nodes(t, duration):
+    s = emptied(t.s, duration=duration, roles=None, traffic=None, settle=None, resends=False, queue=None)
+    add_nodes(s, 5)
+    s['followers'] = {'reads': 'refuse', 'writes': 'refuse', 'witness': None}
+    return s
+
+
+@prop
+def followers_change_no_rate(t, _):
+    """Whatever share of the requests the followers decline, the rates are those of a single server."""
+    if t.s['family'] != 'failover' or t.real or t.s['seed'] % 8 != 2:
+        return
+    rng, s = random.Random(t.s['seed']), five_nodes(t, 20)
+    add_workload(s, 'kv', s['servers'], rate=50, reads=0, timeout=0.5)
+    length = rng.choice([1, 2])
+    add_episode(s, 'lead', ['n1'], 0, 16, epoch=1)
+    add_episode(s, 'lead', ['n2'], 16 + length, epoch=2)
+    summary = chaos.run_virtual(s)[1].summary
+    for found, seconds in (summary['requests']['failed_excess'], 10), (summary['availability']['missing_at_end'], 4):
+        if abs(found * seconds - length) > 0.25:
+            yield f'{found:.1%} of the requests in {seconds} s are said to have failed, but there was no leader for {length} s'
+
+
+@prop
+def refusals_fail_only_without_a_leader(t, _):
+    """The leader may happen to get no read. A later workload that finds no leader is not excused by an earlier one."""
+    if t.s['family'] != 'failover' or t.real or t.s['seed'] % 8 != 4:
+        return
+    s = five_nodes(t, 12)
+    add_workload(s, 'kv', s['servers'], mode='closed', think=2, reads=0.2, timeout=0.5)
+    add_episode(s, 'lead', ['n1'], epoch=1)
+    if failed := chaos.run_virtual(s)[1].summary['requests']['failed']:
+        yield f'{failed} requests failed in a healthy cluster'
+    s = five_nodes(t, 12)
+    for part in {'for': 3}, {'at': 5}:
+        add_workload(s, 'kv', s['servers'], rate=20, reads=0, timeout=0.5, **part)
+    add_episode(s, 'lead', ['n1'], 0, 4, epoch=1)
+    if (failed := chaos.run_virtual(s)[1].summary['requests']['failed']) < 135:
+        yield f'{failed} of the 140 requests failed that were sent without a leader'
+
+
 @prop
 def reads_say_nothing_about_the_writes_of_two_leaders(t, _):
     if t.s['family'] != 'failover' or t.real or t.s['seed'] % 16:

@@ -1570,6 +1570,7 @@ const struct metric metric_table[] = {
 	 .help = "Highest error rate that no fault explains. "
 		 "Requests during a fault and in the 5 to 10 s after it are excluded. "
 		 "It is measured for each workload's reads and writes separately: over the baseline, over the rest of the run, and over every 10 s window. "
+		 "A declined request counts as in requests.error_rate. "
 		 "Isolated failures count as 0: up to two, or up to 0.3 times the square root of the number of requests. "
 		 "In a closed loop or a command, a slow failure also counts for the requests that its client could not send meanwhile, unless other requests of its node succeeded in that time and hardly any failed.",
 	 .needs = NEEDS_REQUESTS,

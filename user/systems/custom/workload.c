@@ -60,7 +60,7 @@ static const struct custom_exchange *prepare(struct custom_store *s, const struc
 	const char *check = object_names[s->store.spec.object];
 	const struct custom_exchange *x = NULL;
 
-	s->variables.value = rq->value;
+	s->variables.value = rq->action == ACTION_INC ? 1 : rq->value;
 	s->variables.expect = rq->expect;
 	s->variables.key = rq->key;
 	s->variables.to_key = rq->to_key;

@@ -404,9 +404,16 @@ static bool have_stalled(const struct history *h, const struct outcomes *outcome
 
 struct success_counts {
 	double n[2], served[2]; /* before the first fault, and at the end */
+	/* Those that replicas declined, and would have been served elsewhere. They are no evidence of their own. */
+	double declined[2], redirected[2];
 	bool tried;		/* an operation at the end was sent and failed */
 	int64_t failed, others; /* at the end, including its last second */
 };
+
+static double success_ratio(const struct success_counts *d, bool late)
+{
+	return (d->served[late] + d->redirected[late]) / (d->n[late] + d->declined[late]);
+}
 
 /* Returns whether a workload that was mostly served in the baseline had only failures at the end. */
 static bool is_down(const struct success_counts *d)
@@ -421,6 +428,7 @@ static void measure_end(const struct history *h, const struct timing *t,
 {
 	const struct windows *faults = &t->faults;
 	_cleanup_free_ struct success_counts *v = xcalloc(h->n_workloads + 1, sizeof(*v));
+	_cleanup_free_ size_t *next = xcalloc(2 * h->n_workloads + 1, sizeof(*next));
 	const int64_t end_ns = timing__last_due(h, t);
 	int64_t from = end_ns - AT_END_NS;
 	int64_t baseline = faults->n ? faults->v[0].start_ns : from;
@@ -428,9 +436,10 @@ static void measure_end(const struct history *h, const struct timing *t,
 
 	if (faults->n && recovery->effect_end_ns[faults->n - 1] > from)
 		from = recovery->effect_end_ns[faults->n - 1];
-	for (size_t i = 0; i < h->n_ops; i++) {
+	for (size_t i = h->n_ops; i--;) {
 		const struct history_op o = history__op(h, i);
 		const enum request_result result = outcomes->result[i];
+		const size_t redirect = outcomes__redirect(outcomes, &o, i, next);
 		bool late = o.scheduled_ns >= from;
 
 		v[o.workload].tried |= o.kind != OP_READ && late && result == REQUEST_FAILED;
@@ -438,10 +447,17 @@ static void measure_end(const struct history *h, const struct timing *t,
 			v[o.workload].failed++;
 		else if (late && o.kind != OP_READ)
 			v[o.workload].others++;
-		if (o.kind == OP_READ || result == REQUEST_REPLICA_REFUSED ||
-		    result == REQUEST_STALLED || o.scheduled_ns >= end_ns - IN_FLIGHT_NS ||
+		if (o.kind == OP_READ || result == REQUEST_STALLED ||
+		    o.scheduled_ns >= end_ns - IN_FLIGHT_NS ||
 		    (!late && o.scheduled_ns >= baseline))
 			continue;
+		if (redirect != i) {
+			v[o.workload].declined[late]++;
+			v[o.workload].redirected[late] +=
+				redirect == SIZE_MAX ||
+				outcomes->result[redirect] != REQUEST_FAILED;
+			continue;
+		}
 		v[o.workload].n[late] +=
 			fmax(1, round(outcomes__weight_until(outcomes, &o, end_ns - IN_FLIGHT_NS)));
 		v[o.workload].served[late] += result == REQUEST_SUCCEEDED;
@@ -449,7 +465,8 @@ static void measure_end(const struct history *h, const struct timing *t,
 	for (size_t w = 0; w < h->n_workloads; w++) {
 		const struct success_counts *d = &v[w];
 		double expected = d->n[0] ? d->n[1] * d->served[0] / d->n[0] : 0;
-		double ratio = d->tried ? fmax(0, 1 - d->served[1] / expected) : 0;
+		double ratio =
+			d->tried ? fmax(0, 1 - success_ratio(d, 1) / success_ratio(d, 0)) : 0;
 
 		if (expected < AT_END_MIN_OPS && !(is_down(d) && end_ns - from >= DOWN_MIN_NS)) {
 			inconclusive |= expected > 0 && ratio > 0;

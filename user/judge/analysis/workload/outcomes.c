@@ -505,17 +505,34 @@ static bool is_conflict_at_replica(const struct classifier *c, const struct hist
 	       (c->typed[o->workload] || !s->acked) && is_replica_at(s, o->return_ns);
 }
 
-/* Returns whether a write was acknowledged by a server that may be another than that of @o. */
+/* Returns whether the clients of @o use several servers, and @server is one of them. */
+static bool is_among_servers(const struct history *h, const struct history_op *o, int server)
+{
+	const struct history_workload *w = &h->workloads[o->workload];
+
+	for (size_t i = 0; w->target < 0 && w->nodes.n > 1 && server >= 0 && i < w->nodes.n; i++)
+		if (workload__server(h, (size_t)o->workload, w->nodes.v[i]) == server)
+			return true;
+	return false;
+}
+
+/*
+ * Returns whether a write was acknowledged by a server that may be another than that of @o. The workload
+ * of @o had none, so a server that it uses too has stopped accepting them.
+ */
 static bool has_acks_elsewhere(const struct classifier *c, const struct history_op *o)
 {
 	const int server = workload__server(c->h, (size_t)o->workload, o->node);
 	const size_t n = c->h->nodes.n;
 
 	/* A driver recognizes a replica, which may have another port on the same node. */
-	for (size_t i = 0; i < c->h->n_workloads * n; i++)
-		if (c->sites[i].acked && (server < 0 || o->cause == CAUSE_READ_ONLY ||
-					  workload__server(c->h, i / n, (int)(i % n)) != server))
+	for (size_t i = 0; i < c->h->n_workloads * n; i++) {
+		const int other = workload__server(c->h, i / n, (int)(i % n));
+
+		if (c->sites[i].acked && !is_among_servers(c->h, o, other) &&
+		    (server < 0 || o->cause == CAUSE_READ_ONLY || other != server))
 			return true;
+	}
 	return false;
 }
 
@@ -602,9 +619,7 @@ static enum request_result classify(struct classifier *c, const struct history_o
 	if (o->invoke_ns == HISTORY_NONE)
 		return s->last_failure_ns >= o->scheduled_ns ? REQUEST_FAILED
 							     : REQUEST_NO_FREE_CLIENT;
-	/* A workload without any successful write may use only replicas, and another the primary. */
-	named = c->h->workloads[o->workload].names_refusals && o->cause == CAUSE_READ_ONLY &&
-		(!is_write(c, o) || refusals__has_success(c->refusals, o));
+	named = c->h->workloads[o->workload].names_refusals && o->cause == CAUSE_READ_ONLY;
 	if (named || is_refused_by_replica(c, o)) {
 		if (is_write(c, o))
 			note_step_down(&c->writers[o->workload], o);

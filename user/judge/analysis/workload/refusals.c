@@ -8,6 +8,7 @@
  *     an election, other nodes often served one between two successes of the same node.
  *
  * The reads and the writes are separate series, since a follower may forward one and refuse the other.
+ * If a node happened to get no request of one series, the other shows whether it was serving.
  * Requests are in the order in which they were due, because a timeout ends long after its neighbors.
  */
 #include "judge/analysis/workload/refusals.h"
@@ -145,11 +146,6 @@ void refusals__free(struct refusals *r)
 	free(r);
 }
 
-bool refusals__has_success(const struct refusals *r, const struct history_op *o)
-{
-	return r->series[series_of(o)].last_server;
-}
-
 static bool needs_no_leader(const struct series_service *s)
 {
 	const struct success_pairs p = s->baseline.n >= PAIRS_MIN ? s->baseline : s->all;
@@ -163,14 +159,17 @@ bool refusals__is_declined(const struct refusals *r, const struct history_op *o)
 	const struct node_requests *own = requests_at(r, series, (size_t)o->node);
 
 	/* With a target, the nodes are those of the clients, and there is one server. */
-	if (r->h->workloads[o->workload].target >= 0 || !refusals__has_success(r, o) ||
+	if (r->h->workloads[o->workload].target >= 0 ||
 	    (own->served && needs_no_leader(&r->series[series])))
 		return false;
 	for (size_t node = 0; node < r->h->nodes.n; node++) {
 		const struct node_requests *x = requests_at(r, series, node);
+		const struct node_requests *other_kind = requests_at(r, series ^ 1, node);
+		const bool may_serve =
+			x->exist ? r->series[series].last_server : other_kind->served;
 
-		if (x != own && x->exist &&
-		    !windows__overlap(&x->down,
+		if (x != own && may_serve &&
+		    !windows__overlap(x->exist ? &x->down : &other_kind->down,
 				      (struct window){o->scheduled_ns, o->scheduled_ns + 1}))
 			return true;
 	}

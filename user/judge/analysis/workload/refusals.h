@@ -11,8 +11,6 @@ struct refusals;
 struct refusals *refusals__new(const struct history *h);
 void refusals__free(struct refusals *r);
 
-/* Returns whether any request of the series of @o has succeeded; false without `not_leader`. */
-bool refusals__has_success(const struct refusals *r, const struct history_op *o);
 /* Returns whether the refusal @o is no failure, because a client would have gone to another node. */
 bool refusals__is_declined(const struct refusals *r, const struct history_op *o);
 

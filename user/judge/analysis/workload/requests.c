@@ -355,6 +355,8 @@ static void count_wrong(const struct history *h, struct requests *r)
 struct tally {
 	double n, failed;
 	double held_back; /* those of @failed that were never sent (failure_weight()) */
+	/* Declined requests belong to the rate, but are no independent evidence. These are not among @n. */
+	double declined, would_fail;
 	struct censoring censored;
 };
 
@@ -407,6 +409,8 @@ static void tally__add(struct tally *to, struct tally x, int sign)
 	to->n += sign * x.n;
 	to->failed += sign * x.failed;
 	to->held_back += sign * x.held_back;
+	to->declined += sign * x.declined;
+	to->would_fail += sign * x.would_fail;
 	to->censored.n += sign * x.censored.n;
 	to->censored.response_ns += sign * x.censored.response_ns;
 	to->censored.failed_ns += sign * x.censored.failed_ns;
@@ -428,7 +432,7 @@ static bool is_burst(struct tally x)
 
 static void keep_worst(struct error_excess *e, size_t series, struct tally x, struct window when)
 {
-	const double rate = uncensored_rate(x.failed, x.n, &x.censored);
+	const double rate = uncensored_rate(x.failed + x.would_fail, x.n + x.declined, &x.censored);
 
 	if (rate <= e->rate)
 		return;
@@ -683,6 +687,18 @@ static struct tally within_burst(struct tally one, const struct history_op *o)
 	return one;
 }
 
+/* Returns whether operation @i, which may be SIZE_MAX for none, failed although no fault explains that. */
+static bool fails_without_fault(const struct history *h, const struct timing *t,
+				const struct outcomes *x, const struct recovery *recovery, size_t i)
+{
+	struct history_op o;
+
+	if (i == SIZE_MAX || x->result[i] != REQUEST_FAILED)
+		return false;
+	o = history__op(h, i);
+	return !is_explained(t, x, recovery, &o) && !outcomes__is_cut_short(x, t, &o);
+}
+
 static void measure_excess(const struct history *h, const struct timing *t,
 			   const struct outcomes *x, const struct recovery *recovery,
 			   struct error_excess *e)
@@ -693,15 +709,24 @@ static void measure_excess(const struct history *h, const struct timing *t,
 	const size_t n = (size_t)(t->end_ns / width) + 1;
 	_cleanup_free_ struct fault_free *series = xcalloc(n_series + 1, sizeof(*series));
 	_cleanup_free_ struct tally *seconds = xcalloc(n_series * n + 1, sizeof(*seconds));
+	_cleanup_free_ size_t *next = xcalloc(n_series + 1, sizeof(*next));
 
-	for (size_t i = 0; i < h->n_ops; i++) {
+	for (size_t i = h->n_ops; i--;) {
 		const struct history_op o = history__op(h, i);
 		const size_t k = request__series(&o);
 		const size_t at = o.scheduled_ns > 0 ? (size_t)(o.scheduled_ns / width) : 0;
 		const bool later = t->faults.n && o.scheduled_ns >= t->first_fault_ns;
 		struct tally one = {1, 0}, *second = &seconds[k * n + (at < n ? at : n - 1)];
+		const size_t redirect = outcomes__redirect(x, &o, i, next);
 
-		if (x->result[i] == REQUEST_REPLICA_REFUSED || may_be_explained(h, t, &o))
+		if (redirect != i && !is_explained(t, x, recovery, &o)) {
+			one = (struct tally){
+				.declined = 1,
+				.would_fail = fails_without_fault(h, t, x, recovery, redirect)};
+			tally__add(&series[k].part[later], one, 1);
+			tally__add(second, one, 1);
+		}
+		if (redirect != i || may_be_explained(h, t, &o))
 			continue;
 		e->at_least |= hides_failures(h, t, x, recovery, &o);
 		if (is_explained(t, x, recovery, &o)) {
