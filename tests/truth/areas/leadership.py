@@ -222,6 +222,19 @@ def followers_change_no_rate(t, _):
 
 
 @prop
+def refusals_do_not_multiply_a_slow_request(t, _):
+    """If they had been redirected, the five clients of this closed loop would have had one slow request each."""
+    if t.s['family'] != 'failover' or t.real or t.s['seed'] % 16 != 6:
+        return
+    s = five_nodes(t, 12)
+    add_workload(s, 'kv', s['servers'], mode='closed', think=0.1, reads=0, timeout=5)
+    add_episode(s, 'lead', ['n1'], epoch=1)
+    add_fault(s, 'pause', 5, 2, target='n1')
+    if (ms := chaos.run_virtual(s)[1].summary['latency']['service_ms']['p95']) > 100:
+        yield f'p95 is {ms} ms'
+
+
+@prop
 def refusals_fail_only_without_a_leader(t, _):
     """The leader may happen to get no read. A later workload that finds no leader is not excused by an earlier one."""
     if t.s['family'] != 'failover' or t.real or t.s['seed'] % 8 != 4:

@@ -307,9 +307,10 @@ static const struct option_def cas_options[] = {
 };
 static const struct option_def counter_options[] = {
 	OPERATION("read", "Reads the counter.", .required = true),
-	OPERATION("inc",
-		  "Increments the counter by ${value}, which is 1. A number that `ok` captures must be the new total.",
-		  .required = true),
+	OPERATION(
+		"inc",
+		"Increments the counter by ${value}, which is 1. A number that `ok` captures must be the new total.",
+		.required = true),
 };
 static const struct option_def queue_options[] = {
 	OPERATION("push", "Enqueues ${value}.", .required = true),

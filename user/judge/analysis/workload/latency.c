@@ -108,15 +108,21 @@ static bool lacks_slowest(const struct history *h, const struct outcomes *x)
 void latency__compute(const struct history *h, const struct outcomes *x, struct latency *ret)
 {
 	_cleanup_free_ size_t *next = xcalloc(2 * h->n_workloads + 1, sizeof(*next));
+	/* By series: how many refusals the next request at the primary stands for. */
+	_cleanup_free_ int64_t *copies = xcalloc(2 * h->n_workloads + 1, sizeof(*copies));
 
 	count_stalls(h, ret);
 	ret->response.lacks_slowest = ret->service.lacks_slowest = lacks_slowest(h, x);
 	for (size_t i = h->n_ops; i--;) {
 		struct history_op o = history__op(h, i);
 		const size_t k = outcomes__redirect(x, &o, i, next);
+		const struct history_workload *w = &h->workloads[o.workload];
+		int64_t *n = &copies[request__series(&o)];
 		bool censored;
 
-		if (k == SIZE_MAX)
+		*n = x->at_primary[i] && k == i ? 0 : *n + (k != i);
+		/* Each client of a closed loop would have waited there, and sent nothing else meanwhile. */
+		if (k == SIZE_MAX || (k != i && w->closed && w->clients > 0 && *n >= w->clients))
 			continue;
 		if (k != i)
 			o = history__op(h, k);

@@ -8,7 +8,7 @@
  *     an election, other nodes often served one between two successes of the same node.
  *
  * The reads and the writes are separate series, since a follower may forward one and refuse the other.
- * If a node happened to get no request of one series, the other shows whether it was serving.
+ * If the leader happened to get no request of one series, the other shows whether it was serving.
  * Requests are in the order in which they were due, because a timeout ends long after its neighbors.
  */
 #include "judge/analysis/workload/refusals.h"
@@ -153,25 +153,30 @@ static bool needs_no_leader(const struct series_service *s)
 	return p.interleaved >= INTERLEAVED_MIN && p.interleaved * INTERLEAVED_ONE_IN >= p.n;
 }
 
+/* Returns whether @node may have served a request of @series at @due_ns. */
+static bool may_serve(const struct refusals *r, size_t series, size_t node, int64_t due_ns)
+{
+	const struct node_requests *x = requests_at(r, series, node);
+	const struct node_requests *other = requests_at(r, series ^ 1, node);
+	const struct window when = {due_ns, due_ns + 1};
+
+	if (windows__overlap(&x->down, when))
+		return false;
+	return (x->exist && r->series[series].last_server) ||
+	       (other->served && !windows__overlap(&other->down, when));
+}
+
 bool refusals__is_declined(const struct refusals *r, const struct history_op *o)
 {
 	const size_t series = series_of(o);
-	const struct node_requests *own = requests_at(r, series, (size_t)o->node);
 
 	/* With a target, the nodes are those of the clients, and there is one server. */
 	if (r->h->workloads[o->workload].target >= 0 ||
-	    (own->served && needs_no_leader(&r->series[series])))
+	    (requests_at(r, series, (size_t)o->node)->served &&
+	     needs_no_leader(&r->series[series])))
 		return false;
-	for (size_t node = 0; node < r->h->nodes.n; node++) {
-		const struct node_requests *x = requests_at(r, series, node);
-		const struct node_requests *other_kind = requests_at(r, series ^ 1, node);
-		const bool may_serve =
-			x->exist ? r->series[series].last_server : other_kind->served;
-
-		if (x != own && may_serve &&
-		    !windows__overlap(x->exist ? &x->down : &other_kind->down,
-				      (struct window){o->scheduled_ns, o->scheduled_ns + 1}))
+	for (size_t node = 0; node < r->h->nodes.n; node++)
+		if (node != (size_t)o->node && may_serve(r, series, node, o->scheduled_ns))
 			return true;
-	}
 	return false;
 }
