@@ -235,6 +235,18 @@ def refusals_do_not_multiply_a_slow_request(t, _):
 
 
 @prop
+def one_readable_server_shows_no_convergence(t, _):
+    if t.s['family'] != 'failover' or t.real or t.s['seed'] % 16 != 14:
+        return
+    s = five_nodes(t, 8)
+    add_workload(s, 'kv', s['servers'], rate=20, timeout=0.5)
+    add_episode(s, 'lead', ['n1'], epoch=1)
+    add_fault(s, 'partition', 2, 2, sides=isolate(s, 'n3'))
+    if (seconds := chaos.run_virtual(s)[1].summary['availability']['replicas_equal_s']) is not None:
+        yield f'the replicas are said to be equal after {seconds} s, but only the leader serves reads'
+
+
+@prop
 def refusals_fail_only_without_a_leader(t, _):
     """The leader may happen to get no read. A later workload that finds no leader is not excused by an earlier one."""
     if t.s['family'] != 'failover' or t.real or t.s['seed'] % 8 != 4:

@@ -1450,7 +1450,7 @@ const struct metric metric_table[] = {
 	 .field = OF(replication.convergence),
 	 .help = "Longest time from a heal until every replica had all writes that were acknowledged before it; `never` if one still lacks such a write after settling, or if they differ then. The replicas are the servers that the clients use. With a check other than `set`, only the final reads show it, which gives an upper bound. " SAMPLED_WRITES,
 	 .needs = {&need_workloads, &need_checked_workloads, &need_faults},
-	 .if_absent = "no fault has ended, no write was acknowledged, or no replica was read, as with `check: session`; clients with a `target` read only that server, and those of a bank only its total",
+	 .if_absent = "no fault has ended, no write was acknowledged, or no replica was read, as with `check: session`; clients with a `target`, or whose followers refuse reads, read only one server, and those of a bank only its total",
 	 .worse = WORSE_HIGHER,
 	 .why_no_phase = FROM_FAULT},
 

@@ -108,7 +108,7 @@ static bool lacks_slowest(const struct history *h, const struct outcomes *x)
 void latency__compute(const struct history *h, const struct outcomes *x, struct latency *ret)
 {
 	_cleanup_free_ size_t *next = xcalloc(2 * h->n_workloads + 1, sizeof(*next));
-	/* By series: how many refusals the next request at the primary stands for. */
+	/* By request__kind(): how many refusals the next request at the primary stands for. */
 	_cleanup_free_ int64_t *copies = xcalloc(2 * h->n_workloads + 1, sizeof(*copies));
 
 	count_stalls(h, ret);
@@ -117,7 +117,7 @@ void latency__compute(const struct history *h, const struct outcomes *x, struct 
 		struct history_op o = history__op(h, i);
 		const size_t k = outcomes__redirect(x, &o, i, next);
 		const struct history_workload *w = &h->workloads[o.workload];
-		int64_t *n = &copies[request__series(&o)];
+		int64_t *n = &copies[request__kind(&o)];
 		bool censored;
 
 		*n = x->at_primary[i] && k == i ? 0 : *n + (k != i);

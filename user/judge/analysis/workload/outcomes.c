@@ -1167,7 +1167,7 @@ static void measure_failures(const struct history *h, const struct timing *t, st
 void outcomes__compute(const struct history *h, const struct timing *t, struct outcomes *ret)
 {
 	_cleanup_(cleanup_classifier) struct classifier c = {.h = h, .t = t};
-	/* By series: the node of the last success, plus 1. */
+	/* By request__kind(): the node of the last success, plus 1. */
 	_cleanup_free_ int *last_server = xcalloc(2 * h->n_workloads + 1, sizeof(*last_server));
 	bool has_conflicts = false;
 
@@ -1195,10 +1195,10 @@ void outcomes__compute(const struct history *h, const struct timing *t, struct o
 		ret->result[i] = (uint8_t)classify(&c, &o);
 		has_conflicts |= o.cause == CAUSE_CONFLICT;
 		if (request__is_served(&o))
-			last_server[request__series(&o)] = o.node + 1;
+			last_server[request__kind(&o)] = o.node + 1;
 		ret->at_primary[i] = request__is_served(&o) ||
 				     o.node == (h->workloads[o.workload].names_refusals
-							? last_server[request__series(&o)] - 1
+							? last_server[request__kind(&o)] - 1
 							: c.writers[o.workload].node);
 	}
 	for (int side = -1; has_conflicts && side < (t->partitioned ? (int)t->n_sides : 0); side++)
@@ -1225,7 +1225,7 @@ void outcomes__slice(const struct outcomes *whole, const struct history *h, stru
 size_t outcomes__redirect(const struct outcomes *x, const struct history_op *o, size_t i,
 			  size_t *next)
 {
-	size_t *primary = &next[request__series(o)];
+	size_t *primary = &next[request__kind(o)];
 
 	if (x->result[i] == REQUEST_REPLICA_REFUSED)
 		return *primary - 1;

@@ -69,6 +69,12 @@ static inline size_t request__series(const struct history_op *o)
 	return 2 * (size_t)o->workload + (o->kind == OP_READ);
 }
 
+/* Followers may refuse one kind and serve the other. The pops of a queue take the place of its reads. */
+static inline size_t request__kind(const struct history_op *o)
+{
+	return request__series(o) | (o->verb == VERB_POP);
+}
+
 /* Consecutive requests of a command that all failed. */
 struct failure_run {
 	int64_t end_ns;	   /* when the last of them ended */
@@ -132,9 +138,9 @@ void outcomes__free(struct outcomes *x);
 
 /*
  * A real client would take a request that a replica refuses to the primary. So in rates and
- * percentiles, the next request of its series that was at the primary counts in its place.
+ * percentiles, the next request of its kind that was at the primary counts in its place.
  * Returns the index of that one, or SIZE_MAX if there is none, or @i if operation @i (@o) was not
- * refused. Call it for all operations from the last to the first, with one zeroed @next per series.
+ * refused. Call it for all operations from the last to the first, with one zeroed @next per request__kind().
  */
 size_t outcomes__redirect(const struct outcomes *x, const struct history_op *o, size_t i,
 			  size_t *next);

@@ -57,12 +57,6 @@ struct refusals {
 	struct series_service *series;
 };
 
-/* The pops of a queue take the place of its reads. */
-static unsigned int series_of(const struct history_op *o)
-{
-	return (unsigned int)request__series(o) | (o->verb == VERB_POP);
-}
-
 static struct node_requests *requests_at(const struct refusals *r, size_t series, size_t node)
 {
 	return &r->v[series * r->h->nodes.n + node];
@@ -125,7 +119,7 @@ struct refusals *refusals__new(const struct history *h)
 
 		if (h->workloads[o.workload].names_refusals && o.cause != CAUSE_STALLED)
 			*ARRAY_ADD(v, n) =
-				(struct due_request){o.scheduled_ns, series_of(&o),
+				(struct due_request){o.scheduled_ns, (unsigned int)request__kind(&o),
 						     (unsigned int)o.node, request__is_served(&o)};
 	}
 	if (n)
@@ -168,7 +162,7 @@ static bool may_serve(const struct refusals *r, size_t series, size_t node, int6
 
 bool refusals__is_declined(const struct refusals *r, const struct history_op *o)
 {
-	const size_t series = series_of(o);
+	const size_t series = request__kind(o);
 
 	/* With a target, the nodes are those of the clients, and there is one server. */
 	if (r->h->workloads[o->workload].target >= 0 ||

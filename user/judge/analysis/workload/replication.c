@@ -639,6 +639,13 @@ static struct bounded_time convergence_of(const struct estimate *e)
 				     .over_ns = MAX(e->upper - e->best, 0)};
 }
 
+/* Of several nodes, only the leader may have served the reads. */
+static bool reads_one_server(const struct history_workload *w, const struct finals *f)
+{
+	return !w->routes &&
+	       (w->target >= 0 || (w->nodes.n > 1 && f->responded && !finals__are_several(f)));
+}
+
 void replication__compute(const struct history *h, const struct timing *t, const struct writes *w,
 			  const struct windows *windows, struct replication *ret)
 {
@@ -660,7 +667,7 @@ void replication__compute(const struct history *h, const struct timing *t, const
 		if (heals.n && finals__diverged(&w->workloads[i].finals) > 0)
 			e.convergence.lower = HISTORY_NEVER;
 		/* One server may lack a write for good, but cannot show that others have it. */
-		if (h->workloads[i].target >= 0 && !h->workloads[i].routes &&
+		if (reads_one_server(&h->workloads[i], &w->workloads[i].finals) &&
 		    e.convergence.lower != HISTORY_NEVER)
 			e.convergence = before;
 	}
