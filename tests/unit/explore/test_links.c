@@ -45,11 +45,11 @@ struct scenario {
 	bool keys;	/* the route of a request is its key */
 	bool exports;	/* two requests in five take @route_ms */
 	double retries_at_most;
-	bool spaced;   /* the retries begin in the last second of the fault */
-	bool indirect; /* the fault is on a link behind db */
-	bool periodic; /* the control run has the further calls too */
-	bool cancels;  /* the further segments in the fault have a tenth of the size of a request */
-	bool stops;    /* web makes no call after the fault */
+	bool spaced;	/* the retries begin in the last second of the fault */
+	bool indirect;	/* the fault is on a link behind db */
+	bool periodic;	/* the control run has the further calls too */
+	bool cancels;	/* the further segments in the fault have 13 bytes, and a request has 100 */
+	bool stops;	/* web makes no call after the fault */
 	bool cut_short; /* the heal spares the last requests three calls in all */
 	int fallback; /* the calls per request from web to disk, which has none without the fault */
 	bool heartbeat; /* a closed loop sends a fifth of the requests in the fault, and disk gets constant calls */
@@ -156,7 +156,7 @@ static struct history *record(const struct scenario *x)
 	}
 	if (x->cancels)
 		fprintf(f, "],\"bytes\":[900,1000,%1$d,%1$d,%1$d,1000,1000,1000,1000",
-			x->control ? 1000 : 900 + 100 * x->calls);
+			x->control ? 1000 : 1000 + 130 * (x->calls - 1));
 	if (x->pool && !x->control)
 		fputs("],\"syn\":[0,0,3,3,3,0,0,0,0", f);
 	if (x->queued)
@@ -204,7 +204,7 @@ static void impact_is_classified(void **state)
 		{"errors behind repeated calls", 300, "fail", 7, false, "errors", 7},
 		{"the same on one connection", 300, "fail", 7, false, "errors", 7,
 		 .keepalive = true},
-		{"cancellations", 300, "fail", 4, false, "errors", 1.3, .keepalive = true,
+		{"cancellations", 300, "fail", 4, false, "errors", 1, .keepalive = true,
 		 .cancels = true, .retries_at_most = 4},
 		{"the handshakes of a growing pool", 400, "ok", 4, false, "slower", 1,
 		 .keepalive = true, .pool = true, .retries_at_most = 4},

@@ -39,6 +39,8 @@
 #define SEGMENTS_PER_CONNECTION 4
 /* With authentication and the setup of a session, it may need this many before its first call. */
 #define HANDSHAKE_SEGMENTS_MAX 16
+/* The payload of a segment that is no call: a PING frame of HTTP/2, or a shorter RST_STREAM (RFC 9113, 6.4 and 6.7). */
+#define CONTROL_BYTES 17
 /* Fewer calls than this are not a retry storm. */
 #define CALLS_MIN 10
 /* Fewer requests for a key do not show that it is always slow. */
@@ -785,14 +787,18 @@ static double calls_per_request(const struct link_load *l, double usual, double 
 }
 
 /*
- * Returns the fraction of the segments in the fault that their payload can fill to the usual size. A retry
+ * Returns the fraction of the segments in the fault that must have the usual size, by their payload. A retry
  * repeats its request, whereas a cancellation or a ping, as in HTTP/2, is a small segment and no call.
  */
 static double full_size_fraction(const struct link_load *l)
 {
+	double usual, small;
+
 	if (l->usual.payload <= 0 || l->fault.segments <= 0)
 		return 1;
-	return fmin(1, l->fault.payload / l->fault.segments * l->usual.segments / l->usual.payload);
+	usual = l->usual.payload / l->usual.segments;
+	small = fmin(CONTROL_BYTES, usual / 2);
+	return CLAMP((l->fault.payload / l->fault.segments - small) / (usual - small), 0.0, 1.0);
 }
 
 /* Returns the connections in @c beyond those that the requests in it usually take. */
