@@ -691,7 +691,7 @@ spec:
                           not_leader:
                             minLength: 1
                             type: string
-                            description: "Regular expression for the response line with which a follower refuses any operation. Such a request has had no effect, and is no error while another node serves; all other failures are. Without it, chaos infers from the run which nodes are followers."
+                            description: "Regular expression for the response line with which a follower refuses any operation. Such a request has had no effect, and is no error while another node of the workload serves; all other failures are. Without it, chaos infers from the run which nodes are followers."
                           set:
                             properties:
                               add:
@@ -1558,7 +1558,7 @@ spec:
                                     type: string
                                     description: "Regular expression for a response line whose first group captures a value, if `ok` does not."
                                 type: object
-                                description: "Increments the counter. A number that `ok` captures must be the new total."
+                                description: "Increments the counter by ${value}, which is 1. A number that `ok` captures must be the new total."
                             required: [read, inc]
                             type: object
                             description: Operations of check counter.

@@ -50,7 +50,7 @@ cat >"$tmp/e.yaml" <<'END'
 apiVersion: netchaos.dev/v1alpha1
 kind: Experiment
 spec:
-  vars: {third: witness, named: true, killed: false}
+  vars: {third: witness, named: true, killed: false, retry: none}
   duration: 4s
   settle: 2s
   lab:
@@ -70,7 +70,7 @@ spec:
   faults: {if: killed, then: [{at: 1s, to: n1, kill: true}]}
   invariants: {if: killed, then: [{name: up, command: "true", within: 1s}]}
   observe:
-    workloads: [{name: set, system: store, check: set, endpoints: [n1, n2, n3], rate: 30/s, reads: 50%, timeout: 30s}]
+    workloads: [{name: set, system: store, check: set, endpoints: [n1, n2, n3], rate: 30/s, reads: 50%, timeout: 30s, retry: "${retry}"}]
 END
 run()
 {
@@ -82,6 +82,9 @@ run named
 is "followers and a witness are no broken nodes" pass "$(verdict_without_stalls "$tmp/named")" || diag "$(cat "$tmp/named.out")"
 is "each of their refusals is declined" "$(refusals named '.cause == "read_only"')" "$(jq .requests.declined "$tmp/named/summary.json")"
 check "reads are among them" test "$(refusals named '.op == "read" and .node == "n2"')" -gt 0
+
+run retried --set retry=exponential
+is "a refusal is not retried at the same follower" 0 "$(refusals retried '.attempt > 0')"
 
 run broken --set third=broken
 is "a node that fails from the start with another error fails the run" fail "$(jq -r .verdict "$tmp/broken/summary.json")"

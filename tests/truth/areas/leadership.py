@@ -247,6 +247,19 @@ def one_readable_server_shows_no_convergence(t, _):
 
 
 @prop
+def a_follower_that_hangs_is_no_leader(t, _):
+    if t.s['family'] != 'failover' or t.real or t.s['seed'] % 16 != 10:
+        return
+    s = five_nodes(t, 14)
+    add_workload(s, 'kv', s['servers'], mode='closed', think=0.2, reads=0, timeout=10)
+    add_episode(s, 'lead', ['n1'], 0, 5, epoch=1)
+    add_fault(s, 'pause', 5, 9, target='n3')
+    truth, own = chaos.run_virtual(s)
+    if (failed := own.summary['requests']['failed']) < (late := sum(a.sent > 6 for a in truth.attempts)):
+        yield f'{failed} requests failed, but {late} were sent without a leader'
+
+
+@prop
 def refusals_fail_only_without_a_leader(t, _):
     """The leader may happen to get no read. A later workload that finds no leader is not excused by an earlier one."""
     if t.s['family'] != 'failover' or t.real or t.s['seed'] % 8 != 4:

@@ -687,7 +687,7 @@ static bool is_throttled(const struct survey_response *before, const struct surv
 	const int status = grpc ? grpc__http_status(now->grpc_status) : now->status;
 
 	return before->status > 0 && now->status > 0 && status >= 400 &&
-	       (earlier < 400 || status == 429 || status == 503);
+	       (earlier < 400 || status == 429 || (status == 503 && earlier < 500));
 }
 
 static void send_requests(struct survey *v, const char *url, int n)

@@ -159,6 +159,9 @@ bool operation__retry(struct load_client *c, struct operation *op, int64_t *ret_
 	if (retry->policy == RETRY_NONE || resp->outcome == OUTCOME_OK || resp->non_retryable ||
 	    !op->invoke_ns || (resp->outcome == OUTCOME_UNKNOWN && !op->idempotent))
 		return false;
+	/* A real client would go to the leader. Waiting at a follower would only use up the clients. */
+	if (resp->cause == CAUSE_READ_ONLY && !l->cfg.w.target && l->n_instances > 1)
+		return false;
 	if (op->attempt + 1 >= retry->attempts) {
 		count_locked(l, &l->common->stats.exhausted);
 		return false;

@@ -452,7 +452,7 @@ static const struct option_def workload_options[] = {
 	OPTION("tcp", CUSTOM, .parse = workload_tcp, .sub = &tcp_table,
 	       .forms = FORM_MAP | FORM_SCALAR),
 	OPTION("not_leader", MANUAL, .value_type = OPTION_STRING, .example = "NotWritablePrimary",
-	       .help = "Regular expression for the response line with which a follower refuses any operation. Such a request has had no effect, and is no error while another node serves; all other failures are. Without it, chaos infers from the run which nodes are followers."),
+	       .help = "Regular expression for the response line with which a follower refuses any operation. Such a request has had no effect, and is no error while another node of the workload serves; all other failures are. Without it, chaos infers from the run which nodes are followers."),
 	OPTION("set", MANUAL, .sub = &set_table),
 	OPTION("register", MANUAL, .sub = &register_table),
 	OPTION("cas", MANUAL, .sub = &cas_table),

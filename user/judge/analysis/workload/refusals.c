@@ -3,13 +3,13 @@
  * refusals.c: the user has said which response is that of a follower, so nothing is inferred from
  * rates or roles. A real client would try the other nodes. The refusal is therefore a failure only if
  *
- *   - each other node failed both its previous and its next request of the same series; or
+ *   - no other node of the workload served its previous or its next request of the same series; or
  *   - the node has served such requests, and they need no leader: without an outage that could cause
  *     an election, other nodes often served one between two successes of the same node.
  *
  * The reads and the writes are separate series, since a follower may forward one and refuse the other.
- * If the leader happened to get no request of one series, the other shows whether it was serving.
- * Requests are in the order in which they were due, because a timeout ends long after its neighbors.
+ * Where a node had no more requests of one series, or none yet, the other shows whether it was serving.
+ * Requests are in the order in which they were sent, because a timeout ends long after its neighbors.
  */
 #include "judge/analysis/workload/refusals.h"
 #include "judge/analysis/intervals.h"
@@ -25,16 +25,16 @@
 /* With fewer pairs before the first outage, those of the whole run count. */
 #define PAIRS_MIN 3
 
-struct due_request {
-	int64_t due_ns;
+struct sent_request {
+	int64_t sent_ns;
 	unsigned int series;
 	unsigned int node : 31, served : 1;
 };
-ORDER_BY(by_due_time, struct due_request, due_ns);
+ORDER_BY(by_time, struct sent_request, sent_ns);
 
 /* The requests of one series at one node. */
 struct node_requests {
-	bool exist, served;
+	bool served, failed_first;
 	bool failing;	     /* the last one */
 	struct windows down; /* from the first to the last of consecutive failures */
 	int64_t last_ns;     /* of the last success */
@@ -56,6 +56,12 @@ struct refusals {
 	struct node_requests *v; /* by series, then node */
 	struct series_service *series;
 };
+
+/* Returns when the attempt was sent that gave the result. A retry may come long after its request was due. */
+static int64_t sent_at(const struct history_op *o)
+{
+	return o->attempt_ns == HISTORY_NONE ? o->scheduled_ns : o->return_ns - o->attempt_ns;
+}
 
 static struct node_requests *requests_at(const struct refusals *r, size_t series, size_t node)
 {
@@ -80,35 +86,35 @@ static void add_pair(struct success_pairs *p, bool interleaved)
 	p->interleaved += interleaved;
 }
 
-static void add_request(struct refusals *r, const struct windows *outages, struct due_request q)
+static void add_request(struct refusals *r, const struct windows *outages, struct sent_request q)
 {
 	struct node_requests *x = requests_at(r, q.series, q.node);
 	struct series_service *s = &r->series[q.series];
 	const int server = (int)q.node + 1;
 
 	if (!q.served && x->failing)
-		x->down.v[x->down.n - 1].end_ns = q.due_ns;
+		x->down.v[x->down.n - 1].end_ns = q.sent_ns;
 	else if (!q.served)
-		*ARRAY_ADD(x->down.v, x->down.n) = (struct window){q.due_ns, q.due_ns};
+		*ARRAY_ADD(x->down.v, x->down.n) = (struct window){q.sent_ns, q.sent_ns};
 	else if (x->served && !x->failing &&
-		 !windows__overlap(outages, (struct window){x->last_ns, q.due_ns})) {
+		 !windows__overlap(outages, (struct window){x->last_ns, q.sent_ns})) {
 		add_pair(&s->all, s->last_server != server);
-		if (!outages->n || q.due_ns <= outages->v[0].start_ns)
+		if (!outages->n || q.sent_ns <= outages->v[0].start_ns)
 			add_pair(&s->baseline, s->last_server != server);
 	}
-	x->exist = true;
+	x->failed_first |= !q.served && !x->served;
 	x->failing = !q.served;
 	if (!q.served)
 		return;
 	x->served = true;
-	x->last_ns = q.due_ns;
+	x->last_ns = q.sent_ns;
 	s->last_server = server;
 }
 
 struct refusals *refusals__new(const struct history *h)
 {
 	_cleanup_(cleanup_windows) struct windows outages = find_outages(h);
-	_cleanup_free_ struct due_request *v = NULL;
+	_cleanup_free_ struct sent_request *v = NULL;
 	struct refusals *r = xcalloc(1, sizeof(*r));
 	size_t n = 0;
 
@@ -119,11 +125,11 @@ struct refusals *refusals__new(const struct history *h)
 
 		if (h->workloads[o.workload].names_refusals && o.cause != CAUSE_STALLED)
 			*ARRAY_ADD(v, n) =
-				(struct due_request){o.scheduled_ns, (unsigned int)request__kind(&o),
-						     (unsigned int)o.node, request__is_served(&o)};
+				(struct sent_request){sent_at(&o), (unsigned int)request__kind(&o),
+						      (unsigned int)o.node, request__is_served(&o)};
 	}
 	if (n)
-		qsort(v, n, sizeof(*v), by_due_time);
+		qsort(v, n, sizeof(*v), by_time);
 	for (size_t i = 0; i < n; i++)
 		add_request(r, &outages, v[i]);
 	return r;
@@ -147,17 +153,26 @@ static bool needs_no_leader(const struct series_service *s)
 	return p.interleaved >= INTERLEAVED_MIN && p.interleaved * INTERLEAVED_ONE_IN >= p.n;
 }
 
-/* Returns whether @node may have served a request of @series at @due_ns. */
-static bool may_serve(const struct refusals *r, size_t series, size_t node, int64_t due_ns)
+static bool is_failing(const struct node_requests *x, int64_t t_ns)
+{
+	return windows__overlap(&x->down, (struct window){t_ns, t_ns + 1});
+}
+
+/* Returns whether the request before @t_ns or the one after it has succeeded. */
+static bool is_serving(const struct node_requests *x, int64_t t_ns)
+{
+	return x->served && !is_failing(x, t_ns) &&
+	       !(x->failed_first && t_ns < x->down.v[0].start_ns) &&
+	       !(x->failing && t_ns >= x->down.v[x->down.n - 1].start_ns);
+}
+
+/* Returns whether @node may have served a request of @series at @t_ns. */
+static bool may_serve(const struct refusals *r, size_t series, size_t node, int64_t t_ns)
 {
 	const struct node_requests *x = requests_at(r, series, node);
-	const struct node_requests *other = requests_at(r, series ^ 1, node);
-	const struct window when = {due_ns, due_ns + 1};
 
-	if (windows__overlap(&x->down, when))
-		return false;
-	return (x->exist && r->series[series].last_server) ||
-	       (other->served && !windows__overlap(&other->down, when));
+	return is_serving(x, t_ns) ||
+	       (!is_failing(x, t_ns) && is_serving(requests_at(r, series ^ 1, node), t_ns));
 }
 
 bool refusals__is_declined(const struct refusals *r, const struct history_op *o)
@@ -170,7 +185,7 @@ bool refusals__is_declined(const struct refusals *r, const struct history_op *o)
 	     needs_no_leader(&r->series[series])))
 		return false;
 	for (size_t node = 0; node < r->h->nodes.n; node++)
-		if (node != (size_t)o->node && may_serve(r, series, node, o->scheduled_ns))
+		if (node != (size_t)o->node && may_serve(r, series, node, sent_at(o)))
 			return true;
 	return false;
 }
