@@ -99,17 +99,12 @@ static void a_winner_behind_a_partition_excuses_no_conflict(void **state)
 }
 
 /* The primary n1 is down from 10 s to 28 s. Meanwhile, the replica n2 still compares values. */
-static void conflicts_at_a_replica_end_no_outage(void **state)
+static void assert_conflicts_at_a_replica(const char *workload, int failed)
 {
 	_cleanup_json_ json_t *s = NULL;
 	struct ev_record e;
 
-	(void)state;
-	ev__run(&e,
-		(struct ev_run){
-			.resources = "",
-			.workloads =
-				"{\"name\":\"set\",\"system\":\"redis\",\"check\":\"cas\",\"nodes\":[\"n1\",\"n2\"]}"});
+	ev__run(&e, (struct ev_run){.resources = "", .workloads = workload});
 	ev__armed(&e, "cut", 10000);
 	ev__cleared(&e, "cut", 20000, 5);
 	for (long long i = 0, ns = 0; i < 400; i++, ns += 100000000) {
@@ -125,7 +120,19 @@ static void conflicts_at_a_replica_end_no_outage(void **state)
 	}
 	s = ev__complete(&e, 40000);
 	assert_number(s, "availability.outage_s", 8);
-	assert_number(s, "requests.failed", 180);
+	assert_number(s, "requests.failed", failed);
+}
+
+static void conflicts_at_a_replica_end_no_outage(void **state)
+{
+	(void)state;
+	assert_conflicts_at_a_replica(
+		"{\"name\":\"set\",\"system\":\"redis\",\"check\":\"cas\",\"nodes\":[\"n1\",\"n2\"]}",
+		180);
+	/* The last refusal lies between a failure and a success of the primary. */
+	assert_conflicts_at_a_replica(
+		"{\"name\":\"set\",\"system\":\"mine\",\"not_leader\":true,\"check\":\"cas\",\"nodes\":[\"n1\",\"n2\"]}",
+		179);
 }
 
 static void an_outage_without_a_fault(void **state)

@@ -502,6 +502,7 @@ static bool is_conflict_at_replica(const struct classifier *c, const struct hist
 	const struct site *s = site_of(c, o);
 
 	return o->cause == CAUSE_CONFLICT && o->verb == VERB_CAS &&
+	       !c->h->workloads[o->workload].names_refusals &&
 	       (c->typed[o->workload] || !s->acked) && is_replica_at(s, o->return_ns);
 }
 
@@ -607,6 +608,9 @@ static enum request_result classify(struct classifier *c, const struct history_o
 		c->last_write_ns[o->workload] = o->return_ns;
 	if (is_stuck(c, o))
 		return REQUEST_FAILED;
+	if (o->verb == VERB_CAS && refusals__is_from_follower(c->refusals, o))
+		return refusals__is_declined(c->refusals, o) ? REQUEST_REPLICA_REFUSED
+							     : REQUEST_FAILED;
 	if (is_conflict_at_replica(c, o))
 		return has_primary(c, o) ? REQUEST_REPLICA_REFUSED : REQUEST_FAILED;
 	if (is_write(c, o) && request__is_served(o) &&
@@ -1191,15 +1195,17 @@ void outcomes__compute(const struct history *h, const struct timing *t, struct o
 	find_failing_primaries(&c);
 	for (size_t i = 0; i < h->n_ops; i++) {
 		const struct history_op o = history__op(h, i);
+		const bool served =
+			request__is_served(&o) && !refusals__is_from_follower(c.refusals, &o);
 
 		ret->result[i] = (uint8_t)classify(&c, &o);
 		has_conflicts |= o.cause == CAUSE_CONFLICT;
-		if (request__is_served(&o))
+		if (served)
 			last_server[request__kind(&o)] = o.node + 1;
-		ret->at_primary[i] = request__is_served(&o) ||
-				     o.node == (h->workloads[o.workload].names_refusals
-							? last_server[request__kind(&o)] - 1
-							: c.writers[o.workload].node);
+		ret->at_primary[i] =
+			served || o.node == (h->workloads[o.workload].names_refusals
+						     ? last_server[request__kind(&o)] - 1
+						     : c.writers[o.workload].node);
 	}
 	for (int side = -1; has_conflicts && side < (t->partitioned ? (int)t->n_sides : 0); side++)
 		fail_conflict_runs(h, t, side, ret);

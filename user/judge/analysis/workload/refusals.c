@@ -28,7 +28,8 @@
 struct sent_request {
 	int64_t sent_ns;
 	unsigned int series;
-	unsigned int node : 31, served : 1;
+	unsigned int node : 30, served : 1;
+	unsigned int unchanged : 1; /* changes_nothing() */
 };
 ORDER_BY(by_time, struct sent_request, sent_ns);
 
@@ -111,6 +112,32 @@ static void add_request(struct refusals *r, const struct windows *outages, struc
 	s->last_server = server;
 }
 
+/* A follower may find out from its own copy that a write would change nothing. */
+static bool changes_nothing(const struct history_op *o)
+{
+	return o->cause == CAUSE_CONFLICT ||
+	       (o->verb == VERB_POP && o->outcome == OP_OK && o->value == HISTORY_NONE);
+}
+
+/* Clears @unchanged of those @n requests whose node had a real success just before or after them. */
+static void find_executed(const struct history *h, struct sent_request *v, size_t n)
+{
+	for (int backwards = 0; backwards < 2; backwards++) {
+		_cleanup_free_ bool *served =
+			xcalloc(2 * h->n_workloads * h->nodes.n + 1, sizeof(*served));
+
+		for (size_t i = 0; i < n; i++) {
+			struct sent_request *q = &v[backwards ? n - 1 - i : i];
+			bool *last = &served[q->series * h->nodes.n + q->node];
+
+			if (q->unchanged)
+				q->unchanged = !*last;
+			else
+				*last = q->served;
+		}
+	}
+}
+
 struct refusals *refusals__new(const struct history *h)
 {
 	_cleanup_(cleanup_windows) struct windows outages = find_outages(h);
@@ -124,14 +151,16 @@ struct refusals *refusals__new(const struct history *h)
 		const struct history_op o = history__op(h, i);
 
 		if (h->workloads[o.workload].names_refusals && o.cause != CAUSE_STALLED)
-			*ARRAY_ADD(v, n) =
-				(struct sent_request){sent_at(&o), (unsigned int)request__kind(&o),
-						      (unsigned int)o.node, request__is_served(&o)};
+			*ARRAY_ADD(v, n) = (struct sent_request){
+				sent_at(&o), (unsigned int)request__kind(&o), (unsigned int)o.node,
+				request__is_served(&o), changes_nothing(&o)};
 	}
 	if (n)
 		qsort(v, n, sizeof(*v), by_time);
+	find_executed(h, v, n);
 	for (size_t i = 0; i < n; i++)
-		add_request(r, &outages, v[i]);
+		if (!v[i].unchanged)
+			add_request(r, &outages, v[i]);
 	return r;
 }
 
@@ -173,6 +202,13 @@ static bool may_serve(const struct refusals *r, size_t series, size_t node, int6
 
 	return is_serving(x, t_ns) ||
 	       (!is_failing(x, t_ns) && is_serving(requests_at(r, series ^ 1, node), t_ns));
+}
+
+bool refusals__is_from_follower(const struct refusals *r, const struct history_op *o)
+{
+	const struct node_requests *x = requests_at(r, request__kind(o), (size_t)o->node);
+
+	return changes_nothing(o) && x->down.n && !is_serving(x, sent_at(o));
 }
 
 bool refusals__is_declined(const struct refusals *r, const struct history_op *o)

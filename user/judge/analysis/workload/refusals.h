@@ -11,6 +11,8 @@ struct refusals;
 struct refusals *refusals__new(const struct history *h);
 void refusals__free(struct refusals *r);
 
+/* Returns whether @o is a conflict or an empty pop at a node that refused the requests around it. */
+bool refusals__is_from_follower(const struct refusals *r, const struct history_op *o);
 /* Returns whether the refusal @o is no failure, because a client would have gone to another node. */
 bool refusals__is_declined(const struct refusals *r, const struct history_op *o);
 
