@@ -415,7 +415,7 @@ def convergence(t, margin):
 @metric('availability.replicas_equal_s')
 def replicas_equal(t):
     """The clients of a target read no second server, so they can show only that it never gets a write."""
-    several = {w['name'] for w in t.workloads('kv') if not w['target'] or w.get('routes')}
+    several = {w['name'] for w in t.workloads('kv') if not w['target'] and len(w['nodes']) > 1 or w.get('routes')}
     expected = time_until_equal(t)
     if any(workload in several for workload, _ in acked(t)) or expected in (UNKNOWN, NEVER, ANY):
         return expected

@@ -257,9 +257,9 @@ static void recovered(struct finding *f)
 		return finding__add(
 			f, "Late responses kept goodput below its baseline until %s after the heal",
 			finding__seconds(f, "recovery.time_s").v);
-	/* A node that refused writes as a replica may fail them as a leader, at the same goodput. */
+	/* With replicas, goodput depends on which node leads, and on how many clients that has. */
 	if (has_command_results(f->h) || baseline_has_losses(f->a) ||
-	    (f->a->requests.all.declined && ns >= IMMEDIATE_NS))
+	    (f->a->requests.all.declined && (ns >= IMMEDIATE_NS || at_most < 0.9 * baseline)))
 		return finding__add(f, "The %s %s after the heal",
 				    !f->a->requests.all.failed ? "service kept up with its load"
 				    : f->a->requests.excess.rate > 0

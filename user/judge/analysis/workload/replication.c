@@ -642,8 +642,7 @@ static struct bounded_time convergence_of(const struct estimate *e)
 /* Of several nodes, only the leader may have served the reads. */
 static bool reads_one_server(const struct history_workload *w, const struct finals *f)
 {
-	return !w->routes &&
-	       (w->target >= 0 || (w->nodes.n > 1 && f->responded && !finals__are_several(f)));
+	return !w->routes && (w->target >= 0 || (f->responded && !finals__are_several(f)));
 }
 
 void replication__compute(const struct history *h, const struct timing *t, const struct writes *w,
