@@ -1806,8 +1806,7 @@ static void check_workload(const struct history *h, size_t w, const struct claim
 		if (registers)
 			add_result(&c, "-final", "agree", "unknown", NULL, why_unknown, results);
 	} else if (f.unresponsive && f.attempted && !lists) {
-		withdraw_pass(json_array_get(results, registers),
-			      "a replica did not respond to the final read");
+		withdraw_pass(json_array_get(results, registers), f.no_response);
 	}
 	if (untested)
 		withdraw_pass(json_array_get(results, 0), untested);

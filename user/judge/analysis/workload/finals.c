@@ -13,6 +13,7 @@
 #include "lib/memory.h"
 #include "systems/settle.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/param.h>
@@ -548,6 +549,8 @@ static bool has_halted(const struct history *h, size_t workload)
 	return f && !has_write_after(h, workload, f->actual.v[0].start_ns);
 }
 
+#define NO_RESPONSE "a replica did not respond to the final read"
+
 void finals__compute(const struct history *h, size_t workload, const struct claims *claims,
 		     struct finals *ret)
 {
@@ -556,6 +559,7 @@ void finals__compute(const struct history *h, size_t workload, const struct clai
 	bool halted;
 
 	*ret = (struct finals){.last = last, .changing = w->changing};
+	snprintf(ret->no_response, sizeof(ret->no_response), NO_RESPONSE);
 	ret->only_total = !strcmp(w->check, "bank");
 	ret->is_replica = xcalloc(h->nodes.n + 1, sizeof(*ret->is_replica));
 	for (size_t i = 0; i < w->nodes.n; i++)
@@ -573,6 +577,9 @@ void finals__compute(const struct history *h, size_t workload, const struct clai
 		else if (f)
 			ret->is_replica[i] = true;
 		if (!f || !f->ok) {
+			if (ret->is_replica[i] && !ret->unresponsive)
+				snprintf(ret->no_response, sizeof(ret->no_response),
+					 NO_RESPONSE " through %s", history__node(h, (int)i));
 			ret->unresponsive |= ret->is_replica[i];
 			last[i] = NULL;
 			continue;
@@ -636,5 +643,5 @@ const char *finals__why_loss_unknown(const struct finals *f)
 {
 	if (f->changing)
 		return "the replicas were still changing when the run stopped waiting (see `settle`)";
-	return f->hidden ?: "a replica did not respond to the final read";
+	return f->hidden ?: f->no_response;
 }

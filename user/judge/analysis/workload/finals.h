@@ -38,6 +38,8 @@ struct finals {
 	bool overlapped;    /* another host may have hidden messages from a read of a queue */
 	bool unsettled;	    /* a difference between the replicas may be due to that, or mere lag */
 	const char *hidden; /* why all reads may lack the end of a log, or NULL */
+	char no_response
+		[160]; /* the message for @unresponsive, which names the first such replica */
 	int64_t hidden_from_ns;		       /* what was acknowledged before this is not hidden */
 	struct range_set any, all, duplicates; /* on any replica; on all; more than once on any */
 };

@@ -377,7 +377,7 @@ static void add_up(const struct workload_writes *x, struct workload_writes *all)
 		all->why_unknown =
 			x->finals.differ
 				? "the system had not settled when the final reads ended (see `settle`)"
-				: "a replica did not respond to the final read";
+				: x->finals.no_response;
 	if (x->diverged == 1 || (x->diverged < 0 && all->diverged == 0))
 		all->diverged = x->diverged;
 }
