@@ -84,7 +84,9 @@ is "each of their refusals is declined" "$(refusals named '.cause == "read_only"
 check "reads are among them" test "$(refusals named '.op == "read" and .node == "n2"')" -gt 0
 
 run retried --set retry=exponential
-is "a refusal is not retried at the same follower" 0 "$(refusals retried '.attempt > 0')"
+is "the retries of a refusal end while the leader serves" 0 "$(refusals retried '.attempt > 3 and .t_ns < 4e9')"
+run leaderless --set retry=exponential --set killed=true
+check "without a leader they go on" test "$(refusals leaderless '.cause == "read_only" and .attempt > 3')" -gt 0
 
 run broken --set third=broken
 is "a node that fails from the start with another error fails the run" fail "$(jq -r .verdict "$tmp/broken/summary.json")"

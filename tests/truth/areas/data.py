@@ -474,6 +474,22 @@ def a_silent_replica_has_not_converged(t, _):
 
 
 @prop
+def a_permanent_kill_erases_no_convergence(t, _):
+    """n3 is slow to catch up after the heal at 5 s, and is killed much later."""
+    if t.real or t.s['family'] != 'replication' or t.s['seed'] % 8 != 4:
+        return
+    s = emptied(t.s, duration=16, roles=None, settle=None)
+    add_nodes(s, 3)
+    add_workload(s, 'kv', s['servers'], rate=20)
+    add_fault(s, 'partition', 2, 3, sides=isolate(s, 'n3'))
+    add_episode(s, 'lag', ['n1', 'n2'], 2, 8, seconds=3, peers=['n3'])
+    expected = chaos.run_virtual(s)[1].summary['availability']['replicas_equal_s']
+    add_fault(s, 'kill', 13, 3, target='n3', permanent=True)
+    if expected < 1 or abs(chaos.run_virtual(s)[1].summary['availability']['replicas_equal_s'] - expected) > 0.3:
+        yield f'the kill changes replicas_equal from {expected} s'
+
+
+@prop
 def a_restart_changes_no_earlier_result(t, _):
     """n2 converges after the heal at 3 s. Its first sample after a kill at 8 s is rewritten to lack the oldest write."""
     if t.real or t.s['family'] != 'replication' or t.s['seed'] % 8 != 2:

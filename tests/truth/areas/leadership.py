@@ -321,7 +321,8 @@ def a_permanent_kill_passes_only_if_the_service_goes_on(t, _):
     if api == 'kv' and rng.random() < 0.5:
         s['followers'] = {'reads': 'serve', 'writes': 'refuse', 'witness': None}
     if api == 'kv' or rng.random() < 0.5:
-        add_workload(s, api, s['servers'], rate=24, timeout=0.5, mode=rng.choice(['open', 'open', 'closed']), think=0.15)
+        add_workload(s, api, s['servers'], rate=24, timeout=rng.choice([0.5, 15]) if harm else 0.5,
+                     mode=rng.choice(['open', 'closed']), think=0.15)
     else:
         for target in victim, 'n2':
             add_workload(s, api, ['c1'], target, rate=10, timeout=0.5)
@@ -334,7 +335,9 @@ def a_permanent_kill_passes_only_if_the_service_goes_on(t, _):
     if harm:
         add_episode(s, rng.choice(['errors', 'hang']), s['servers'], at, s['duration'])
     summary = chaos.run_virtual(s)[1].summary
-    if summary['verdict'] not in (['unknown', 'fail'] if harm else ['pass']):
+    # A closed loop has a lower goodput without that server, which may hide its recovery from the other fault.
+    undecided = other and s['workloads'][0]['mode'] == 'closed'
+    if summary['verdict'] not in (['unknown', 'fail'] if harm else ['pass'] + ['unknown'] * bool(undecided)):
         yield (f"{summary['verdict']} for {api}, {s['workloads'][0]['mode']} loop, {victim} killed at {at}, pause at {other}, "
                f"harm {harm}: {summary['findings'][:3]}")
 

@@ -136,8 +136,6 @@ class Workload:
         retry = self.spec['retry']
         if retry['policy'] == 'none' or attempt.outcome == 'ok':
             return None
-        if attempt.cause == 'read_only' and not self.spec['target'] and len(self.spec['nodes']) > 1:
-            return None
         if attempt.number + 1 >= retry['attempts']:
             self.counts['exhausted'] += 1
             return None

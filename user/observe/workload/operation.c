@@ -150,17 +150,36 @@ static void count_locked(struct load *l, uint64_t *counter)
 	pthread_mutex_unlock(&l->common->lock);
 }
 
+/*
+ * Returns whether @op is a follower's refusal, and another node has had a success since its previous one. A real
+ * client would go there, whereas retries would only use up the clients. During an election they make sense.
+ */
+static bool is_served_elsewhere(struct load_client *c, const struct operation *op)
+{
+	_Atomic uint64_t *served = &c->load->common->served[op->is_read];
+	_Atomic uint64_t *at_refusal = &c->owner->served_at_refusal[op->is_read];
+	uint64_t before, now;
+
+	if (op->response.outcome == OUTCOME_OK) {
+		*at_refusal = 0;
+		(*served)++;
+	}
+	if (op->response.cause != CAUSE_READ_ONLY || c->load->cfg.w.target)
+		return false;
+	now = 1 + *served;
+	before = atomic_exchange(at_refusal, now);
+	return before && before != now;
+}
+
 bool operation__retry(struct load_client *c, struct operation *op, int64_t *ret_due_ns)
 {
 	struct load *l = c->load;
 	const struct retry *retry = &l->cfg.w.retry;
 	const struct response *resp = &op->response;
 
-	if (retry->policy == RETRY_NONE || resp->outcome == OUTCOME_OK || resp->non_retryable ||
-	    !op->invoke_ns || (resp->outcome == OUTCOME_UNKNOWN && !op->idempotent))
-		return false;
-	/* A real client would go to the leader. Waiting at a follower would only use up the clients. */
-	if (resp->cause == CAUSE_READ_ONLY && !l->cfg.w.target && l->n_instances > 1)
+	if (retry->policy == RETRY_NONE || is_served_elsewhere(c, op) ||
+	    resp->outcome == OUTCOME_OK || resp->non_retryable || !op->invoke_ns ||
+	    (resp->outcome == OUTCOME_UNKNOWN && !op->idempotent))
 		return false;
 	if (op->attempt + 1 >= retry->attempts) {
 		count_locked(l, &l->common->stats.exhausted);

@@ -36,6 +36,8 @@ struct load_worker {
 	int64_t resumed_ns;   /* when its clients were resumed; 0: they were never suspended */
 	bool skip_overdue;    /* they skip operations that were due before @resumed_ns */
 	struct instance_counts *counts;
+	/* Used only in the worker: 1 + load_shared.served at its last refusal, or 0 after a success. */
+	_Atomic uint64_t served_at_refusal[2];
 };
 
 /* The checks register and cas use few keys, so that clients contend for them. */
@@ -76,6 +78,7 @@ struct load_stats {
 };
 
 struct load_shared {
+	_Atomic uint64_t served[2]; /* the writes and the reads that have succeeded */
 	pthread_mutex_t
 		lock; /* protects stats among the workers; the controller must never take it */
 	struct load_stats stats;

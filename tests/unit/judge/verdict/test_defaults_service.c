@@ -135,6 +135,32 @@ static void conflicts_at_a_replica_end_no_outage(void **state)
 		179);
 }
 
+/* n2 takes over at 10 s, and the lock stays held. The follower n3 refuses every request. */
+static void conflicts_at_a_new_leader_are_service(void **state)
+{
+	_cleanup_json_ json_t *s = NULL;
+	struct ev_record e;
+
+	(void)state;
+	ev__run(&e,
+		(struct ev_run){
+			.resources = "",
+			.workloads =
+				"{\"name\":\"w\",\"system\":\"mine\",\"not_leader\":true,\"check\":\"lock\",\"nodes\":[\"n1\",\"n2\",\"n3\"]}"});
+	ev__armed(&e, "cut", 10000);
+	ev__cleared(&e, "cut", 20000, 5);
+	for (long long i = 0, ns = 0; i < 300; i++, ns += 100000000)
+		ev__line(
+			&e,
+			"{\"t_ns\":%lld,\"type\":\"op\",\"workload\":\"w\",\"client\":%lld,\"node\":\"n%lld\",\"op\":\"acquire\",\"key\":0,\"value\":%lld,\"intended_ns\":%lld,\"invoke_ns\":%lld,\"return_ns\":%lld,\"outcome\":%s}",
+			ns, i % 3, 1 + i % 3, i, ns, ns, ns,
+			!i		      ? "\"ok\""
+			: i % 3 == (i >= 100) ? "\"fail\",\"cause\":\"conflict\""
+					      : "\"fail\",\"cause\":\"read_only\"");
+	s = ev__complete(&e, 30000);
+	assert_number(s, "requests.failed", 0);
+}
+
 static void an_outage_without_a_fault(void **state)
 {
 	_cleanup_json_ json_t *s = outage("", 12000, 24600);
@@ -972,6 +998,7 @@ int main(void)
 		cmocka_unit_test(a_slow_request_of_a_closed_loop_meets_the_fault),
 		cmocka_unit_test(conflicts_without_a_winner),
 		cmocka_unit_test(conflicts_at_a_replica_end_no_outage),
+		cmocka_unit_test(conflicts_at_a_new_leader_are_service),
 		cmocka_unit_test(a_winner_behind_a_partition_excuses_no_conflict),
 		cmocka_unit_test(an_outage_without_a_fault),
 		cmocka_unit_test(short_faults_do_not_explain_all_failures),

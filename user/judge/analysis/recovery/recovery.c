@@ -604,8 +604,9 @@ static bool recovers_under_final_fault(const struct history *h, const struct tim
 
 /* ---- other reasons to doubt a recovery ---- */
 
-/* Fewer failures in a row may be those of one backend of a load balancer. */
+/* Fewer failures in a row may be those of one backend of a load balancer, unless the clients waited this long. */
 #define HALTED_FAILURES 3
+#define HALTED_WAIT_NS (3 * NS_PER_S)
 
 /* The last requests of a series, from a kill on. */
 struct last_requests {
@@ -629,10 +630,11 @@ static bool has_survivor(const struct history *h)
  * A permanent kill has no heal, so it would excuse every later error. If the other servers have stopped
  * serving too, the service has not come back. Only the user knows whether it should have.
  */
-static void check_permanent_kill(const struct history *h, const struct outcomes *x, size_t series,
-				 struct recovery *r)
+static void check_permanent_kill(const struct history *h, const struct timing *t,
+				 const struct outcomes *x, size_t series, struct recovery *r)
 {
 	const struct history_fault *kill = timing__permanent_kill(h);
+	const int64_t load_end_ns = timing__load_end(h, t, series / 2);
 	const bool survivor = has_survivor(h);
 	struct last_requests last;
 
@@ -653,7 +655,10 @@ static void check_permanent_kill(const struct history *h, const struct outcomes 
 			last.failures++;
 		}
 	}
-	if (last.failures < HALTED_FAILURES || last.failed_ns - last.served_ns < DOWN_MIN_NS)
+	if (last.failures < HALTED_FAILURES
+		    ? !last.failures ||
+			      MIN(last.failed_ns, load_end_ns) - last.served_ns < HALTED_WAIT_NS
+		    : last.failed_ns - last.served_ns < DOWN_MIN_NS)
 		return;
 	r->halted = (int)series;
 	r->unhealed = NULL;
@@ -893,7 +898,7 @@ void recovery__compute(const struct history *h, const struct timing *t, const st
 		check_later_stage(h, t, &b, i, ret);
 	check_last_heal(h, t, ret);
 	for (size_t i = 0; i < b.n && ret->halted < 0; i++)
-		check_permanent_kill(h, x, i, ret);
+		check_permanent_kill(h, t, x, i, ret);
 }
 
 void recovery__allow_for(struct recovery *r, const struct recovery *other, size_t n_workloads)

@@ -28,7 +28,7 @@
 struct sent_request {
 	int64_t sent_ns;
 	unsigned int series;
-	unsigned int node : 30, served : 1;
+	unsigned int node : 29, served : 1, refused : 1;
 	unsigned int unchanged : 1; /* changes_nothing() */
 };
 ORDER_BY(by_time, struct sent_request, sent_ns);
@@ -48,7 +48,8 @@ struct success_pairs {
 };
 
 struct series_service {
-	int last_server; /* the node of the last success, plus 1 */
+	int last_server;	/* the node of the last success, plus 1 */
+	bool followers_compare; /* a follower has found that a request would change nothing */
 	struct success_pairs baseline, all;
 };
 
@@ -138,6 +139,20 @@ static void find_executed(const struct history *h, struct sent_request *v, size_
 	}
 }
 
+/* Otherwise a conflict shows a leader, such as a new one that waits for the lease of a lock to end. */
+static void find_comparing_followers(struct refusals *r, const struct sent_request *v, size_t n)
+{
+	_cleanup_free_ bool *unchanged =
+		xcalloc(2 * r->h->n_workloads * r->h->nodes.n + 1, sizeof(*unchanged));
+
+	for (const struct sent_request *q = v; n && q < v + n; q++) {
+		bool *last = &unchanged[q->series * r->h->nodes.n + q->node];
+
+		r->series[q->series].followers_compare |= *last && q->refused;
+		*last = q->unchanged;
+	}
+}
+
 struct refusals *refusals__new(const struct history *h)
 {
 	_cleanup_(cleanup_windows) struct windows outages = find_outages(h);
@@ -151,15 +166,19 @@ struct refusals *refusals__new(const struct history *h)
 		const struct history_op o = history__op(h, i);
 
 		if (h->workloads[o.workload].names_refusals && o.cause != CAUSE_STALLED)
-			*ARRAY_ADD(v, n) = (struct sent_request){
-				sent_at(&o), (unsigned int)request__kind(&o), (unsigned int)o.node,
-				request__is_served(&o), changes_nothing(&o)};
+			*ARRAY_ADD(v, n) = (struct sent_request){sent_at(&o),
+								 (unsigned int)request__kind(&o),
+								 (unsigned int)o.node,
+								 request__is_served(&o),
+								 o.cause == CAUSE_READ_ONLY,
+								 changes_nothing(&o)};
 	}
 	if (n)
 		qsort(v, n, sizeof(*v), by_time);
 	find_executed(h, v, n);
+	find_comparing_followers(r, v, n);
 	for (size_t i = 0; i < n; i++)
-		if (!v[i].unchanged)
+		if (!v[i].unchanged || !r->series[v[i].series].followers_compare)
 			add_request(r, &outages, v[i]);
 	return r;
 }

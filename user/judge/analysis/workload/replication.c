@@ -569,6 +569,7 @@ static void analyze_set(const struct history *h, const struct writes *w, int wor
 	e->staleness.measured |= all.n || w->reads_set;
 	for (size_t node = 0, i = 0, n; node < h->nodes.n; node++, i += n) {
 		const int64_t before = e->staleness.lower;
+		struct heals heals = e->heals;
 
 		for (n = 0; i + n < all.n && all.v[i + n].node == (int)node;)
 			n++;
@@ -585,9 +586,12 @@ static void analyze_set(const struct history *h, const struct writes *w, int wor
 					     h->workloads[workload].target >= 0 ||
 						     h->workloads[workload].nodes.n == 1))
 			e->staleness.upper = HISTORY_T_MAX;
-		if (!all.n || !x->is_replica[node])
+		if (!all.n || (!n && !x->is_replica[node]))
 			continue;
-		replica_convergence(h, all.v + i, n, &e->heals, x->last[node] && !x->unsettled,
+		/* A server that is gone at the end counts for the heals that it lived to see. */
+		if (!x->is_replica[node])
+			heals.n = LOWER_BOUND(heals.n, k, heals.v[k] < all.v[i + n - 1].t_ns);
+		replica_convergence(h, all.v + i, n, &heals, x->last[node] && !x->unsettled,
 				    &e->convergence);
 		add_overlapped_heals(all.v + i, n, e->overlapped_heals, &e->convergence);
 	}
