@@ -45,11 +45,14 @@ struct scenario {
 	bool keys;	/* the route of a request is its key */
 	bool exports;	/* two requests in five take @route_ms */
 	double retries_at_most;
-	bool spaced;	/* the retries begin in the last second of the fault */
-	bool indirect;	/* the fault is on a link behind db */
-	bool periodic;	/* the control run has the further calls too */
-	bool cancels;	/* the further segments in the fault have 13 bytes, and a request has 100 */
-	bool stops;	/* web makes no call after the fault */
+	bool spaced;   /* the retries begin in the last second of the fault */
+	bool indirect; /* the fault is on a link behind db */
+	bool periodic; /* the control run has the further calls too */
+	bool cancels;  /* the further segments in the fault have 13 bytes, and a request has 100 */
+	bool tls;      /* they have 35 bytes instead, and a request has 45 */
+	int per_connection; /* a connection has this many exchanges, in the fault @calls times as many */
+	bool reconnects; /* in the fault, each of those exchanges has a connection of its own instead */
+	bool stops;	 /* web makes no call after the fault */
 	bool cut_short; /* the heal spares the last requests three calls in all */
 	int fallback; /* the calls per request from web to disk, which has none without the fault */
 	bool heartbeat; /* a closed loop sends a fifth of the requests in the fault, and disk gets constant calls */
@@ -152,8 +155,15 @@ static struct history *record(const struct scenario *x)
 		const int spared = x->cut_short && ms == END_MS - 1000 ? 3 : 0;
 
 		fprintf(f, "%s%d", ms ? "," : "",
-			in_fault ? (x->route ? 2 : 10) * x->calls - spared : usual);
+			(in_fault ? (x->route ? 2 : 10) * x->calls - spared : usual) *
+				(x->per_connection ?: 1));
 	}
+	if (x->tls)
+		fprintf(f, "],\"bytes\":[405,450,%1$d,%1$d,%1$d,450,450,450,450",
+			x->control ? 450 : (450 + 350) * x->calls / 2);
+	if (x->per_connection)
+		fprintf(f, "],\"syn\":[9,10,%1$d,%1$d,%1$d,10,10,10,10",
+			x->reconnects && !x->control ? 10 * x->per_connection : 10);
 	if (x->cancels)
 		fprintf(f, "],\"bytes\":[900,1000,%1$d,%1$d,%1$d,1000,1000,1000,1000",
 			x->control ? 1000 : 1000 + 130 * (x->calls - 1));
@@ -206,6 +216,12 @@ static void impact_is_classified(void **state)
 		 .keepalive = true},
 		{"cancellations", 300, "fail", 4, false, "errors", 1, .keepalive = true,
 		 .cancels = true, .retries_at_most = 4},
+		{"two attempts that are cancelled over TLS", 300, "fail", 4, false, "errors", 2,
+		 .keepalive = true, .tls = true, .retries_at_most = 4},
+		{"retries on the connection of their request", 300, "fail", 6, false, "errors", 6,
+		 .keepalive = true, .per_connection = 1},
+		{"four calls that no longer share a connection", 10, "fail", 1, false, "errors", 1,
+		 .keepalive = true, .per_connection = 4, .reconnects = true, .retries_at_most = 4},
 		{"the handshakes of a growing pool", 400, "ok", 4, false, "slower", 1,
 		 .keepalive = true, .pool = true, .retries_at_most = 4},
 		{"retries that wait in the socket", 900, "fail", 0, false, "errors", 1,

@@ -41,6 +41,9 @@
 #define HANDSHAKE_SEGMENTS_MAX 16
 /* The payload of a segment that is no call: a PING frame of HTTP/2, or a shorter RST_STREAM (RFC 9113, 6.4 and 6.7). */
 #define CONTROL_BYTES 17
+#define TLS_RECORD_BYTES 29 /* what TLS 1.2 with AES-GCM adds to it; TLS 1.3 adds 22 */
+/* Segments of this fraction of the usual size differ only as requests do. */
+#define SAME_SIZE 0.97
 /* Fewer calls than this are not a retry storm. */
 #define CALLS_MIN 10
 /* Fewer requests for a key do not show that it is always slow. */
@@ -786,19 +789,29 @@ static double calls_per_request(const struct link_load *l, double usual, double 
 	return factor;
 }
 
+/* Returns the share of segments of the size @usual that gives the size @mean, if the others have the size @small. */
+static double share_of_size(double mean, double usual, double small)
+{
+	return usual > small ? CLAMP((mean - small) / (usual - small), 0.0, 1.0) : 0;
+}
+
 /*
- * Returns the fraction of the segments in the fault that must have the usual size, by their payload. A retry
- * repeats its request, whereas a cancellation or a ping, as in HTTP/2, is a small segment and no call.
+ * Returns the fraction of the segments in the fault that must be calls, by their payload. A retry repeats
+ * its request, whereas a cancellation or a ping, as in HTTP/2, is a small segment and no call. With TLS it
+ * may be nearly as large as a request, but a call is taken to cause at most one.
  */
 static double full_size_fraction(const struct link_load *l)
 {
-	double usual, small;
+	double usual, mean;
 
 	if (l->usual.payload <= 0 || l->fault.segments <= 0)
 		return 1;
 	usual = l->usual.payload / l->usual.segments;
-	small = fmin(CONTROL_BYTES, usual / 2);
-	return CLAMP((l->fault.payload / l->fault.segments - small) / (usual - small), 0.0, 1.0);
+	mean = l->fault.payload / l->fault.segments;
+	if (mean >= SAME_SIZE * usual)
+		return fmin(1, mean / usual);
+	return fmax(share_of_size(mean, usual, CONTROL_BYTES + TLS_RECORD_BYTES),
+		    fmin(0.5, share_of_size(mean, usual, CONTROL_BYTES)));
 }
 
 /* Returns the connections in @c beyond those that the requests in it usually take. */
@@ -855,10 +868,11 @@ static struct amplification amplification(const struct link_episode *x,
 		fmax(1, f->sampling * u->seconds / fmax(1, u->sampling * f->seconds));
 	struct amplification a;
 
-	a.least = calls_per_request(&l, calls, f->connections - by_timer, 1);
+	/* A few exchanges on a connection may be a handshake and one call, or as many calls. */
+	a.least = calls_per_request(&l, fmax(calls, exchanges), f->connections - by_timer, 1);
 	a.most = calls_per_request(&l, fmax(u->connections, fmin(calls, u->requests)),
 				   f->connections, least_share(x, link));
-	if (2 * f->connections <= f->requests) {
+	if (2 * added_connections(u, f) <= f->requests) {
 		const double by_segments = calls_per_request(&l, u->segments, f->segments, 1);
 		const double in_handshakes = HANDSHAKE_SEGMENTS_MAX * added_connections(u, f);
 
