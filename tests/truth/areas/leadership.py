@@ -260,6 +260,19 @@ def a_follower_that_hangs_is_no_leader(t, _):
 
 
 @prop
+def reads_elsewhere_do_not_replace_a_dead_primary(t, _):
+    if t.s['family'] != 'failover' or t.real or t.s['seed'] % 16 != 12:
+        return
+    s = emptied(t.s, duration=10, roles=None, traffic=None, settle=None, queue=None)
+    add_nodes(s, 2, 1)
+    add_workload(s, 'http', ['c1'], 'n1', rate=10, method='POST')
+    add_workload(s, 'http', ['c1'], 'n2', rate=10)
+    add_fault(s, 'kill', 3, 7, target='n1', permanent=True)
+    if (verdict := chaos.run_virtual(s)[1].summary['verdict']) != 'unknown':
+        yield f'{verdict} although no write has succeeded since the kill'
+
+
+@prop
 def refusals_fail_only_without_a_leader(t, _):
     """The leader may happen to get no read. A later workload that finds no leader is not excused by an earlier one."""
     if t.s['family'] != 'failover' or t.real or t.s['seed'] % 8 != 4:

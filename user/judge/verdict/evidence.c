@@ -627,7 +627,7 @@ static void explain_recovery(const struct metric_at *at, struct text *t)
 	if (halted >= 0)
 		return text__add(
 			t,
-			"%s of workload `%s` were failing at the end, and fault `%s` has no heal; if the service should survive that kill, say how with an expectation such as `availability.gap <= 10s`; otherwise set `allow: [recovery.time]`",
+			"%s of workload `%s` were failing at the end, and fault `%s` has no heal; set a longer `duration` if the failover needs more time, or `allow: [recovery.time]` if the service cannot survive that kill",
 			halted % 2				    ? "all reads"
 			: at->a->h->workloads[halted / 2].reads > 0 ? "all writes"
 								    : "all requests",

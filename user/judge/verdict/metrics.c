@@ -1303,7 +1303,7 @@ const struct metric metric_table[] = {
 	 .get = longest_gap,
 	 .if_at_least = "requests were still failing when a workload ended, or the record may hide a longer gap, as when the results of a command have unfinished iterations or redirections, or are JUnit XML",
 	 .help = "Longest time in which a workload had no successful write or request on one side, with or without a fault. "
-		 "A side is a set of nodes that no partition separated. If the run has no partition, or another fault as well, each node counts by itself. "
+		 "A side is a set of nodes that no partition separated. If the run has no partition, or another fault as well, each node counts by itself, also one that was killed; with a `target` in front of the servers, only the failover counts. "
 		 "Idle time, in which none is due or in flight for over 250 ms, counts only between a failure and a later request; the rest is in its range, from the start of a fault or the last success before a failure. "
 		 "It is an upper bound if over a quarter of it is idle time that is not between two failures, and a lower bound if a gap of 1 s or more had not ended when the clients stopped. "
 		 "A stall of the consumers of a log also counts, and so does a time in which its reads did not succeed either. A shed request is a success here. So is a conflict, unless it counts in requests.failed. "

@@ -151,10 +151,11 @@ static void count_locked(struct load *l, uint64_t *counter)
 }
 
 /*
- * Returns whether @op is a follower's refusal, and another node has had a success since its previous one. A real
- * client would go there, whereas retries would only use up the clients. During an election they make sense.
+ * Returns whether @op is a follower's refusal, and another node has had a success since the previous one of
+ * @op, or else of its node. A real client would go there, whereas retries would only use up the clients.
+ * During an election they make sense.
  */
-static bool is_served_elsewhere(struct load_client *c, const struct operation *op)
+static bool is_served_elsewhere(struct load_client *c, struct operation *op)
 {
 	_Atomic uint64_t *served = &c->load->common->served[op->is_read];
 	_Atomic uint64_t *at_refusal = &c->owner->served_at_refusal[op->is_read];
@@ -168,6 +169,8 @@ static bool is_served_elsewhere(struct load_client *c, const struct operation *o
 		return false;
 	now = 1 + *served;
 	before = atomic_exchange(at_refusal, now);
+	before = op->served_at_refusal ?: before;
+	op->served_at_refusal = now;
 	return before && before != now;
 }
 

@@ -17,7 +17,8 @@ struct operation {
 	int64_t scheduled_ns, invoke_ns, return_ns; /* invoke 0: never sent */
 	uint64_t id;
 	unsigned int attempt;
-	bool idempotent; /* it may be retried after an unknown outcome */
+	uint64_t served_at_refusal; /* as in struct load_worker, of its own attempts */
+	bool idempotent;	    /* it may be retried after an unknown outcome */
 	struct response response;
 	json_t *extra_fields; /* further fields, or NULL */
 };

@@ -615,12 +615,20 @@ struct last_requests {
 	int64_t failures;  /* that were due after @served_ns */
 };
 
-/* Returns whether some workload has a server that no permanent kill took. */
-static bool has_survivor(const struct history *h)
+static bool send_alike(const struct history_workload *a, const struct history_workload *b)
+{
+	return !strcmp(a->system ?: "", b->system ?: "") &&
+	       !strcmp(a->check ?: "", b->check ?: "") && a->writes == b->writes &&
+	       (a->reads == 1) == (b->reads == 1);
+}
+
+/* Returns whether @workload, or one with the same kind of requests, has a server that no permanent kill took. */
+static bool has_survivor(const struct history *h, size_t workload)
 {
 	for (size_t w = 0; w < h->n_workloads; w++)
 		for (size_t i = 0; i < h->workloads[w].nodes.n; i++)
-			if (!timing__is_gone(h, workload__server(h, w, h->workloads[w].nodes.v[i]),
+			if (send_alike(&h->workloads[w], &h->workloads[workload]) &&
+			    !timing__is_gone(h, workload__server(h, w, h->workloads[w].nodes.v[i]),
 					     INT64_MAX))
 				return true;
 	return false;
@@ -635,7 +643,7 @@ static void check_permanent_kill(const struct history *h, const struct timing *t
 {
 	const struct history_fault *kill = timing__permanent_kill(h);
 	const int64_t load_end_ns = timing__load_end(h, t, series / 2);
-	const bool survivor = has_survivor(h);
+	const bool survivor = has_survivor(h, series / 2);
 	struct last_requests last;
 
 	if (!kill || r->time.ns == HISTORY_NEVER || !history__clients_stopped(h))
