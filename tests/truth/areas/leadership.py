@@ -273,6 +273,28 @@ def reads_elsewhere_do_not_replace_a_dead_primary(t, _):
 
 
 @prop
+def a_permanent_kill_has_its_own_time(t, _):
+    """It excuses the lack of a leader while the last requests hang, but no hang that began long before it."""
+    if t.s['family'] != 'failover' or t.real or t.s['seed'] % 16 != 0:
+        return
+    s = emptied(t.s, duration=10, roles=0.1, traffic=None, settle=None, queue=None, allow=['recovery.time'])
+    add_nodes(s, 3)
+    add_workload(s, 'http', s['servers'], rate=9, clients=30, timeout=15)
+    add_episode(s, 'lead', ['n1'], 0, 7, epoch=1)
+    add_episode(s, 'hang', s['servers'], 7)
+    add_fault(s, 'kill', 7, 3, target='n1', permanent=True)
+    if (summary := chaos.run_virtual(s)[1].summary)['verdict'] == 'fail':
+        yield summary['findings'][0]
+    s = emptied(s, duration=18, roles=None)
+    add_workload(s, 'http', s['servers'], rate=15, clients=150, timeout=10)
+    add_fault(s, 'pause', 3, 3, target='n3')
+    add_episode(s, 'hang', ['n3'], 3)
+    add_fault(s, 'kill', 11, 7, target='n3', permanent=True)
+    if (seconds := chaos.run_virtual(s)[1].summary['recovery']['time_s']) != NEVER and seconds < 4:
+        yield f'recovery.time is {seconds} s, but n3 hung for 5 s after the heal'
+
+
+@prop
 def refusals_fail_only_without_a_leader(t, _):
     """The leader may happen to get no read. A later workload that finds no leader is not excused by an earlier one."""
     if t.s['family'] != 'failover' or t.real or t.s['seed'] % 8 != 4:

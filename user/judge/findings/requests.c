@@ -257,6 +257,12 @@ static void recovered(struct finding *f)
 		return finding__add(
 			f, "Late responses kept goodput below its baseline until %s after the heal",
 			finding__seconds(f, "recovery.time_s").v);
+	if (timing__permanent_kill(f->h))
+		return finding__add(
+			f,
+			"Not counting a server that was killed for good, the service had recovered %s after the heal",
+			ns < IMMEDIATE_NS ? "immediately"
+					  : finding__seconds(f, "recovery.time_s").v);
 	/* With replicas, goodput depends on which node leads, and on how many clients that has. */
 	if (has_command_results(f->h) || baseline_has_losses(f->a) ||
 	    (f->a->requests.all.declined && (ns >= IMMEDIATE_NS || at_most < 0.9 * baseline)))

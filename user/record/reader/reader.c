@@ -1359,6 +1359,20 @@ static void derive_fault_windows(struct history *h)
 	}
 }
 
+/* The schedule ends at `duration`, but the server stays down while the clients finish. */
+static void extend_permanent_kills(struct history *h)
+{
+	int64_t end_ns = h->last_ns;
+
+	for (size_t i = h->n_phases; i--;)
+		if (!strcmp(h->phases[i].phase, "final") || !strcmp(h->phases[i].phase, "end"))
+			end_ns = h->phases[i].t_ns;
+	for (struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++)
+		if (f->permanent && f->actual.n && f->actual.v[f->actual.n - 1].end_ns < end_ns)
+			f->actual.v[f->actual.n - 1].end_ns =
+				f->certain.v[f->certain.n - 1].end_ns = end_ns;
+}
+
 static void add_warning(struct history *h, const char *text)
 {
 	*ARRAY_ADD(h->notes, h->n_notes) = (struct history_note){h->last_ns, "warning", text};
@@ -1461,6 +1475,7 @@ int history_reader__finish(struct history_reader *x, struct history **ret, struc
 	attribute_exits(h);
 	sort_all(h);
 	derive_fault_windows(h);
+	extend_permanent_kills(h);
 	mark_error_pages(h);
 	proxies__find(h);
 	h->ops.dir = NULL; /* the reader frees this string, and no more operations are added */

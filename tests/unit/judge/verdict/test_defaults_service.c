@@ -161,6 +161,30 @@ static void conflicts_at_a_new_leader_are_service(void **state)
 	assert_number(s, "requests.failed", 0);
 }
 
+/* The only server has conflicts between its errors, and never refuses as a follower. */
+static void conflicts_between_errors_are_service(void **state)
+{
+	static const char *const outcomes[] = {"\"ok\"", "\"fail\",\"cause\":\"error_response\"",
+					       "\"fail\",\"cause\":\"conflict\"",
+					       "\"fail\",\"cause\":\"error_response\""};
+	_cleanup_json_ json_t *s = NULL;
+	struct ev_record e;
+
+	(void)state;
+	ev__run(&e,
+		(struct ev_run){
+			.resources = "",
+			.workloads =
+				"{\"name\":\"w\",\"system\":\"mine\",\"not_leader\":true,\"check\":\"cas\",\"nodes\":[\"n1\"]}"});
+	for (long long i = 0, ns = 0; i < 100; i++, ns += 100000000)
+		ev__line(
+			&e,
+			"{\"t_ns\":%lld,\"type\":\"op\",\"workload\":\"w\",\"client\":0,\"node\":\"n1\",\"op\":\"cas\",\"key\":0,\"expect\":0,\"value\":%lld,\"intended_ns\":%lld,\"invoke_ns\":%lld,\"return_ns\":%lld,\"outcome\":%s}",
+			ns, i, ns, ns, ns, outcomes[i % 4]);
+	s = ev__complete(&e, 10000);
+	assert_number(s, "requests.failed", 50);
+}
+
 static void an_outage_without_a_fault(void **state)
 {
 	_cleanup_json_ json_t *s = outage("", 12000, 24600);
@@ -999,6 +1023,7 @@ int main(void)
 		cmocka_unit_test(conflicts_without_a_winner),
 		cmocka_unit_test(conflicts_at_a_replica_end_no_outage),
 		cmocka_unit_test(conflicts_at_a_new_leader_are_service),
+		cmocka_unit_test(conflicts_between_errors_are_service),
 		cmocka_unit_test(a_winner_behind_a_partition_excuses_no_conflict),
 		cmocka_unit_test(an_outage_without_a_fault),
 		cmocka_unit_test(short_faults_do_not_explain_all_failures),

@@ -227,12 +227,14 @@ static void discount_stalls(const struct windows *stalls, int64_t end_ns, struct
  * No heal brings back a server that was killed permanently, so only the others can show a recovery. A closed
  * loop is compared with its earlier rate, which includes that server.
  */
-static bool counts(const struct history *h, const struct history_op *o, enum request_result result)
+static bool counts(const struct history *h, const struct outcomes *x, const struct history_op *o,
+		   enum request_result result)
 {
 	if (result == REQUEST_REPLICA_REFUSED || result == REQUEST_STALLED)
 		return false;
 	return result == REQUEST_SUCCEEDED || h->workloads[o->workload].closed ||
-	       !timing__is_gone(h, workload__server(h, (size_t)o->workload, o->node), o->return_ns);
+	       !timing__is_gone(h, workload__server(h, (size_t)o->workload, o->node),
+				o->scheduled_ns + outcomes__max_in_flight(x, o));
 }
 
 void goodput_bins__fill(const struct history *h, const struct timing *t, const struct writes *w,
@@ -265,7 +267,7 @@ void goodput_bins__fill(const struct history *h, const struct timing *t, const s
 		if (x->result[i] == REQUEST_SUCCEEDED && stalls[o.workload].n)
 			discount_stalls(&stalls[o.workload], b->v[request__series(&o)].load_end_ns,
 					&o);
-		if (counts(h, &o, x->result[i]))
+		if (counts(h, x, &o, x->result[i]))
 			add_request(b, t, x, &o, x->result[i], lost[i],
 				    h->workloads[o.workload].command.tests,
 				    h->duration_ns > 0 ? h->duration_ns : t->end_ns);

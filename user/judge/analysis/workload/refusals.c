@@ -35,7 +35,7 @@ ORDER_BY(by_time, struct sent_request, sent_ns);
 
 /* The requests of one series at one node. */
 struct node_requests {
-	bool served, failed_first;
+	bool served, refused, failed_first;
 	bool failing;	     /* the last one */
 	struct windows down; /* from the first to the last of consecutive failures */
 	int64_t last_ns;     /* of the last success */
@@ -104,6 +104,7 @@ static void add_request(struct refusals *r, const struct windows *outages, struc
 		if (!outages->n || q.sent_ns <= outages->v[0].start_ns)
 			add_pair(&s->baseline, s->last_server != server);
 	}
+	x->refused |= q.refused;
 	x->failed_first |= !q.served && !x->served;
 	x->failing = !q.served;
 	if (!q.served)
@@ -227,7 +228,8 @@ bool refusals__is_from_follower(const struct refusals *r, const struct history_o
 {
 	const struct node_requests *x = requests_at(r, request__kind(o), (size_t)o->node);
 
-	return changes_nothing(o) && x->down.n && !is_serving(x, sent_at(o));
+	return changes_nothing(o) && r->series[request__kind(o)].followers_compare && x->refused &&
+	       !is_serving(x, sent_at(o));
 }
 
 bool refusals__is_declined(const struct refusals *r, const struct history_op *o)
