@@ -295,6 +295,21 @@ def a_permanent_kill_has_its_own_time(t, _):
 
 
 @prop
+def a_paused_leader_excuses_no_refusal(t, _):
+    """Its only client waits in one read or write, and the requests before and after that succeed."""
+    if t.s['family'] != 'failover' or t.real or t.s['seed'] % 8 != 3:
+        return
+    s = five_nodes(t, 16)
+    s['followers']['reads'] = 'serve'
+    add_workload(s, 'kv', s['servers'], mode='closed', think=0.1, reads=0.8, timeout=7.9)
+    add_episode(s, 'lead', ['n1'], epoch=1)
+    add_fault(s, 'pause', 4, 8.5, target='n1')
+    truth, own = chaos.run_virtual(s)
+    if (failed := own.summary['requests']['failed']) < (refused := sum(a.op == 'add' and 5 < a.sent < 11 for a in truth.attempts)):
+        yield f'{failed} requests failed, but {refused} writes were refused while the leader was paused'
+
+
+@prop
 def refusals_fail_only_without_a_leader(t, _):
     """The leader may happen to get no read. A later workload that finds no leader is not excused by an earlier one."""
     if t.s['family'] != 'failover' or t.real or t.s['seed'] % 8 != 4:

@@ -38,7 +38,9 @@ struct node_requests {
 	bool served, refused, failed_first;
 	bool failing;	     /* the last one */
 	struct windows down; /* from the first to the last of consecutive failures */
-	int64_t last_ns;     /* of the last success */
+	struct windows
+		stopped; /* a fault had stopped it, and a request of either series went unanswered */
+	int64_t last_ns; /* of the last success */
 };
 
 /* Pairs of consecutive successes at one node. */
@@ -154,6 +156,24 @@ static void find_comparing_followers(struct refusals *r, const struct sent_reque
 	}
 }
 
+/* The only client of a stopped leader waits in one request, so that no others of @series fail. */
+static void add_stopped(struct refusals *r, const struct history_op *o, size_t series)
+{
+	const struct history *h = r->h;
+	const struct window waited = {sent_at(o), o->return_ns};
+	struct node_requests *x = requests_at(r, series, (size_t)o->node);
+
+	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++) {
+		if (!(f->kill || f->pause) || f->process ||
+		    !history_fault__has_processes_of(h, f, o->node))
+			continue;
+		for (size_t k = windows__after(&f->actual, waited.start_ns);
+		     k < f->actual.n && f->actual.v[k].start_ns < waited.end_ns; k++)
+			*ARRAY_ADD(x->stopped.v, x->stopped.n) =
+				window__intersect(waited, f->actual.v[k]);
+	}
+}
+
 struct refusals *refusals__new(const struct history *h)
 {
 	_cleanup_(cleanup_windows) struct windows outages = find_outages(h);
@@ -166,6 +186,10 @@ struct refusals *refusals__new(const struct history *h)
 	for (size_t i = 0; i < h->n_ops; i++) {
 		const struct history_op o = history__op(h, i);
 
+		if (h->workloads[o.workload].names_refusals && cause__is_no_response(o.cause)) {
+			add_stopped(r, &o, request__kind(&o));
+			add_stopped(r, &o, request__kind(&o) ^ 1);
+		}
 		if (h->workloads[o.workload].names_refusals && o.cause != CAUSE_STALLED)
 			*ARRAY_ADD(v, n) = (struct sent_request){sent_at(&o),
 								 (unsigned int)request__kind(&o),
@@ -174,6 +198,8 @@ struct refusals *refusals__new(const struct history *h)
 								 o.cause == CAUSE_READ_ONLY,
 								 changes_nothing(&o)};
 	}
+	for (size_t i = 0; i < 2 * h->n_workloads * h->nodes.n; i++)
+		windows__merge(&r->v[i].stopped);
 	if (n)
 		qsort(v, n, sizeof(*v), by_time);
 	find_executed(h, v, n);
@@ -188,8 +214,10 @@ void refusals__free(struct refusals *r)
 {
 	if (!r)
 		return;
-	for (size_t i = 0; i < 2 * r->h->n_workloads * r->h->nodes.n; i++)
+	for (size_t i = 0; i < 2 * r->h->n_workloads * r->h->nodes.n; i++) {
 		free(r->v[i].down.v);
+		free(r->v[i].stopped.v);
+	}
 	free(r->v);
 	free(r->series);
 	free(r);
@@ -204,7 +232,9 @@ static bool needs_no_leader(const struct series_service *s)
 
 static bool is_failing(const struct node_requests *x, int64_t t_ns)
 {
-	return windows__overlap(&x->down, (struct window){t_ns, t_ns + 1});
+	const struct window w = {t_ns, t_ns + 1};
+
+	return windows__overlap(&x->down, w) || windows__overlap(&x->stopped, w);
 }
 
 /* Returns whether the request before @t_ns or the one after it has succeeded. */
