@@ -185,6 +185,19 @@ def a_right_server_does_not_hide_a_wrong_one(t, run):
 
 
 @prop
+def a_permanent_kill_does_not_extend_within(t, run):
+    """The server is killed for good soon after the heal at 4 s."""
+    if t.s['family'] != 'rules' or t.s['seed'] % 2 == 0 or not t.s['faults'] or not t.s['invariants']:
+        return
+    true_from, s = random.Random(t.s['seed']).choice([4.5, 12]), copy.deepcopy(t.s)
+    s.update(duration=20, expect=[], allow=[], impairments=[], busy_host=None)
+    s['invariants'] = [{'name': 'within', 'within': 3, 'state': 'false', 'from': 2, 'to': true_from, 'since': 4}]
+    add_fault(s, 'kill', 5.5, 15, target='n1', permanent=True)
+    if (found := chaos.run_virtual(s)[1].summary['invariants'][0])['verdict'] != ('pass' if true_from < 6 else UNKNOWN):
+        yield f'true from {true_from} s on: {found}'
+
+
+@prop
 def a_background_fault_does_not_extend_within(t, run):
     """A delay, or a partition elsewhere, begins before the partition, and ends long after its heal at 4 s."""
     if t.s['family'] != 'rules' or t.s['seed'] % 2 or not t.s['faults'] or not t.s['invariants']:

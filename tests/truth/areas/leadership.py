@@ -285,13 +285,14 @@ def a_permanent_kill_has_its_own_time(t, _):
     add_fault(s, 'kill', 7, 3, target='n1', permanent=True)
     if (summary := chaos.run_virtual(s)[1].summary)['verdict'] == 'fail':
         yield summary['findings'][0]
-    s = emptied(s, duration=18, roles=None)
+    s = emptied(s, duration=22, roles=None)
     add_workload(s, 'http', s['servers'], rate=15, clients=150, timeout=10)
     add_fault(s, 'pause', 3, 3, target='n3')
     add_episode(s, 'hang', ['n3'], 3)
-    add_fault(s, 'kill', 11, 7, target='n3', permanent=True)
-    if (seconds := chaos.run_virtual(s)[1].summary['recovery']['time_s']) != NEVER and seconds < 4:
-        yield f'recovery.time is {seconds} s, but n3 hung for 5 s after the heal'
+    add_fault(s, 'kill', 13, 9, target='n3', permanent=True)
+    summary = chaos.run_virtual(s)[1].summary
+    if summary['verdict'] == 'pass' or (seconds := summary['recovery']['time_s']) != NEVER and seconds < 4:
+        yield f"{summary['verdict']} with {summary['recovery']}, but n3 hung for 7 s after the heal"
 
 
 @prop

@@ -469,16 +469,25 @@ static void check_times_until_true(const struct windows *heals, struct invariant
 
 /*
  * Returns whether the last fault is a permanent kill, whose end is no heal. The invariant is then
- * unknown, unless it has counted from @other_heals, and is still true at the end.
+ * unknown, unless it was true in time after each of the other @heals, and still is at the end.
  */
 static bool check_permanent_faults(const struct history *h, struct invariant *inv,
-				   struct evaluations e, bool other_heals)
+				   struct evaluations e, const struct windows *heals)
 {
 	const struct history_fault *f = timing__permanent_kill(h);
+	bool in_time = heals->n;
 
 	if (!f)
 		return false;
-	if (!other_heals || is_wrong(&e.v[e.n - 1]))
+	for (size_t i = 0; i < heals->n; i++) {
+		const struct window w = {heals->v[i].start_ns,
+					 heals->v[i].start_ns + inv->probe->within_ns};
+
+		/* A heal that another fault has cut short is judged by the next one, which the kill lacks. */
+		in_time &= heals->v[i].end_ns < f->actual.v[0].start_ns - ADJACENT_NS ||
+			   was_true(e, w);
+	}
+	if (!in_time || is_wrong(&e.v[e.n - 1]))
 		set_unknown(
 			inv,
 			xasprintf(
@@ -519,7 +528,7 @@ static void judge_within(const struct history *h, const struct timing *t, struct
 		const struct window w = {faults->v[i].end_ns,
 					 i + 1 < faults->n ? faults->v[i + 1].start_ns : INT64_MAX};
 
-		if (i + 1 == faults->n && check_permanent_faults(h, inv, e, heals.n > 0))
+		if (i + 1 == faults->n && check_permanent_faults(h, inv, e, &heals))
 			break;
 		judge_heal(h, t, inv, e, &at, w);
 		*ARRAY_ADD(heals.v, heals.n) = w;

@@ -594,10 +594,15 @@ static void check_final_faults(const struct history *h, const struct timing *t,
 static bool recovers_under_final_fault(const struct history *h, const struct timing *t,
 				       const struct goodput_bins *b, size_t i)
 {
+	const struct history_workload *load = &h->workloads[i / 2];
 	const struct window last = t->faults.v[t->faults.n - 1];
 	const struct window w = {MAX(last.start_ns, last_heal(h, t, INT64_MAX)),
 				 MIN(t->end_ns, b->v[i].load_end_ns)};
 
+	/* The requests for a server that is gone are not in the bins, and it may be the one that was failing. */
+	for (size_t k = 0; k < load->nodes.n; k++)
+		if (timing__is_gone(h, workload__server(h, i / 2, load->nodes.v[k]), INT64_MAX))
+			return false;
 	return lasts_to_the_end(h, t, last) && window__length(w) >= RECOVERY_NEVER_NS &&
 	       recovery__is_complete(cusum__recovery(h, t, b, i, w, true));
 }
