@@ -600,7 +600,7 @@ defect('data: staleness and convergence are not sampled', 'user/judge/analysis/w
 defect('data: a lost write is stale until the end', 'user/judge/analysis/workload/replication.c',
        'return value != HISTORY_NONE && x->responded &&', 'return false &&', family='anomalies', caught_by='reads.max_staleness')
 defect('data: only replicas that differ at the end have a time of convergence', 'user/judge/analysis/workload/replication.c',
-       'if (!all.n || !x->is_replica[node])', 'if (!x->differ || !x->is_replica[node])', family='replication',
+       'if (!all.n || (!n && !x->is_replica[node]))', 'if (!x->differ || !x->is_replica[node])', family='replication',
        caught_by='availability.replicas_equal_s')
 defect('data: a restarted server is no replica', 'user/judge/analysis/workload/finals.c',
        'if (started_ns >= exited_ns)', 'if (false && started_ns >= exited_ns)', family='absent_replica', caught_by='writes.lost')
