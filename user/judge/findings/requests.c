@@ -260,7 +260,7 @@ static void recovered(struct finding *f)
 	if (timing__permanent_kill(f->h))
 		return finding__add(
 			f,
-			"Not counting a server that was killed for good, the service had recovered %s after the heal",
+			"Not counting a server that was killed permanently, the service had recovered %s after the heal",
 			ns < IMMEDIATE_NS ? "immediately"
 					  : finding__seconds(f, "recovery.time_s").v);
 	/* With replicas, goodput depends on which node leads, and on how many clients that has. */

@@ -627,7 +627,7 @@ static bool send_alike(const struct history_workload *a, const struct history_wo
 	       (a->reads == 1) == (b->reads == 1);
 }
 
-/* Returns whether @workload, or one with the same kind of requests, has a server that no permanent kill took. */
+/* Returns whether @workload, or one with the same kind of requests, has a server that was not killed permanently. */
 static bool has_survivor(const struct history *h, size_t workload)
 {
 	for (size_t w = 0; w < h->n_workloads; w++)

@@ -588,7 +588,7 @@ static void analyze_set(const struct history *h, const struct writes *w, int wor
 			e->staleness.upper = HISTORY_T_MAX;
 		if (!all.n || (!n && !x->is_replica[node]))
 			continue;
-		/* A server that is gone at the end counts for the heals that it lived to see. */
+		/* A server that is gone at the end still counts for the heals before its last sample. */
 		if (!x->is_replica[node])
 			heals.n = LOWER_BOUND(heals.n, k, heals.v[k] < all.v[i + n - 1].t_ns);
 		replica_convergence(h, all.v + i, n, &heals, x->last[node] && !x->unsettled,
