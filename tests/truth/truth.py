@@ -48,6 +48,7 @@ class Truth:
         self.probes = defaultdict(list)  # by name: (sent, ended, cause); the cause of a success is None
         self.traffic = None  # (client, server, proto, port): {counter: [time of each]}; None if it is not known
         self.timings = {}  # by the same key: {'connect' or 'first_byte': [(time, seconds)]}
+        self.stalls = []  # with real packets: (workload, from, to) in which one of its workers says that it could not run
         self.lateness = []  # in virtual time: by how much each attempt was sent late
         self.end = scenario['duration']  # when the clients had stopped
         self.finished = self.end  # when the last final read had ended; the log may go on

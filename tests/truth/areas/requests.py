@@ -266,18 +266,20 @@ def _(t):
 
 
 def longest_stall(t):
+    if t.real:
+        return max((end - start for _, start, end in t.stalls), default=0)
     start, end = (t.s.get('busy_host') or {}).get('stall', (0, 0))
     return end - start if end < t.s['duration'] else 0
 
 
 @metric('requests.longest_stall_s')
 def _(t):
-    return UNKNOWN if not operations(t) else between(0, t.slack + 0.2) if t.real else near(longest_stall(t), 1e-6)
+    return near(longest_stall(t), 1e-6) if operations(t) else UNKNOWN
 
 
 @finding('requests.host_stalled')
 def _(t):
-    return t.slack > 0.3 and ANY if t.real else longest_stall(t) >= 0.5
+    return bool(operations(t)) and longest_stall(t) >= 0.5
 
 
 @finding('requests.stalled')

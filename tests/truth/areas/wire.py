@@ -134,6 +134,16 @@ def timeouts_take_their_time(t, _):
 
 
 @prop
+def stalled_clients_do_nothing(t, _):
+    """A workload has a worker for each node, and the event does not say which of them was stalled."""
+    for workload, start, end in t.stalls:
+        attempts = [a for a in t.attempts if a.workload == workload]
+        working = {a.node for a in attempts if a.sent is not None and start + 1e-3 < a.sent < end - 1e-3 and a.outcome == 'ok'}
+        if working and working == {a.node for a in attempts}:
+            yield f'{workload}: all its workers sent requests during the stall from {start:.3f} s to {end:.3f} s'
+
+
+@prop
 def every_due_operation_is_recorded(t, run):
     if not checked(t) or run.summary['status'] != 'complete':
         return

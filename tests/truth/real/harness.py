@@ -51,6 +51,8 @@ def add_clients(t, events):
                 seconds(e['t_ns']), e['outcome'], e.get('cause'), e.get('status'), e.get('found'), e.get('conn', False)))
         elif e['type'] == 'probe':
             t.probes[e['probe']].append((seconds(e['send_ns']), seconds(e['t_ns']), e.get('cause')))
+        elif e['type'] == 'stall':
+            t.stalls.append((e['workload'], max(0, seconds(e['from_ns'])), seconds(e['t_ns'])))
         elif e['type'] == 'impairment':
             scenario.add_impairment(t.s, e['kind'], e.get('fault'), seconds(e['from_ns']), seconds(e['to_ns']))
         elif e['type'] == 'phase' and e['phase'] == 'final':
@@ -136,8 +138,9 @@ def run_real(s, directory=None):
 
     add_clients(t, events)
     add_log(t, directory)
-    # A message can wait for a CPU at its sender, and again at its receiver.
-    t.slack = MIN_SLACK + 2 * max(lateness.worst, server_lateness(t), seconds(events[-1]['recorder']['held_up_ns'] or 0))
+    # A message can wait for a CPU at its sender, and again at its receiver. A worker can be held up alone, such as on one CPU.
+    t.slack = MIN_SLACK + 2 * max(lateness.worst, server_lateness(t), seconds(events[-1]['recorder']['held_up_ns'] or 0),
+                                  *(end - start for _, start, end in t.stalls))
     for spec in s['faults']:
         windows = windows_of(t, spec)
         t.faults[spec['name']] = Fault(spec, windows, was_hit(t, spec, windows), hits=None, edges=None)
