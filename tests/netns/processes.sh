@@ -92,6 +92,38 @@ own=$!
 is "no child of a process that forks keeps running" 2 "$(grep -cx "$(grep -xm1 '[0-9]\+' "$tmp/out")" "$tmp/out")" || diag "$(cat "$tmp/out" "$tmp/err")"
 kill -KILL $own
 wait $own 2>/dev/null
+# The children ask for SIGTERM when their parent dies, as those of keepalived do, and would then shut down cleanly.
+cat >"$tmp/family.py" <<'PYTHON'
+import ctypes, os, signal, sys, time
+signal.signal(signal.SIGTERM, lambda *_: open(sys.argv[1] + '.clean', 'w'))
+for _ in range(200):
+    if not os.fork():
+        ctypes.CDLL(None).prctl(1, signal.SIGTERM)
+        break
+else:
+    open(sys.argv[1], 'w')
+time.sleep(100)
+PYTHON
+python3 "$tmp/family.py" "$tmp/host" &
+own=$!
+wait_until 60 test -e "$tmp/host"
+"$CHAOS" inject kill --to "tree:$own" >"$tmp/out" 2>&1 </dev/null
+wait_gone 60 $own && wait $own 2>/dev/null
+check "no child outlives the kill of its parent" test ! -e "$tmp/host.clean"
+cat >"$tmp/family.yaml" <<YAML
+apiVersion: netchaos.dev/v1alpha1
+kind: Experiment
+spec:
+  duration: 3s
+  lab:
+    nodes:
+      n1: {run: flock $tmp/lock python3 $tmp/family.py $tmp/lab, ready: {command: test -e $tmp/lab, within: 120s}}
+      n2: {sh: true, run: "(until test -e $tmp/lab; do sleep 0.1; done; flock $tmp/lock false) | tee log", ready: {command: "true"}}
+  faults: [{name: k, at: 1s, to: n1, kill: true}]
+YAML
+"$CHAOS" run --out "$tmp/family" "$tmp/family.yaml" >"$tmp/out" 2>&1 </dev/null
+is "nor in a lab" "1 absent" "$(jq '.faults[0].occurrences' "$tmp/family/summary.json") $(test -e "$tmp/lab.clean" || echo absent)"
+is "the status of a pipeline does not show that its server has not crashed" null "$(jq .servers.crashed "$tmp/family/summary.json")"
 python3 -c 'import threading, time; threading.Thread(target=time.sleep, args=(1000,)).start()' &
 own=$!
 "$CHAOS" inject pause --to "pid:$own" --for 10m >"$tmp/out" 2>&1 </dev/null &

@@ -77,6 +77,7 @@ struct lab_exit {
 	const char *log; /* path of its output */
 	pid_t pid;
 	int status;	   /* as from waitpid */
+	bool masked;	   /* it is the status 0 of a shell, which says nothing about its server */
 	bool before_ready; /* it exited while the lab was starting, as setup commands do */
 	const char *fault; /* the fault that terminated it, or NULL */
 	bool is_late; /* that disk fault has ended, and lab__fail_disk() with NULL restarts it now */

@@ -202,7 +202,8 @@ static void kill_one(pid_t pid, int pidfd, const struct netns_id *netns, void *a
 	k->n_new++;
 }
 
-int procs__kill(const struct pidns *ns, const struct netns_id *netns, const char *comm, int sig)
+static int signal_all(const struct pidns *ns, const struct netns_id *netns, const char *comm,
+		      int sig)
 {
 	struct kill_state k = {.netns = netns, .comm = comm, .sig = sig};
 	/* A process may have forked after /proc was read, and before it was killed. */
@@ -216,6 +217,14 @@ int procs__kill(const struct pidns *ns, const struct netns_id *netns, const char
 	if (r)
 		return r;
 	return (int)k.n_seen;
+}
+
+int procs__kill(const struct pidns *ns, const struct netns_id *netns, const char *comm, int sig)
+{
+	/* In a crash, no process can react to the death of another, as by shutting down cleanly. */
+	if (sig == SIGKILL)
+		signal_all(ns, netns, comm, SIGSTOP);
+	return signal_all(ns, netns, comm, sig);
 }
 
 size_t procs__find(const struct pidns *ns, const struct netns_id *netns, const char *comm,

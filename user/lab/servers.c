@@ -113,6 +113,24 @@ static bool is_worker(const struct lab_daemon *d)
 	       d->adopted_ns < since_ns + DAEMON_MIN_NS;
 }
 
+/* Returns whether @c starts the server of its node, and ends with a pipeline or `wait`, which hide a failure. */
+static bool masks_status(const struct lab_command *c)
+{
+	const struct lab_node *spec = c->node->spec;
+	size_t end = strlen(c->text);
+
+	if (!spec->sh || spec->ready.kind == READY_NONE || c != &c->node->commands[spec->n_run - 1])
+		return false;
+	while (end && strchr(" \t\n;", c->text[end - 1]))
+		end--;
+	if (end > 4 && !strncmp(&c->text[end - 4], "wait", 4) &&
+	    strchr(" \t\n;&", c->text[end - 5]))
+		return true;
+	while (end && !strchr("|;\n", c->text[end - 1]))
+		end--;
+	return end > 1 && c->text[end - 1] == '|' && c->text[end - 2] != '|';
+}
+
 static void record_exit(struct lab *lab, struct lab_command *c, int status)
 {
 	struct running_node *n = c->node;
@@ -128,6 +146,7 @@ static void record_exit(struct lab *lab, struct lab_command *c, int status)
 				    .log = c->log,
 				    .pid = c->id.pid,
 				    .status = status,
+				    .masked = !status && masks_status(c),
 				    .before_ready = !lab->ready,
 				    .fault = process__crashed(status)
 						     ? disk_fault_of(c, status)

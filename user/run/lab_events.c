@@ -78,7 +78,8 @@ static void record_server_exit(struct journal *j, const struct lab_exit *x)
 	lab_log__tail(x->log, LINES, "\n", last, sizeof(last));
 	o = json_pack("{s:s,s:s,s:s*}", "node", x->node, "command", x->command, "fault", x->fault);
 	fields__string(o, "last", last + (*last == '\n'));
-	fields__exit_status(o, x->status);
+	if (!x->masked || x->fault)
+		fields__exit_status(o, x->status);
 	journal__event(j, EVENT_SERVER_EXIT, journal__now(j), o);
 }
 

@@ -36,9 +36,16 @@ struct process_faults {
 	json_t *pods_to_delete;
 };
 
+struct victim {
+	pid_t pid;
+	uint64_t start; /* with this, a reused pid cannot misdirect a signal */
+};
+
 struct process_list {
 	pid_t *v;
 	size_t n;
+	struct victim *victims; /* of a kill, until kill_victims() */
+	size_t n_victims;
 	int n_pods;	     /* pods that the agent deletes */
 	int error;	     /* of a process that could not be killed */
 	const char *missed;  /* an endpoint or a pod that has no process, or NULL */
@@ -51,10 +58,7 @@ static bool has_type(const struct fault *f, enum process_fault_type type)
 	return f->types >> type & 1;
 }
 
-/*
- * Adds @p if @f applies to it. A kill fault sends its signal here, through a pidfd, so that pid
- * reuse cannot misdirect it.
- */
+/* Adds @p if @f applies to it. */
 static void add_process(const struct snapshot *s, const struct discover_process *p,
 			const struct fault *f, struct process_list *ret)
 {
@@ -71,12 +75,27 @@ static void add_process(const struct snapshot *s, const struct discover_process 
 	fd = discover_process__open(p->pid, p->start);
 	if (fd < 0)
 		return;
-	if (has_type(f, FAULT_KILL) && pidfd_send_signal(fd, SIGKILL, NULL, 0)) {
-		if (errno != ESRCH)
-			ret->error = -errno;
-		return;
-	}
+	if (has_type(f, FAULT_KILL))
+		*ARRAY_ADD(ret->victims, ret->n_victims) = (struct victim){p->pid, p->start};
 	*ARRAY_ADD(ret->v, ret->n) = p->pid;
+}
+
+static int signal_victim(struct victim x, int sig)
+{
+	_cleanup_close_ int fd = discover_process__open(x.pid, x.start);
+
+	return fd < 0 || !pidfd_send_signal(fd, sig, NULL, 0) || errno == ESRCH ? 0 : -errno;
+}
+
+/* In a crash, no process can react to the death of another, so all are stopped first. */
+static void kill_victims(struct process_list *l)
+{
+	for (size_t i = 0; l->n_victims > 1 && i < l->n_victims; i++)
+		signal_victim(l->victims[i], SIGSTOP);
+	/* Children go first: the kernel resumes a stopped process group that loses its parent. */
+	while (l->n_victims)
+		l->error = signal_victim(l->victims[--l->n_victims], SIGKILL) ?: l->error;
+	free(TAKE_PTR(l->victims));
 }
 
 static void add_matches(const struct snapshot *s, const struct selection_member *x,
@@ -454,6 +473,7 @@ unsigned int process_faults__begin(struct process_faults *pf, size_t fault, stru
 		fs->containers = list_containers(pf, f);
 	scan_ns = clock__now();
 	r = find_outside_lab(pf, f, &outside);
+	kill_victims(&outside);
 	scan_ns = clock__now() - scan_ns;
 	if (outside.n && scan_ns > TOLERANCE_MAX_NS)
 		journal__impair(
