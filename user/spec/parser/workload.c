@@ -706,23 +706,48 @@ static bool share_a_server(const struct workload *a, const struct workload *b)
 	return a->target && uses_server(b, a->target);
 }
 
-/* The same holds for the values of a custom system. A lock has none. */
+/* Returns the object to which @w writes. Without a check, it may borrow the write of one. */
+static const char *written_object(const struct custom_workload *c, const struct workload *w)
+{
+	const struct custom_exchange *request = custom__request(c);
+
+	if (w->check && !is_check(w, "none"))
+		return object__of_check(w->check);
+	return request ? request->check : "none";
+}
+
+/* Two objects that are read by the same request, such as `register` and `cas`, are the same data. */
+static bool are_same_data(const struct custom_workload *c, const char *a, const char *b)
+{
+	const struct custom_exchange *x = custom__find(c, a, "read"),
+				     *y = custom__find(c, b, "read");
+
+	return !strcmp(a, b) || (x && y && !strcmp(x->text ?: "", y->text ?: "") &&
+				 !strcmp(x->body ?: "", y->body ?: ""));
+}
+
+/* The same holds for the values of a custom system, whose servers may be frontends of one store. A lock has none. */
 static void check_own_data(struct reader *r, size_t index)
 {
 	const struct workload *w = &r->e->workloads[index];
 	const struct custom_system *s = w->system ? experiment__system(r->e, w->system) : NULL;
-	const char *object = object__of_check(w->check ?: "none");
+	const char *object = s && s->workload ? written_object(s->workload, w) : "none";
 
-	if (!s || !s->workload || is_check(w, "none") || is_check(w, "lock") ||
+	if (!strcmp(object, "none") || is_check(w, "lock") ||
 	    separates_workloads(s->workload, object))
 		return;
 	for (const struct workload *x = r->e->workloads; x < w; x++)
 		if (!strcmp(x->system ?: "", w->system) &&
-		    !strcmp(object__of_check(x->check ?: "none"), object) && share_a_server(x, w))
+		    !(is_check(x, "none") && is_check(w, "none")) &&
+		    are_same_data(s->workload, written_object(s->workload, x), object))
 			return reader__error(
 				r, w->pos,
-				"workload %s already writes to this %s, and each would take the other's values for its own; expected ${workload} in the operations of system `%s`, or one workload",
-				x->name ?: "", object, w->system);
+				"workload %s already writes to this %s, and each would take the other's values for its own; expected ${workload} in the operations of system `%s`, or one workload%s",
+				x->name ?: "", !strcmp(object, "cas") ? "register" : object,
+				w->system,
+				share_a_server(x, w)
+					? ""
+					: ", or a system for each if their servers share no data");
 }
 
 /*

@@ -172,6 +172,22 @@ static const struct error_case cases[] = {
 	     "        inc: {http: 'http://${ip}/inc'}\n"
 	     "        read: {http: 'http://${ip}/', ok: '([0-9]+)'}\n",
 	 "f.yaml:10:7: workload a already writes to this counter, and each would take the other's values for its own; expected ${workload} in the operations of system `kv`, or one workload"},
+	{LAB "  observe:\n    workloads:\n"
+	     "    - {name: a, system: kv, check: counter, endpoints: n1}\n"
+	     "    - {name: b, system: kv, check: none, endpoints: n1}\n"
+	     "  systems:\n  - name: kv\n    workload:\n      counter:\n"
+	     "        inc: {http: 'http://${ip}/inc'}\n"
+	     "        read: {http: 'http://${ip}/', ok: '([0-9]+)'}\n",
+	 "f.yaml:10:7: workload a already writes to this counter, and each would take the other's values for its own; expected ${workload} in the operations of system `kv`, or one workload"},
+	{LAB "  observe:\n    workloads:\n"
+	     "    - {name: a, system: kv, check: counter, endpoints: n1}\n"
+	     "    - {name: b, system: kv, check: register, endpoints: n1}\n"
+	     "  systems:\n  - name: kv\n    workload:\n      counter:\n"
+	     "        inc: {http: 'http://${ip}/inc'}\n"
+	     "        read: {http: 'http://${ip}/', ok: '([0-9]+)'}\n"
+	     "      register:\n        write: {http: 'http://${ip}/${value}'}\n"
+	     "        read: {http: 'http://${ip}/', ok: '([0-9]+)'}\n",
+	 "f.yaml:10:7: workload a already writes to this register, and each would take the other's values for its own; expected ${workload} in the operations of system `kv`, or one workload"},
 	{LAB "  observe: {workloads: [{name: w, system: http, url: 'http://a/', token: Bearer x}]}\n",
 	 "f.yaml:7:74: expected the token alone, since chaos adds `Bearer `"},
 	{LAB "  endpoints: {db: {netns: n1, ports: [6380]}}\n"
