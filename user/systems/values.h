@@ -18,7 +18,7 @@ struct values {
 	size_t n;		   /* number of distinct values */
 	struct values *duplicates; /* those that were added more than once, or NULL */
 	const char *hidden;	   /* why the server may have more values than these, or NULL */
-	bool may_lag; /* the server shows a value only once its replicas have it, or are given up */
+	bool may_lag; /* the server has values that it may show later, as when its replicas have them */
 	/* Each hidden value was stored after one of these. NULL: any value may be hidden. */
 	struct values *hidden_after;
 	/* Of registers: the value of each key, or -1. Of a queue: the values in the order of their pops. */

@@ -280,6 +280,7 @@ static bool may_be_partial(const struct final_reader *rd)
 /*
  * The `list` of a custom system may return only the first page of the values, or an error that no pattern
  * matches. A read that finds a missing one shows that, unless it comes from a cache; so the list must fit too.
+ * Otherwise the list may be an index that lags, which is a reason to wait.
  */
 static void check_pagination(struct final_reader *rd, struct store *s)
 {
@@ -287,11 +288,12 @@ static void check_pagination(struct final_reader *rd, struct store *s)
 	struct request rq = {.action = ACTION_FIND, .object = OBJECT_SET};
 	int64_t missing;
 
-	if (!l->cfg.custom || l->object != OBJECT_SET || !may_be_partial(rd))
+	if (!l->cfg.custom || l->object != OBJECT_SET)
 		return;
 	missing = ledger__missing(l->ledger, &rd->values);
 	/* Some may really be lost, so this tries the first, the middle and the last. */
-	for (int64_t k = 0; k < 3 && k < missing && !rd->values.hidden; k++) {
+	for (int64_t k = 0; k < 3 && k < missing && !rd->values.hidden && !rd->values.may_lag;
+	     k++) {
 		struct response resp;
 
 		rq.value = ledger__nth_missing(l->ledger, &rd->values, k * missing / 2 - k / 2);
@@ -300,7 +302,9 @@ static void check_pagination(struct final_reader *rd, struct store *s)
 		resp = store__execute(s, &rq, clock__now() + IDLE_TIMEOUT_NS);
 		if (resp.outcome != OUTCOME_OK)
 			return;
-		if (resp.found)
+		if (resp.found && !may_be_partial(rd))
+			rd->values.may_lag = true;
+		else if (resp.found)
 			rd->values.hidden =
 				!rd->values.n
 					? "`read` finds a value, but `list` has none, so that may have returned an error; give it an `ok` pattern"
