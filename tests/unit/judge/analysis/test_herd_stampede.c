@@ -62,6 +62,31 @@ static void a_series_of_fetches_is_no_stampede(void **state)
 	}
 }
 
+/* Twelve connections open at 15 s, and close at 15.2 s. Twelve slow responses come before or after that. */
+static void reports_of_slow_requests_are_no_stampede(void **state)
+{
+	(void)state;
+	for (int end_ms = 15050; end_ms < 15300; end_ms += 200) {
+		_cleanup_json_ json_t *s = NULL;
+		struct ev_record e;
+
+		ev__run(&e, (struct ev_run){.faults = "{\"name\":\"slow\"}", .workloads = HTTP});
+		ev__armed(&e, "slow", 14700);
+		ev__cleared(&e, "slow", 16000, 5);
+		bins(&e, (struct herd_series){"n1", "n2", 80, 100, 300, downstream, downstream,
+					      downstream});
+		bins(&e, (struct herd_series){"n2", "n3", 8080, 100, 300, upstream, upstream,
+					      upstream_end});
+		for (int i = 0; i < 100; i++)
+			request(&e, i, 0, 100 * i, 100 * i, 100 * i + 5, "ok", "");
+		for (int i = 100; i < 112; i++)
+			request(&e, i, 0, 14750, 14750, end_ms, "ok", "");
+		s = ev__until(&e, 30000, "end");
+		assert_int_equal(any_contains(at(s, "herd.evidence"), "words", "open at once"),
+				 end_ms > 15200);
+	}
+}
+
 static int at_heal, open_for;
 
 static int deferred(int i)
@@ -503,9 +528,9 @@ static void a_stampede_behind_persistent_connections(void **state)
 			continue;
 		}
 		assert_string_at(s, "herd.kind", "cache stampede");
-		/* 13 in 1.1 s, against 5 in the other 28.9 s; see forwarding_ratio() */
+		/* 12 in 1.1 s, against 4 in the other 26.9 s after the cold start; see forwarding_ratio() */
 		assert_true(any_contains(at(s, "herd.evidence"), "words",
-					 "it fetched 63 times as often"));
+					 "it fetched 73 times as often"));
 	}
 }
 
@@ -745,6 +770,7 @@ int main(void)
 		cmocka_unit_test(a_late_workload_is_no_stampede),
 		cmocka_unit_test(deferred_calls_are_no_stampede),
 		cmocka_unit_test(a_series_of_fetches_is_no_stampede),
+		cmocka_unit_test(reports_of_slow_requests_are_no_stampede),
 		cmocka_unit_test(the_backlog_of_the_clients_is_not_a_stampede),
 		cmocka_unit_test(a_load_balancer_is_not_a_cache),
 		cmocka_unit_test(a_backend_on_the_same_port_hides_no_stampede),

@@ -419,32 +419,36 @@ static int64_t sum(const int64_t *v, size_t from, size_t to, size_t n)
 	return x;
 }
 
-/* Splits the sum of the first @end of the @n bins of @v into the part in [@from, @to) and the rest. */
-static void split_sum(const int64_t *v, size_t n, size_t end, size_t from, size_t to,
+/* Splits the sum of the @n bins of @v into the part in the bins @in, and the part in the other bins of @all. */
+static void split_sum(const int64_t *v, size_t n, const size_t all[2], const size_t in[2],
 		      double *ret_in, double *ret_out)
 {
-	*ret_in = (double)sum(v, from, to, n);
-	*ret_out = (double)(sum(v, 0, end, n) - sum(v, from, to < end ? to : end, n));
+	*ret_in = (double)sum(v, in[0], in[1], n);
+	*ret_out = (double)(sum(v, all[0], all[1], n) -
+			    sum(v, MAX(in[0], all[0]), MIN(in[1], all[1]), n));
 }
 
 /*
  * Returns the fetches per downstream traffic in the second around the peak, divided by the same in
- * the rest of the first @end bins, or -1 if there is nothing to compare with.
+ * the rest of @w, or -1 if there is nothing to compare with.
  */
 static double forwarding_ratio(const struct conn_series *up, const struct conn_series *down,
-			       size_t bin, size_t end)
+			       size_t bin, struct window w)
 {
+	const size_t all[] = {(size_t)(MAX(w.start_ns, 0) / up->width_ns),
+			      (size_t)(MAX(w.end_ns, 0) / up->width_ns)};
 	size_t second = (size_t)(NS_PER_S / up->width_ns) + 1;
 	size_t from = bin > second / 2 ? bin - second / 2 : 0;
+	const size_t in[] = {from, from + second};
 	double up_in, up_out, down_in, down_out;
 
 	/* A client whose persistent connections time out opens more without requesting more. */
-	split_sum(up->data, up->n, end, from, from + second, &up_in, &up_out);
+	split_sum(up->data, up->n, all, in, &up_in, &up_out);
 	if (up_in + up_out <= 0)
-		split_sum(up->opened, up->n, end, from, from + second, &up_in, &up_out);
-	split_sum(down->bytes, down->n, end, from, from + second, &down_in, &down_out);
+		split_sum(up->opened, up->n, all, in, &up_in, &up_out);
+	split_sum(down->bytes, down->n, all, in, &down_in, &down_out);
 	if (down_in + down_out <= 0)
-		split_sum(down->opened, down->n, end, from, from + second, &down_in, &down_out);
+		split_sum(down->opened, down->n, all, in, &down_in, &down_out);
 	if (down_in <= 0 || down_out <= 0 || up_out <= 0)
 		return -1;
 	return up_in / down_in / (up_out / down_out);
@@ -453,16 +457,18 @@ static double forwarding_ratio(const struct conn_series *up, const struct conn_s
 /*
  * The highest forwarding_ratio() at the peak or at the start of its rise, because a delay separates
  * the requests from the connections. The rest of the run may have more stampedes, so the baseline is
- * preferred.
+ * preferred. The cold start before that may be a stampede too, and never counts.
  */
 static double spike_ratio(const struct conn_series *up, const struct conn_series *down,
 			  const struct open_peak *c, struct window baseline)
 {
-	const size_t end = baseline.end_ns > 0 ? (size_t)(baseline.end_ns / up->width_ns) : 0;
-	const double times = fmax(forwarding_ratio(up, down, c->bin, end),
-				  forwarding_ratio(up, down, c->rise_bin, end));
+	const double times = fmax(forwarding_ratio(up, down, c->bin, baseline),
+				  forwarding_ratio(up, down, c->rise_bin, baseline));
 
-	return times >= 0 ? times : forwarding_ratio(up, down, c->bin, up->n);
+	return times >= 0 ? times
+			  : forwarding_ratio(up, down, c->bin,
+					     (struct window){baseline.start_ns,
+							     (int64_t)up->n * up->width_ns});
 }
 
 /*
@@ -714,6 +720,33 @@ static bool may_share_object(const struct history *h, int cache, const struct co
 	       fetched_more(up, c->bin + 1 - bins, c->bin + 1, baseline);
 }
 
+/*
+ * Returns whether the responses of the cache did not wait for the @fetches of the peak @c. While those
+ * piled up, about as many responses were errors or unusually slow as connections were opened, not as
+ * were answered. So it is if an application reports each such request to a tracing or logging server.
+ */
+static bool follow_responses(const struct history *h, const struct conn_series *up,
+			     const struct open_peak *c, int64_t fetches, struct window baseline)
+{
+	const struct window rise = {(int64_t)(c->rise_bin + 1) * up->width_ns,
+				    (int64_t)(c->bin + 1) * up->width_ns};
+	const int64_t opened = sum(up->opened, c->rise_bin + 1, c->bin + 1, up->n);
+	int64_t slowest_ns = 0, unusual = 0;
+	struct history_op a;
+
+	for (size_t i = 0; i < h->n_attempts; i++) {
+		if (!history__attempt(h, i, &a) || cause__is_no_response(a.cause))
+			continue;
+		if (a.return_ns >= baseline.start_ns && a.return_ns < baseline.end_ns)
+			slowest_ns = MAX(slowest_ns, a.return_ns - a.invoke_ns);
+		else if (a.return_ns >= rise.start_ns && a.return_ns < rise.end_ns)
+			unusual += a.outcome != OP_OK ||
+				   a.return_ns - a.invoke_ns > slowest_ns + HERD_BIN_NS;
+	}
+	return 4 * llabs(unusual - opened) <= fetches &&
+	       2 * sum(up->closed, c->bin, c->bin + 1, up->n) < fetches;
+}
+
 static void evaluate(const struct history *h, const struct timing *t, const struct herd *x,
 		     const struct herd_metric *down, const struct history_bins *edge,
 		     const char *up_name, struct stampede *best)
@@ -766,6 +799,11 @@ static void evaluate(const struct history *h, const struct timing *t, const stru
 	if (is_fallback(h, x, edge, service, peak.start_ns)) {
 		best->doubt =
 			"a service was used while another was failing, and the traffic does not show whether that was a failover or the loss of a cache";
+		return;
+	}
+	if (follow_responses(h, &up, &c, fetches, baseline)) {
+		best->doubt =
+			"a service got many connections at once, but no responses seem to have waited for them, so they may be reports of slow or failed requests";
 		return;
 	}
 	if (has_new_requests(h, baseline, peak, (fetches + 1) / 2)) {
