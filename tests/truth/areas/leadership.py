@@ -273,6 +273,55 @@ def reads_elsewhere_do_not_replace_a_dead_primary(t, _):
 
 
 @prop
+def a_permanent_kill_excuses_no_lasting_errors(t, _):
+    """A load balancer keeps the dead backend, or ejects it. Some requests may have failed from the start."""
+    if t.s['family'] != 'failover' or t.real or t.s['seed'] % 4 != 2:
+        return
+    rng = random.Random(t.s['seed'])
+    s = emptied(t.s, duration=20, roles=None, traffic=None, settle=None, queue=None, allow=['requests.failed_excess'])
+    add_nodes(s, 2, 1)
+    add_workload(s, 'http', ['c1'], 'n1', rate=60, clients=8, timeout=0.2, mode=rng.choice(['open', 'closed']), think=0.05)
+    add_fault(s, 'kill', 5, 15, target='n2', permanent=True)
+    until = rng.choice([8, 18, FOREVER])
+    add_episode(s, rng.choice(['errors', 'hang']), ['n1'], 5, until, ratio=rng.choice([0.2, 0.5, 0.9]))
+    add_episode(s, 'errors', ['n1'], ratio=rng.choice([0, 0.005]))
+    # One stray error after a recent outage cannot be told from its continuation.
+    right = ['unknown'] if until == FOREVER else ['pass'] + ['unknown'] * (until == 18 and s['script'][-1]['ratio'] > 0)
+    if (verdict := chaos.run_virtual(s)[1].summary['verdict']) not in right:
+        yield f"{verdict} for {s['script']}"
+
+
+@prop
+def a_final_fault_excuses_only_the_missing_leader_that_it_may_cause(t, _):
+    """There is no workload. A kill that is permanent needs a successor, unlike a fault that is merely still active."""
+    if t.s['family'] != 'failover' or t.real or t.s['seed'] % 8 != 4:
+        return
+    for permanent, until, successor, right in ((True, 6, False, 'unknown'), (True, 6, True, 'pass'), (False, 6, False, 'pass'),
+                                               (False, 4, False, 'unknown'), (False, 4, True, 'pass')):
+        s = emptied(t.s, duration=10, roles=0.1, traffic=None, settle=None, queue=None)
+        add_nodes(s, 3)
+        add_fault(s, 'kill' if permanent else 'pause', 6, 4, target='n1', permanent=permanent)
+        add_episode(s, 'lead', ['n1'], 0, until, epoch=1)
+        if successor:
+            add_episode(s, 'lead', ['n2'], 7, epoch=2)
+        if (verdict := chaos.run_virtual(s)[1].summary['verdict']) != right:
+            yield f"{verdict} for {s['faults'][0]['kind']} at 6 s, and the terms {s['script']}"
+
+
+@prop
+def a_dead_server_has_no_heal_tail(t, _):
+    if t.s['family'] != 'failover' or t.real or t.s['seed'] % 16 != 6:
+        return
+    s = emptied(t.s, duration=16, roles=None, traffic=None, settle=None, queue=None)
+    add_nodes(s, 3)
+    add_workload(s, 'kv', s['servers'], rate=30, timeout=0.5)
+    add_fault(s, 'partition', 2, 4, sides=isolate(s, 'n3'))
+    add_fault(s, 'kill', 4, 12, target='n3', permanent=True)
+    if (tail := chaos.run_virtual(s)[1].summary['availability']['heal_tail_s']) == NEVER:
+        yield f'the heal tail is {tail}, although only the dead server failed'
+
+
+@prop
 def a_permanent_kill_has_its_own_time(t, _):
     """It excuses the lack of a leader while the last requests hang, but no hang that began long before it."""
     if t.s['family'] != 'failover' or t.real or t.s['seed'] % 16 != 0:
@@ -357,6 +406,12 @@ def a_replica_whose_reads_fail_has_a_gap(t, _):
     add_episode(s, 'errors', ['n1'], 3, 15, op='read')
     if not 10.5 < (gap := chaos.run_virtual(s)[1].summary['availability']['gap_s']) < 13:
         yield f'the gap is {gap}, but n1 served nothing for 12 s'
+    # A rare read must not prolong the gap of a replica that is back.
+    s['script'].pop()
+    s['workloads'][0].update(reads=0.02, rate=60)
+    add_fault(s, 'kill', 3, 6, target='n1')
+    if not (gap := chaos.run_virtual(s)[1].summary['availability']['gap_s']) < 6.5:
+        yield f'the gap is {gap}, but n1 was down for 6 s'
 
 
 @prop
@@ -1177,4 +1232,4 @@ defect('leadership: every failover is measured from the first fault', 'user/judg
        'next < n && (prolongs(h, c, d[next - 1], d[next]) || true);', family='elections',
        caught_by='availability.t_elect_s')
 defect('leadership: a permanent kill excuses an outage of all other servers', 'user/judge/analysis/recovery/recovery.c',
-       'r->halted = (int)series;', '', family='failover', caught_by='a_permanent_kill_passes')
+       'r->failing_after_kill = (int)series;', '', family='failover', caught_by='a_permanent_kill_passes')

@@ -7,7 +7,6 @@
  */
 #include "judge/analysis/final_faults.h"
 #include "judge/analysis/intervals.h"
-#include "lib/algo/fisher.h"
 #include "lib/cleanup.h"
 #include "lib/memory.h"
 
@@ -19,9 +18,6 @@
 #define TAIL_NS (EFFECT_MAX_NS + 2 * NS_PER_S)
 /* A background fault must have been alone for this long to give a baseline. */
 #define BASELINE_MIN_NS NS_PER_S
-/* Fewer failures, or a less significant rise, may be chance. */
-#define FAILURES_MIN 10
-#define P_VALUE 0.01
 
 /* A copy of a history that shares all of its data, except for these arrays. */
 struct view {
@@ -172,8 +168,7 @@ static bool has_new_failures(const struct history *h, const struct timing *t,
 		c->n++;
 		c->failed += x->result[i] == REQUEST_FAILED;
 	}
-	return after.failed > TOLERATED_ERROR_RATE * after.n && after.failed >= FAILURES_MIN &&
-	       (!before.failed || fisher__test(after, before) < P_VALUE);
+	return requests__fail_more(after, before);
 }
 
 /* The final faults began at @from_ns. */

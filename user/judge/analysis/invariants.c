@@ -32,6 +32,7 @@
  */
 #include "judge/analysis/invariants.h"
 #include "judge/analysis/format.h"
+#include "judge/analysis/permanent_kill.h"
 #include "judge/analysis/probes.h"
 #include "judge/analysis/intervals.h"
 #include "lib/array.h"
@@ -474,7 +475,7 @@ static void check_times_until_true(const struct windows *heals, struct invariant
 static bool check_permanent_faults(const struct history *h, struct invariant *inv,
 				   struct evaluations e, const struct windows *heals)
 {
-	const struct history_fault *f = timing__permanent_kill(h);
+	const struct history_fault *f = permanent_kill__last(h);
 	bool in_time = heals->n;
 
 	if (!f)

@@ -355,26 +355,6 @@ static void find_sides(const struct history *h, struct timing *t)
 	name_sides(h, t, partitioned);
 }
 
-const struct history_fault *timing__permanent_kill(const struct history *h)
-{
-	const struct history_fault *last = NULL;
-
-	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++)
-		if (f->permanent && f->actual.n &&
-		    (!last || f->actual.v[0].start_ns > last->actual.v[0].start_ns))
-			last = f;
-	return last;
-}
-
-bool timing__is_gone(const struct history *h, int server, int64_t t_ns)
-{
-	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++)
-		if (f->permanent && f->actual.n && f->actual.v[0].start_ns <= t_ns && !f->process &&
-		    server >= 0 && history_fault__has_processes_of(h, f, server))
-			return true;
-	return false;
-}
-
 int64_t timing__host_end(const struct history *h, int host)
 {
 	const struct history_segment *last;

@@ -81,10 +81,6 @@ static inline int64_t timing__record_end(const struct timing *t, size_t workload
 /* Returns timing.end_ns. */
 int64_t timing__end(const struct history *h);
 void timing__compute(const struct history *h, struct timing *ret);
-/* Returns the last kill after which nothing was restarted, or NULL. It has no heal. */
-const struct history_fault *timing__permanent_kill(const struct history *h);
-/* Returns whether such a kill had ended all processes of @server by @t_ns. A negative @server is not known. */
-bool timing__is_gone(const struct history *h, int server, int64_t t_ns);
 /* Returns when the record of @host breaks off, or INT64_MAX if it is complete. */
 int64_t timing__host_end(const struct history *h, int host);
 /*

@@ -2,6 +2,7 @@
 /* requests.c: the findings about what clients saw: errors, outages, slowdowns and recovery. */
 #include "judge/analysis/analysis.h"
 #include "judge/analysis/intervals.h"
+#include "judge/analysis/permanent_kill.h"
 #include "judge/findings/finding.h"
 #include "lib/array.h"
 #include "lib/cleanup.h"
@@ -257,7 +258,7 @@ static void recovered(struct finding *f)
 		return finding__add(
 			f, "Late responses kept goodput below its baseline until %s after the heal",
 			finding__seconds(f, "recovery.time_s").v);
-	if (timing__permanent_kill(f->h))
+	if (r->omits_killed)
 		return finding__add(
 			f,
 			"Not counting a server that was killed permanently, the service had recovered %s after the heal",
@@ -380,7 +381,7 @@ static void recovery_unfinished(struct finding *f)
 {
 	const struct recovery *r = &f->a->recovery;
 	const struct history_fault *lasting =
-		r->halted >= 0 ? timing__permanent_kill(f->h) : r->unhealed;
+		r->failing_after_kill >= 0 ? permanent_kill__last(f->h) : r->unhealed;
 
 	if (lasting)
 		finding__add(

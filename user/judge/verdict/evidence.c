@@ -3,6 +3,7 @@
 #include "judge/analysis/analysis.h"
 #include "judge/analysis/format.h"
 #include "judge/analysis/intervals.h"
+#include "judge/analysis/permanent_kill.h"
 #include "judge/verdict/expect.h"
 #include "judge/analysis/probes.h"
 #include "judge/analysis/servers.h"
@@ -615,23 +616,23 @@ const struct evidence need_probe_verdict = {
 static bool recovery_was_seen(const struct metric_at *at)
 {
 	return at->a->recovery.unfinished < 0 && !at->a->recovery.masked_to_end &&
-	       !at->a->recovery.degraded && at->a->recovery.halted < 0;
+	       !at->a->recovery.degraded && at->a->recovery.failing_after_kill < 0;
 }
 
 static void explain_recovery(const struct metric_at *at, struct text *t)
 {
-	const struct history_fault *kill = timing__permanent_kill(at->a->h);
-	const int halted = at->a->recovery.halted;
+	const struct history_fault *kill = permanent_kill__last(at->a->h);
+	const int series = at->a->recovery.failing_after_kill;
 	const struct history_workload *w;
 
-	if (halted >= 0)
+	if (series >= 0)
 		return text__add(
 			t,
-			"%s of workload `%s` were failing at the end, and fault `%s` has no heal; set a longer `duration` if the failover needs more time, or `allow: [recovery.time]` if the service cannot survive that kill",
-			halted % 2				    ? "all reads"
-			: at->a->h->workloads[halted / 2].reads > 0 ? "all writes"
-								    : "all requests",
-			at->a->h->workloads[halted / 2].name, kill->written_as ?: kill->name);
+			"%s of workload `%s` were still failing at the end, and fault `%s` has no heal; set a longer `duration` if the failover needs more time, or `allow: [recovery.time]` if the service cannot survive that kill",
+			series % 2				    ? "reads"
+			: at->a->h->workloads[series / 2].reads > 0 ? "writes"
+								    : "requests",
+			at->a->h->workloads[series / 2].name, kill->written_as ?: kill->name);
 	if (at->a->recovery.degraded)
 		return text__add(
 			t,
@@ -708,7 +709,7 @@ static void explain_exit_status(const struct metric_at *at, struct text *t)
 			as_time(e->t_ns).v, e->status);
 	text__add(
 		t,
-		"%.60s exited on %s at %s, and its exit status could not be read; `allow: [servers.crashed]` accepts that",
+		"%.60s exited on %s at %s, and its exit status could not be read or was that of a shell; `allow: [servers.crashed]` accepts that",
 		e->command ?: "a server", history__node(at->a->h, e->node), as_time(e->t_ns).v);
 }
 

@@ -31,6 +31,7 @@
 #include "judge/analysis/leadership/failover.h"
 #include "judge/analysis/connectivity.h"
 #include "judge/analysis/intervals.h"
+#include "judge/analysis/permanent_kill.h"
 #include "lib/array.h"
 #include "lib/cleanup.h"
 #include "lib/compare.h"
@@ -840,8 +841,25 @@ static void join_across_actions(const struct timing *t, const struct claims *c, 
 	}
 }
 
+/* Returns whether the faults that last until the end of the run do not excuse the lack of a leader then. */
+static bool needs_final_leader(const struct history *h, const struct timing *t,
+			       const struct claims *c)
+{
+	const struct history_fault *kill = permanent_kill__last(h);
+	struct window since, w;
+
+	if (kill && kill->actual.v[0].start_ns <= t->end_ns - NS_PER_S)
+		return true;
+	if (!t->faults.n)
+		return false;
+	since = (struct window){t->faults.v[t->faults.n - 1].start_ns - LEADERLESS_NS, t->end_ns};
+	return claims__leaderless(c, since.start_ns, since.end_ns, &w) &&
+	       window__length(w) == window__length(since);
+}
+
 /* The time before the first claim does not count: the system is still starting. */
-static void find_leaderless(const struct timing *t, const struct claims *c, struct failovers *ret)
+static void find_leaderless(const struct history *h, const struct timing *t, const struct claims *c,
+			    struct failovers *ret)
 {
 	int64_t from = INT64_MAX;
 
@@ -868,13 +886,16 @@ static void find_leaderless(const struct timing *t, const struct claims *c, stru
 		if (!x->outage && x->after.end_ns >= t->end_ns && x->after.start_ns < from)
 			from = x->after.start_ns;
 	}
-	ret->leaderless.at_least = from <= t->end_ns - NS_PER_S && ends_leaderless(c, t);
+	ret->leaderless.at_least =
+		(from <= t->end_ns - NS_PER_S || (c->n && needs_final_leader(h, t, c))) &&
+		ends_leaderless(c, t);
 	if (ret->leaderless.at_least)
 		ret->leaderless.ns = max_ns(ret->leaderless.ns, 0);
 }
 
 /* The times are only lower bounds if they would be longer with no leader in the sampling gaps. */
-static void bound_leaderless(const struct timing *t, const struct claims *c, struct failovers *ret)
+static void bound_leaderless(const struct history *h, const struct timing *t,
+			     const struct claims *c, struct failovers *ret)
 {
 	_cleanup_free_ struct claim *v = xcalloc(c->n + 1, sizeof(*v));
 	struct failovers most = {0};
@@ -890,7 +911,7 @@ static void bound_leaderless(const struct timing *t, const struct claims *c, str
 	}
 	seen.v = v;
 	seen.n_gaps = 0;
-	find_leaderless(t, &seen, &most);
+	find_leaderless(h, t, &seen, &most);
 	ret->leaderless.at_least |= most.leaderless.ns > max_ns(ret->leaderless.ns, 0);
 	ret->leaderless_in_fault.at_least =
 		most.leaderless_in_fault.ns > max_ns(ret->leaderless_in_fault.ns, 0);
@@ -906,13 +927,14 @@ static bool take_upper_bound(struct bounded_time *x, int64_t most_ns, int64_t ev
 	return true;
 }
 
-static void allow_for_skews(const struct timing *t, const struct claims *c, struct failovers *ret)
+static void allow_for_skews(const struct history *h, const struct timing *t, const struct claims *c,
+			    struct failovers *ret)
 {
 	struct failovers most = {0};
 	struct claims early = *c;
 
 	early.ends_early = true;
-	find_leaderless(t, &early, &most);
+	find_leaderless(h, t, &early, &most);
 	if (take_upper_bound(&ret->leaderless, most.leaderless.ns, c->every_ns))
 		ret->leaderless_from_ns = most.leaderless_from_ns;
 	if (take_upper_bound(&ret->leaderless_in_fault, most.leaderless_in_fault.ns, c->every_ns))
@@ -930,8 +952,8 @@ static int64_t earliest_end(const struct timing *t, const struct claim *x)
 }
 
 /* A leader may have stepped down right after a sample, and the next have begun just before one. */
-static void allow_for_sampling(const struct timing *t, const struct claims *c,
-			       struct failovers *ret)
+static void allow_for_sampling(const struct history *h, const struct timing *t,
+			       const struct claims *c, struct failovers *ret)
 {
 	_cleanup_free_ struct claim *v = xcalloc(c->n + 1, sizeof(*v));
 	struct failovers most = {0};
@@ -944,7 +966,7 @@ static void allow_for_sampling(const struct timing *t, const struct claims *c,
 			v[i].outer.end_ns = earliest_end(t, &v[i]);
 	}
 	certain.v = v;
-	find_leaderless(t, &certain, &most);
+	find_leaderless(h, t, &certain, &most);
 	if (ret->leaderless.ns != HISTORY_NONE)
 		ret->leaderless.over_ns = max_ns(most.leaderless.ns - ret->leaderless.ns, 0);
 	if (ret->leaderless_in_fault.ns != HISTORY_NONE)
@@ -986,10 +1008,10 @@ void failovers__compute(const struct history *h, const struct timing *t,
 		if (!claims[r].leads)
 			continue;
 		find_failovers(h, t, &claims[r], r, f);
-		find_leaderless(t, &claims[r], f);
-		bound_leaderless(t, &claims[r], f);
-		allow_for_skews(t, &claims[r], f);
-		allow_for_sampling(t, &claims[r], f);
+		find_leaderless(h, t, &claims[r], f);
+		bound_leaderless(h, t, &claims[r], f);
+		allow_for_skews(h, t, &claims[r], f);
+		allow_for_sampling(h, t, &claims[r], f);
 		find_gaps(&claims[r], f);
 	}
 }

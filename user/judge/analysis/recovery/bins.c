@@ -6,6 +6,7 @@
 #include "judge/analysis/recovery/bins.h"
 #include "judge/analysis/connectivity.h"
 #include "judge/analysis/intervals.h"
+#include "judge/analysis/permanent_kill.h"
 #include "lib/algo/binary_search.h"
 #include "lib/algo/hist.h"
 #include "lib/array.h"
@@ -227,14 +228,12 @@ static void discount_stalls(const struct windows *stalls, int64_t end_ns, struct
  * No heal brings back a server that was killed permanently, so only the others can show a recovery. A closed
  * loop is compared with its earlier rate, which includes that server.
  */
-static bool counts(const struct history *h, const struct outcomes *x, const struct history_op *o,
-		   enum request_result result)
+static bool is_for_killed_server(const struct history *h, const struct outcomes *x,
+				 const struct history_op *o)
 {
-	if (result == REQUEST_REPLICA_REFUSED || result == REQUEST_STALLED)
-		return false;
-	return result == REQUEST_SUCCEEDED || h->workloads[o->workload].closed ||
-	       !timing__is_gone(h, workload__server(h, (size_t)o->workload, o->node),
-				o->scheduled_ns + outcomes__max_in_flight(x, o));
+	return !h->workloads[o->workload].closed &&
+	       permanent_kill__time(h, (size_t)o->workload, o->node) <=
+		       o->scheduled_ns + outcomes__max_in_flight(x, o);
 }
 
 void goodput_bins__fill(const struct history *h, const struct timing *t, const struct writes *w,
@@ -267,7 +266,9 @@ void goodput_bins__fill(const struct history *h, const struct timing *t, const s
 		if (x->result[i] == REQUEST_SUCCEEDED && stalls[o.workload].n)
 			discount_stalls(&stalls[o.workload], b->v[request__series(&o)].load_end_ns,
 					&o);
-		if (counts(h, x, &o, x->result[i]))
+		if (x->result[i] != REQUEST_SUCCEEDED && is_for_killed_server(h, x, &o))
+			b->omits_killed = true;
+		else if (x->result[i] != REQUEST_REPLICA_REFUSED && x->result[i] != REQUEST_STALLED)
 			add_request(b, t, x, &o, x->result[i], lost[i],
 				    h->workloads[o.workload].command.tests,
 				    h->duration_ns > 0 ? h->duration_ns : t->end_ns);

@@ -74,6 +74,7 @@ struct goodput_bins {
 	struct goodput_series *v;
 	size_t n, n_bins;
 	int64_t width_ns;
+	bool omits_killed; /* as in struct recovery */
 	const struct history *h;
 	const struct outcomes *outcomes;
 	const struct writes *writes;

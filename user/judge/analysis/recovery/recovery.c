@@ -18,6 +18,7 @@
 #include "judge/analysis/recovery/recovery.h"
 #include "judge/analysis/connectivity.h"
 #include "judge/analysis/intervals.h"
+#include "judge/analysis/permanent_kill.h"
 #include "judge/analysis/recovery/closed_loop.h"
 #include "judge/analysis/recovery/command_rate.h"
 #include "judge/analysis/recovery/cusum.h"
@@ -29,7 +30,6 @@
 
 #include <math.h>
 #include <stdlib.h>
-#include <string.h>
 #include <sys/param.h>
 
 /* Without a planned end, a fault that ends later than this before the end has lasted until then. */
@@ -601,7 +601,7 @@ static bool recovers_under_final_fault(const struct history *h, const struct tim
 
 	/* The requests for a server that is gone are not in the bins, and it may be the one that was failing. */
 	for (size_t k = 0; k < load->nodes.n; k++)
-		if (timing__is_gone(h, workload__server(h, i / 2, load->nodes.v[k]), INT64_MAX))
+		if (permanent_kill__time(h, i / 2, load->nodes.v[k]) != INT64_MAX)
 			return false;
 	return lasts_to_the_end(h, t, last) && window__length(w) >= RECOVERY_NEVER_NS &&
 	       recovery__is_complete(cusum__recovery(h, t, b, i, w, true));
@@ -609,71 +609,12 @@ static bool recovers_under_final_fault(const struct history *h, const struct tim
 
 /* ---- other reasons to doubt a recovery ---- */
 
-/* Fewer failures in a row may be those of one backend of a load balancer, unless the clients waited this long. */
-#define HALTED_FAILURES 3
-#define HALTED_WAIT_NS (3 * NS_PER_S)
-
-/* The last requests of a series, from a kill on. */
-struct last_requests {
-	int64_t served_ns; /* when the last success was due, or the kill */
-	int64_t failed_ns; /* when the last failure ended */
-	int64_t failures;  /* that were due after @served_ns */
-};
-
-static bool send_alike(const struct history_workload *a, const struct history_workload *b)
-{
-	return !strcmp(a->system ?: "", b->system ?: "") &&
-	       !strcmp(a->check ?: "", b->check ?: "") && a->writes == b->writes &&
-	       (a->reads == 1) == (b->reads == 1);
-}
-
-/* Returns whether @workload, or one with the same kind of requests, has a server that was not killed permanently. */
-static bool has_survivor(const struct history *h, size_t workload)
-{
-	for (size_t w = 0; w < h->n_workloads; w++)
-		for (size_t i = 0; i < h->workloads[w].nodes.n; i++)
-			if (send_alike(&h->workloads[w], &h->workloads[workload]) &&
-			    !timing__is_gone(h, workload__server(h, w, h->workloads[w].nodes.v[i]),
-					     INT64_MAX))
-				return true;
-	return false;
-}
-
-/*
- * A permanent kill has no heal, so it would excuse every later error. If the other servers have stopped
- * serving too, the service has not come back. Only the user knows whether it should have.
- */
 static void check_permanent_kill(const struct history *h, const struct timing *t,
 				 const struct outcomes *x, size_t series, struct recovery *r)
 {
-	const struct history_fault *kill = timing__permanent_kill(h);
-	const int64_t load_end_ns = timing__load_end(h, t, series / 2);
-	const bool survivor = has_survivor(h, series / 2);
-	struct last_requests last;
-
-	if (!kill || r->time.ns == HISTORY_NEVER || !history__clients_stopped(h))
+	if (r->time.ns == HISTORY_NEVER || !permanent_kill__ends_failing(h, t, x, series))
 		return;
-	last = (struct last_requests){kill->actual.v[0].start_ns};
-	for (size_t i = 0; i < h->n_ops; i++) {
-		const struct history_op o = history__op(h, i);
-
-		if (request__series(&o) != series || o.scheduled_ns < last.served_ns ||
-		    (survivor &&
-		     timing__is_gone(h, workload__server(h, series / 2, o.node), INT64_MAX)))
-			continue;
-		if (x->result[i] == REQUEST_SUCCEEDED) {
-			last = (struct last_requests){o.scheduled_ns};
-		} else if (request__has_failed(x->result[i])) {
-			last.failed_ns = o.return_ns;
-			last.failures++;
-		}
-	}
-	if (last.failures < HALTED_FAILURES
-		    ? !last.failures ||
-			      MIN(last.failed_ns, load_end_ns) - last.served_ns < HALTED_WAIT_NS
-		    : last.failed_ns - last.served_ns < DOWN_MIN_NS)
-		return;
-	r->halted = (int)series;
+	r->failing_after_kill = (int)series;
 	r->unhealed = NULL;
 	record_recovery(r, series, time__open(0), r->heal_ns, RECOVERY_OBSERVED);
 }
@@ -869,8 +810,10 @@ void recovery__compute(const struct history *h, const struct timing *t, const st
 {
 	_cleanup_(goodput_bins__free) struct goodput_bins b = {0};
 
-	*ret = (struct recovery){
-		.time = TIME_NONE, .unfinished = -1, .halted = -1, .masked_ns = HISTORY_NONE};
+	*ret = (struct recovery){.time = TIME_NONE,
+				 .unfinished = -1,
+				 .failing_after_kill = -1,
+				 .masked_ns = HISTORY_NONE};
 	ret->effect_end_ns = xcalloc(t->faults.n + 1, sizeof(*ret->effect_end_ns));
 	ret->by_workload = xcalloc(h->n_workloads + 1, sizeof(*ret->by_workload));
 	ret->hit_by_last_fault = xcalloc(h->n_workloads + 1, sizeof(*ret->hit_by_last_fault));
@@ -878,6 +821,7 @@ void recovery__compute(const struct history *h, const struct timing *t, const st
 		ret->by_workload[i] = ret->time;
 	if (t->faults.n && t->end_ns > 0)
 		goodput_bins__fill(h, t, w, x, d, &b);
+	ret->omits_killed = b.omits_killed;
 	for (size_t k = 0; k < t->faults.n; k++)
 		analyze_heal(h, t, &b, k, ret);
 	for (size_t k = 0; k < t->n_inner_heals; k++)
@@ -910,7 +854,7 @@ void recovery__compute(const struct history *h, const struct timing *t, const st
 	for (size_t i = 0; i < b.n / 2; i++)
 		check_later_stage(h, t, &b, i, ret);
 	check_last_heal(h, t, ret);
-	for (size_t i = 0; i < b.n && ret->halted < 0; i++)
+	for (size_t i = 0; i < b.n && ret->failing_after_kill < 0; i++)
 		check_permanent_kill(h, t, x, i, ret);
 }
 

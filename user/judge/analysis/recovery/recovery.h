@@ -59,7 +59,8 @@ struct recovery {
 	bool trend; /* a closed loop stayed slow, but had been slowing down before the faults */
 	/* A fault that lasted until the end of the run, with requests still failing, or NULL. */
 	const struct history_fault *unhealed;
-	int halted; /* a request__series() that ended without any success after a permanent kill, or -1 */
+	int failing_after_kill; /* a series for which permanent_kill__ends_failing(), or -1 */
+	bool omits_killed; /* requests for a server that was killed permanently were left out */
 	/* By workload: it had recovered, and its goodput fell as a mild fault began that lasted until the end. */
 	bool *hit_by_last_fault;
 	struct bounded_time *by_workload;

@@ -19,6 +19,7 @@
 #include "judge/analysis/workload/availability.h"
 #include "judge/analysis/connectivity.h"
 #include "judge/analysis/intervals.h"
+#include "judge/analysis/permanent_kill.h"
 #include "judge/analysis/recovery/recovery.h"
 #include "judge/analysis/workload/writes.h"
 #include "lib/cleanup.h"
@@ -42,6 +43,8 @@ struct success_series {
 	int64_t until_ns; /* later successes may be missing from the record */
 	bool served;
 	bool read_failed; /* the last one, where reads count */
+	/* The first and the last refusal since then and since any other failure, or 0. */
+	int64_t refused_ns[2];
 	struct gap longest;
 };
 
@@ -119,16 +122,33 @@ static void find_start(struct success_series *x, const struct history_op *o,
 		x->last_ns = due_ns;
 }
 
+/* Refusals end a gap unless another read fails after them, so this waits until that is known. */
+static void end_gap_by_refusals(struct success_series *x)
+{
+	if (!x->refused_ns[0])
+		return;
+	end_gap(x, x->refused_ns[0]);
+	x->last_ns = x->refused_ns[1];
+	x->refused_ns[0] = 0;
+}
+
 static void add_result(struct success_series *x, const struct history_op *o,
 		       enum request_result result, struct window w)
 {
 	(void)w;
 	x->served |= result == REQUEST_SUCCEEDED;
+	if (request__has_failed(result))
+		x->refused_ns[0] = 0;
+	if (result == REQUEST_REPLICA_REFUSED && x->last_ns != HISTORY_NONE &&
+	    o->return_ns > x->last_ns) {
+		x->refused_ns[0] = x->refused_ns[0] ?: o->return_ns;
+		x->refused_ns[1] = o->return_ns;
+	}
 	if (o->kind == OP_READ)
 		x->read_failed = request__has_failed(result);
-	if (result == REQUEST_SUCCEEDED ||
-	    (result == REQUEST_REPLICA_REFUSED && !x->read_failed && x->last_ns != HISTORY_NONE &&
-	     o->return_ns > x->last_ns))
+	if (!x->read_failed || result == REQUEST_SUCCEEDED)
+		end_gap_by_refusals(x);
+	if (result == REQUEST_SUCCEEDED)
 		end_gap(x, o->return_ns);
 }
 
@@ -274,7 +294,8 @@ void availability__gaps(const struct history *h, const struct timing *t, const s
 
 /* What one side, or one of its workloads, saw after one heal. */
 struct side_tail {
-	int64_t back_ns; /* its first success, or when it began to refuse writes after failures */
+	int64_t back_ns;   /* its first success, or when it began to refuse writes after failures */
+	int64_t killed_ns; /* the latest permanent_kill__time() of its requests; 0 without any */
 	bool served, failing, refusing;
 	bool was_replica; /* it refused a write before any failed */
 };
@@ -293,11 +314,12 @@ static void add_unfinished(const struct demand *d, struct window w, bool last,
 				     : time__at_least(demand__unserved_since(d, w)));
 }
 
-static void side_tail__add(struct side_tail *s, const struct history_op *o,
+static void side_tail__add(struct side_tail *s, const struct history *h, const struct history_op *o,
 			   enum request_result result)
 {
 	if (s->served)
 		return;
+	s->killed_ns = MAX(s->killed_ns, permanent_kill__time(h, (size_t)o->workload, o->node));
 	s->served = result == REQUEST_SUCCEEDED;
 	s->refusing = result == REQUEST_REPLICA_REFUSED;
 	if (s->served || (s->failing && s->refusing))
@@ -345,8 +367,8 @@ static struct side_tail *follow_tails(const struct history *h, const struct timi
 			break;
 		if (!demands__side_has(demands, &o))
 			continue;
-		side_tail__add(all, &o, x->result[i]);
-		side_tail__add(&all[o.workload + 1], &o, x->result[i]);
+		side_tail__add(all, h, &o, x->result[i]);
+		side_tail__add(&all[o.workload + 1], h, &o, x->result[i]);
 	}
 	return v;
 }
@@ -364,7 +386,10 @@ static void add_tails(const struct history *h, const struct timing *t, const str
 		int64_t min_ns;
 
 		if (!v[i].served && !v[i].refusing) {
-			add_unfinished(d, w, w.end_ns == HISTORY_T_MAX, longest);
+			const struct window alive = {w.start_ns,
+						     MIN(w.end_ns, v[i].killed_ns ?: INT64_MAX)};
+
+			add_unfinished(d, alive, alive.end_ns == HISTORY_T_MAX, longest);
 		} else if (tail.end_ns) {
 			const struct window own = after_outages(h, tail);
 			const bool starts_later =

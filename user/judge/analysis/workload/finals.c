@@ -6,6 +6,7 @@
  * enough. If several hosts have emptied a queue, its final state is what they have popped together.
  */
 #include "judge/analysis/workload/finals.h"
+#include "judge/analysis/permanent_kill.h"
 #include "judge/analysis/timing.h"
 #include "lib/algo/binary_search.h"
 #include "lib/cleanup.h"
@@ -544,7 +545,7 @@ static void add_alternating(const struct history *h, const struct history_final 
 /* Returns whether the writes stopped with a permanent kill. That server may have had the last ones, even without clients. */
 static bool has_halted(const struct history *h, size_t workload)
 {
-	const struct history_fault *f = timing__permanent_kill(h);
+	const struct history_fault *f = permanent_kill__last(h);
 
 	return f && !has_write_after(h, workload, f->actual.v[0].start_ns);
 }

@@ -6,6 +6,7 @@
 #include "judge/analysis/timing.h"
 #include "judge/analysis/workload/outcomes.h"
 #include "judge/analysis/recovery/recovery.h"
+#include "lib/algo/fisher.h"
 #include "record/reader/history.h"
 
 #include <jansson.h>
@@ -75,6 +76,8 @@ void requests__add_censored(const struct history *h, const struct timing *t,
 bool requests__are_overdue(const struct request_counts *c);
 /* Returns the error rate of @c, from 0 to 1. */
 double requests__error_rate(const struct request_counts *c);
+/* Returns whether the error rate @now is above the tolerated one, and significantly above @before. */
+bool requests__fail_more(struct error_count now, struct error_count before);
 /*
  * In a run that goes on, returns which fraction has ended of the requests that were due in @times, up
  * to the latest that has. It assumes that open loops keep the rate of their baseline.

@@ -1,0 +1,149 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/*
+ * permanent_kill.c: such a kill has no heal, so it would excuse every later error. Instead, the end of the
+ * run has to show that the remaining servers do the work. If it does not, the run is unknown, because only
+ * the user knows whether the service should survive that kill.
+ */
+#include "judge/analysis/permanent_kill.h"
+#include "judge/analysis/connectivity.h"
+#include "judge/analysis/intervals.h"
+#include "judge/analysis/workload/requests.h"
+
+#include <math.h>
+#include <string.h>
+#include <sys/param.h>
+
+/* Requests that fail for a shorter time at the end may have been about to succeed again. */
+#define FAILING_MIN_NS NS_PER_S
+/* Fewer failures in a row may be chance, unless the clients waited this long. */
+#define IN_A_ROW_MIN 3
+#define WAITED_MIN_NS (3 * NS_PER_S)
+/* The error rate at the end is that of this much time. */
+#define LAST_NS (5 * NS_PER_S)
+/* Failures have ceased if their rate makes the successes that followed them less likely than this. */
+#define P_CEASED 0.001
+
+const struct history_fault *permanent_kill__last(const struct history *h)
+{
+	const struct history_fault *last = NULL;
+
+	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++)
+		if (f->permanent && f->actual.n &&
+		    (!last || f->actual.v[0].start_ns > last->actual.v[0].start_ns))
+			last = f;
+	return last;
+}
+
+int64_t permanent_kill__time(const struct history *h, size_t workload, int node)
+{
+	const int server = workload__server(h, workload, node);
+	int64_t first_ns = INT64_MAX;
+
+	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++)
+		if (f->permanent && f->actual.n && !f->process && server >= 0 &&
+		    history_fault__has_processes_of(h, f, server))
+			first_ns = MIN(first_ns, f->actual.v[0].start_ns);
+	return first_ns;
+}
+
+static bool send_alike(const struct history_workload *a, const struct history_workload *b)
+{
+	return !strcmp(a->system ?: "", b->system ?: "") &&
+	       !strcmp(a->check ?: "", b->check ?: "") && a->writes == b->writes &&
+	       (a->reads == 1) == (b->reads == 1);
+}
+
+/* Returns whether @workload, or one with the same kind of requests, has a server left. */
+static bool has_survivor(const struct history *h, size_t workload)
+{
+	for (size_t w = 0; w < h->n_workloads; w++)
+		for (size_t i = 0; i < h->workloads[w].nodes.n; i++)
+			if (send_alike(&h->workloads[w], &h->workloads[workload]) &&
+			    permanent_kill__time(h, w, h->workloads[w].nodes.v[i]) == INT64_MAX)
+				return true;
+	return false;
+}
+
+/* The requests of a series for the remaining servers, or all of them if there is none. */
+struct remaining {
+	const struct history *h;
+	const struct outcomes *x;
+	size_t series;
+	bool has_survivor;
+};
+
+struct tally {
+	struct error_count count;
+	struct window failing; /* from when the first failure was due until the last one was */
+	int64_t failed_ns;     /* when the last failure ended */
+	int64_t served_ns;     /* when the last success was due, or the start of the window */
+};
+
+/* Counts the requests that were due in @w. */
+static struct tally count_requests(const struct remaining *r, struct window w)
+{
+	struct tally sum = {.failing = {INT64_MAX, INT64_MIN}, .served_ns = w.start_ns};
+
+	for (size_t i = 0; i < r->h->n_ops; i++) {
+		const struct history_op o = history__op(r->h, i);
+
+		if (request__series(&o) != r->series || o.scheduled_ns < w.start_ns ||
+		    o.scheduled_ns >= w.end_ns ||
+		    (r->has_survivor &&
+		     permanent_kill__time(r->h, r->series / 2, o.node) != INT64_MAX))
+			continue;
+		if (r->x->result[i] == REQUEST_SUCCEEDED) {
+			sum.count.n++;
+			sum.served_ns = MAX(sum.served_ns, o.scheduled_ns);
+		} else if (request__has_failed(r->x->result[i])) {
+			sum.count.n++;
+			sum.count.failed++;
+			sum.failing.start_ns = MIN(sum.failing.start_ns, o.scheduled_ns);
+			sum.failing.end_ns = MAX(sum.failing.end_ns, o.scheduled_ns);
+			sum.failed_ns = o.return_ns;
+		}
+	}
+	return sum;
+}
+
+/* Returns whether no request succeeded in the last part of @w, which ends with the load. */
+static bool all_fail(const struct remaining *r, struct window w)
+{
+	const int64_t from_ns = count_requests(r, (struct window){w.start_ns, INT64_MAX}).served_ns;
+	const struct tally last = count_requests(r, (struct window){from_ns, INT64_MAX});
+
+	if (last.count.failed >= IN_A_ROW_MIN)
+		return last.failed_ns - from_ns >= FAILING_MIN_NS;
+	return last.count.failed && MIN(last.failed_ns, w.end_ns) - from_ns >= WAITED_MIN_NS;
+}
+
+/* Returns whether more requests fail at the end of @w than before @fault_ns, as when a load balancer keeps a dead backend. */
+static bool some_fail(const struct remaining *r, struct window w, int64_t fault_ns)
+{
+	const int64_t from_ns = MAX(w.start_ns, w.end_ns - LAST_NS);
+	const struct tally last = count_requests(r, (struct window){from_ns, INT64_MAX});
+	double after, rate;
+
+	if (!last.count.failed || window__length(last.failing) < FAILING_MIN_NS)
+		return false;
+	after = count_requests(r, (struct window){last.failing.end_ns + 1, INT64_MAX}).count.n;
+	rate = last.count.failed /
+	       (count_requests(r, (struct window){last.failing.start_ns, INT64_MAX}).count.n -
+		after);
+	return pow(1 - rate, after) >= P_CEASED &&
+	       requests__fail_more(last.count,
+				   count_requests(r, (struct window){INT64_MIN, fault_ns}).count);
+}
+
+bool permanent_kill__ends_failing(const struct history *h, const struct timing *t,
+				  const struct outcomes *x, size_t series)
+{
+	const struct history_fault *kill = permanent_kill__last(h);
+	const struct remaining r = {h, x, series, has_survivor(h, series / 2)};
+	struct window w;
+
+	if (!kill || !history__clients_stopped(h))
+		return false;
+	w = (struct window){kill->actual.v[0].start_ns, timing__load_end(h, t, series / 2)};
+	return all_fail(&r, w) || some_fail(&r, w, t->first_fault_ns);
+}
