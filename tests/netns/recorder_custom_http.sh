@@ -70,6 +70,8 @@ sed 's,/page/20,/page/0,' "$tmp/page.yaml" >"$tmp/empty.yaml"
 (cd "$tmp" && "$CHAOS" run empty.yaml --out empty >empty.out 2>&1)
 sed 's,/add/,/lossy/,' "$tmp/page.yaml" >"$tmp/lossy.yaml"
 (cd "$tmp" && "$CHAOS" run lossy.yaml --out lossy >lossy.out 2>&1)
+sed 's,/commit/,/add/,; s,8080/list,8080/index,; s/duration: 10s/duration: 2s/' "$tmp/late.yaml" >"$tmp/index.yaml"
+(cd "$tmp" && "$CHAOS" run index.yaml --out index >index.out 2>&1)
 {
 	sed 's,/commit/,/defer/,; s/duration: 10s/duration: 2s/' "$tmp/late.yaml"
 	echo '  invariants: [{name: drained, http: "http://${n1.ip}:8080/deferred", expect: "== 0"},'
@@ -94,6 +96,8 @@ is "the values beyond the first page of a list are not lost" '"unknown"' "$(jq .
 check "nor are they if the first of them really is" jq -e '.verdict == "unknown"' "$tmp/lossy/summary.json"
 check "or if the list is empty" jq -e '.verdict == "unknown"' "$tmp/empty/summary.json"
 check "nor are they stale" jq -e '.reads.max_staleness_s < 1' "$tmp/page/summary.json"
+is "nor are those that a read finds and a list shows late" 0 "$(jq .writes.lost "$tmp/index/summary.json")" ||
+	diag "$(cat "$tmp/index.out")"
 is "writes that arrive while an invariant settles are not lost" 0 "$(jq .writes.lost "$tmp/defer/summary.json")" ||
 	diag "$(cat "$tmp/defer.out")"
 is "an invariant has not settled while any of its numbers changes" pass \

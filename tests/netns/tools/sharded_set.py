@@ -4,6 +4,7 @@
 /flaky/ID fails the first attempt of each ID, and /status/N responds with that status.
 /commit/V adds to the local set in groups, twice a second. The first value of three groups is visible only 5 s later.
 /defer/V adds a value that is visible only after a request for /deferred. /page/N lists the first N values.
+/index lists three values until 10 s after its first request, and then all.
 /lossy/V is /add/V, but forgets the value 20.
 /depths gives two numbers: the first is 1 until the second, which falls with each request, is 0.
 """
@@ -14,7 +15,7 @@ import time
 import urllib.request
 
 values, unsent, attempted, deferred = set(), set(), set(), set()
-groups = {}
+groups, first_request = {}, {}
 countdown = iter(range(12, 0, -1))
 
 
@@ -65,6 +66,9 @@ class Handler(http.server.BaseHTTPRequestHandler):
         elif verb == "depths":
             depth = next(countdown, 0)
             body = f"{min(depth, 1)}\n{depth}"
+        elif verb == "index":
+            is_fresh = time.monotonic() > first_request.setdefault(verb, time.monotonic()) + 10
+            body = "\n".join(sorted(values, key=int)[:None if is_fresh else 3])
         elif verb == "page":
             body = "\n".join(sorted(values, key=int)[:int(argument)])
         elif verb == "flaky" and argument not in attempted:
