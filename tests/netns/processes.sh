@@ -95,10 +95,12 @@ wait $own 2>/dev/null
 # The children ask for SIGTERM when their parent dies, as those of keepalived do, and would then shut down cleanly.
 cat >"$tmp/family.py" <<'PYTHON'
 import ctypes, os, signal, sys, time
-signal.signal(signal.SIGTERM, lambda *_: open(sys.argv[1] + '.clean', 'w'))
+for number in signal.SIGTERM, signal.SIGHUP:
+    signal.signal(number, lambda *_: open(sys.argv[1] + '.clean', 'w'))
 for _ in range(200):
     if not os.fork():
         ctypes.CDLL(None).prctl(1, signal.SIGTERM)
+        os.setpgid(0, 0)  # a stopped group gets SIGHUP and SIGCONT when it is orphaned
         break
 else:
     open(sys.argv[1], 'w')
@@ -124,6 +126,29 @@ YAML
 "$CHAOS" run --out "$tmp/family" "$tmp/family.yaml" >"$tmp/out" 2>&1 </dev/null
 is "nor in a lab" "1 absent" "$(jq '.faults[0].occurrences' "$tmp/family/summary.json") $(test -e "$tmp/lab.clean" || echo absent)"
 is "the status of a pipeline does not show that its server has not crashed" null "$(jq .servers.crashed "$tmp/family/summary.json")"
+# runuser stops itself when its child is stopped, and then neither reaps nor restarts anything.
+if command -v runuser >/dev/null; then
+	cat >"$tmp/wrapped.yaml" <<-'YAML'
+		apiVersion: netchaos.dev/v1alpha1
+		kind: Experiment
+		spec:
+		  duration: 5s
+		  lab:
+		    nodes:
+		      n1: &node
+		        sh: true
+		        run: runuser -u root -- sleep 600; echo reaped; exec tail -f /dev/null
+		        ready: {command: "sh -c 'grep -qx sleep /proc/*/comm'", within: 120s}
+		      n2: *node
+		      n3: *node
+		  faults:
+		    - {name: all, at: 1s, for: 1s, to: n1, pause: true}
+		    - {name: child, at: 1s, for: 1s, to: n2, pause: sleep}
+		    - {name: k, at: 3s, to: [n1, n2, n3], kill: sleep}
+	YAML
+	"$CHAOS" run --out "$tmp/wrapped" "$tmp/wrapped.yaml" >"$tmp/out" 2>&1 </dev/null
+	is "runuser goes on after a pause or a kill of its child" 3 "$(grep -rlx reaped "$tmp/wrapped/nodes" | wc -l)" || diag "$(cat "$tmp/out")"
+fi
 python3 -c 'import threading, time; threading.Thread(target=time.sleep, args=(1000,)).start()' &
 own=$!
 "$CHAOS" inject pause --to "pid:$own" --for 10m >"$tmp/out" 2>&1 </dev/null &

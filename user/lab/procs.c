@@ -219,12 +219,59 @@ static int signal_all(const struct pidns *ns, const struct netns_id *netns, cons
 	return (int)k.n_seen;
 }
 
+/*
+ * In a crash, no process can react to the death of another, as by shutting down cleanly. So they are stopped
+ * first, except for the child of a server that survives, which may react to that too. Children die before
+ * their parents, because the kernel resumes a stopped process group that has lost its parent.
+ */
+static void kill_together(const struct pidns *ns, const pid_t *v, size_t n)
+{
+	_cleanup_close_ int proc = open("/proc", O_PATH | O_CLOEXEC);
+
+	for (size_t i = 0; i < n; i++) {
+		const pid_t parent = parent_of(proc, v[i]);
+		bool may_stop = parent == ns->init;
+
+		for (size_t k = 0; k < n; k++)
+			may_stop |= v[k] == parent;
+		if (may_stop)
+			stop_threads(v[i]);
+	}
+	while (n--)
+		kill(v[n], SIGKILL);
+}
+
+/* These programs stop themselves when their child is stopped, so they must be resumed after it. */
+static bool follows_child(pid_t pid)
+{
+	return has_comm(pid, "su") || has_comm(pid, "runuser") || has_comm(pid, "sudo");
+}
+
+static void resume(const pid_t *v, size_t n)
+{
+	_cleanup_close_ int proc = open("/proc", O_PATH | O_CLOEXEC);
+
+	while (n--) {
+		pid_t pid = v[n];
+
+		do
+			kill(pid, SIGCONT);
+		while ((pid = parent_of(proc, pid)) > 0 && follows_child(pid));
+	}
+}
+
 int procs__kill(const struct pidns *ns, const struct netns_id *netns, const char *comm, int sig)
 {
-	/* In a crash, no process can react to the death of another, as by shutting down cleanly. */
-	if (sig == SIGKILL)
-		signal_all(ns, netns, comm, SIGSTOP);
-	return signal_all(ns, netns, comm, sig);
+	_cleanup_free_ pid_t *v = NULL;
+	const size_t n = sig == SIGKILL || sig == SIGCONT ? procs__find(ns, netns, comm, &v) : 0;
+	int r;
+
+	if (sig == SIGCONT)
+		resume(v, n);
+	else
+		kill_together(ns, v, n);
+	r = signal_all(ns, netns, comm, sig);
+	return r < 0 || r > (int)n ? r : (int)n;
 }
 
 size_t procs__find(const struct pidns *ns, const struct netns_id *netns, const char *comm,

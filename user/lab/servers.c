@@ -16,6 +16,7 @@
 #include "lib/os/process.h"
 
 #include <fcntl.h>
+#include <fnmatch.h>
 #include <poll.h>
 #include <signal.h>
 #include <stdio.h>
@@ -113,22 +114,14 @@ static bool is_worker(const struct lab_daemon *d)
 	       d->adopted_ns < since_ns + DAEMON_MIN_NS;
 }
 
-/* Returns whether @c starts the server of its node, and ends with a pipeline or `wait`, which hide a failure. */
+/* Returns whether @c starts a server in a pipeline or before `wait`, which hide a failure. */
 static bool masks_status(const struct lab_command *c)
 {
-	const struct lab_node *spec = c->node->spec;
-	size_t end = strlen(c->text);
-
-	if (!spec->sh || spec->ready.kind == READY_NONE || c != &c->node->commands[spec->n_run - 1])
+	if (c->node->spec->ready.kind == READY_NONE || !c->argv || !c->argv[1] ||
+	    strcmp(c->argv[1], "-c") != 0 || !c->argv[2])
 		return false;
-	while (end && strchr(" \t\n;", c->text[end - 1]))
-		end--;
-	if (end > 4 && !strncmp(&c->text[end - 4], "wait", 4) &&
-	    strchr(" \t\n;&", c->text[end - 5]))
-		return true;
-	while (end && !strchr("|;\n", c->text[end - 1]))
-		end--;
-	return end > 1 && c->text[end - 1] == '|' && c->text[end - 2] != '|';
+	return !fnmatch("*[!|]|[!|]*", c->argv[2], 0) ||
+	       !fnmatch("*&*[ \t\n;]wait*", c->argv[2], 0);
 }
 
 static void record_exit(struct lab *lab, struct lab_command *c, int status)

@@ -37,7 +37,7 @@ struct process_faults {
 };
 
 struct victim {
-	pid_t pid;
+	pid_t pid, parent;
 	uint64_t start; /* with this, a reused pid cannot misdirect a signal */
 };
 
@@ -76,7 +76,8 @@ static void add_process(const struct snapshot *s, const struct discover_process 
 	if (fd < 0)
 		return;
 	if (has_type(f, FAULT_KILL))
-		*ARRAY_ADD(ret->victims, ret->n_victims) = (struct victim){p->pid, p->start};
+		*ARRAY_ADD(ret->victims, ret->n_victims) =
+			(struct victim){p->pid, p->ppid, p->start};
 	*ARRAY_ADD(ret->v, ret->n) = p->pid;
 }
 
@@ -87,12 +88,20 @@ static int signal_victim(struct victim x, int sig)
 	return fd < 0 || !pidfd_send_signal(fd, sig, NULL, 0) || errno == ESRCH ? 0 : -errno;
 }
 
-/* In a crash, no process can react to the death of another, so all are stopped first. */
+static bool has_victim(const struct process_list *l, pid_t pid)
+{
+	for (size_t i = 0; i < l->n_victims; i++)
+		if (l->victims[i].pid == pid)
+			return true;
+	return false;
+}
+
+/* Children are stopped, and killed before their parents, as kill_together() explains for a lab. */
 static void kill_victims(struct process_list *l)
 {
-	for (size_t i = 0; l->n_victims > 1 && i < l->n_victims; i++)
-		signal_victim(l->victims[i], SIGSTOP);
-	/* Children go first: the kernel resumes a stopped process group that loses its parent. */
+	for (size_t i = 0; i < l->n_victims; i++)
+		if (has_victim(l, l->victims[i].parent))
+			signal_victim(l->victims[i], SIGSTOP);
 	while (l->n_victims)
 		l->error = signal_victim(l->victims[--l->n_victims], SIGKILL) ?: l->error;
 	free(TAKE_PTR(l->victims));

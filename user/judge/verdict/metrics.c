@@ -1629,6 +1629,7 @@ const struct metric metric_table[] = {
 	 .help = "Servers that exited unexpectedly, by a signal or with a non-zero status. "
 		 "A server that is restarted with the same arguments is watched again. "
 		 "Only main processes count, not the workers that they fork and restart; select a worker by `pid:` to watch it. "
+		 "A shell may hide the crash of a lab server, as in a pipeline, so start the server directly or with `exec`. "
 		 "In a lab, these are the commands of `run`, and the daemons that they or an action start. A daemon is noticed within about 100 ms, and for 1 s then counts only with a signal such as SIGSEGV. "
 		 "In a `netns` with a program that listens, one that does not may be a client: unless a signal such as SIGSEGV ends it, its exit makes this unknown.",
 	 .needs = {&need_servers, &need_exit_status},
