@@ -706,6 +706,12 @@ static bool share_a_server(const struct workload *a, const struct workload *b)
 	return a->target && uses_server(b, a->target);
 }
 
+static bool are_same_request(const struct custom_exchange *x, const struct custom_exchange *y)
+{
+	return !strcmp(x->text ?: "", y->text ?: "") && !strcmp(x->body ?: "", y->body ?: "") &&
+	       !strcmp(x->method ?: "", y->method ?: "");
+}
+
 /* Returns the object to which @w writes. Without a check, it may borrow the write of one. */
 static const char *written_object(const struct custom_workload *c, const struct workload *w)
 {
@@ -713,7 +719,14 @@ static const char *written_object(const struct custom_workload *c, const struct 
 
 	if (w->check && !is_check(w, "none"))
 		return object__of_check(w->check);
-	return request ? request->check : "none";
+	if (!request)
+		return "none";
+	/* Its `request` may also be a copy of one. */
+	for (const struct custom_exchange *x = c->exchanges; x < c->exchanges + c->n_exchanges; x++)
+		if (strcmp(x->check, "none") != 0 && strcmp(x->action, "read") != 0 &&
+		    strcmp(x->action, "list") != 0 && are_same_request(x, request))
+			return x->check;
+	return request->check;
 }
 
 /* Two objects that are read by the same request, such as `register` and `cas`, are the same data. */
@@ -722,8 +735,7 @@ static bool are_same_data(const struct custom_workload *c, const char *a, const 
 	const struct custom_exchange *x = custom__find(c, a, "read"),
 				     *y = custom__find(c, b, "read");
 
-	return !strcmp(a, b) || (x && y && !strcmp(x->text ?: "", y->text ?: "") &&
-				 !strcmp(x->body ?: "", y->body ?: ""));
+	return !strcmp(a, b) || (x && y && are_same_request(x, y));
 }
 
 /* The same holds for the values of a custom system, whose servers may be frontends of one store. A lock has none. */
