@@ -272,6 +272,12 @@ def kinds_of(t, w):
     factor = min(during / baseline_rate, 1 + rate(t, name, 'retried', 'fault') / max(rate(t, name, 'offered', 'fault'), 1e-9))
     # With fewer attempts, the retries may be within the usual budget: 10 % of the requests, and a burst of 10.
     storm = True if factor > 1.5 and during * length(t, 'fault') > 38 else False if during / baseline_rate < 1.1 else None
+    # An outage may outlast the fault.
+    for _, heal in fault_windows(t):
+        sent, retried = (sum(heal + 1 <= x < heal + 4 for x in times(t, name, what)) / 3 for what in ('sent', 'retried'))
+        if storm is not True and sent > 1.1 * baseline_rate and retried:
+            alone = len(fault_windows(t)) == 1 and heal + 4 < t.s['duration']
+            storm = True if alone and sent > max(2 * baseline_rate, 20) and 2 * retried > sent else None
     burst = max(bins(t, name, 'heal', 'reconnected'))
     flood = (False if max(bins(t, name, 'later', 'retried')) < 10 else
              True if burst >= 32 and burst > 5 * during * BIN and w['connections'] == 'keep' and w['api'] == 'http' else None)

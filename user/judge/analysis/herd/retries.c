@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * retries.c: a retry storm is load that retries add during a fault. One episode suffices.
+ * retries.c: a retry storm is load that retries add during a fault, or just after it. One episode suffices.
  *
  * A workload records its retries. It needs 1.2 attempts per operation and 1.2 times the attempts of
  * the baseline; it must also exceed the usual retry budget of 10 %, which allows a burst.
@@ -31,6 +31,7 @@
 #include "lib/memory.h"
 
 #include <math.h>
+#include <sys/param.h>
 
 #define RECORDED_STORM 1.2
 #define BUDGET_RATIO 0.1
@@ -73,12 +74,13 @@ static bool began_in_outage(const struct history *h, const struct herd *x,
 	return herd_metric__health(h, x, m, e, &(struct windows){&before, 1}) == HEALTH_FAILING;
 }
 
-/* Returns whether there was a storm. */
+/* Returns whether there was a storm in @in, which is the time of @e or follows it. */
 static bool check_workload(const struct history *h, const struct timing *timing, struct herd *x,
-			   const struct herd_metric *m, const struct episode *e)
+			   const struct herd_metric *m, const struct episode *e,
+			   const struct windows *in)
 {
 	const struct attempts *a = &x->workloads[m->workload].attempts;
-	const struct attempt_counts c = attempts__count(a, &e->active);
+	const struct attempt_counts c = attempts__count(a, in);
 	struct attempt_counts before;
 	struct window baseline;
 	struct text t = {0};
@@ -86,7 +88,7 @@ static bool check_workload(const struct history *h, const struct timing *timing,
 
 	if (c.sent < ATTEMPTS_MIN || !c.ops || c.their_attempts < RECORDED_STORM * c.ops ||
 	    c.their_attempts - c.ops <= BUDGET_RATIO * c.ops + BUDGET_BURST ||
-	    herd_metric__is_bystander(h, x, m, e))
+	    (in == &e->active && herd_metric__is_bystander(h, x, m, e)))
 		return false;
 	baseline = own_baseline(h, timing, a->span, e);
 	before = attempts__count(a, &(struct windows){&baseline, 1});
@@ -104,14 +106,39 @@ static bool check_workload(const struct history *h, const struct timing *timing,
 		x->kind_unknown = ALREADY_FAILING;
 		return false;
 	}
-	text__add(&t, "clients of %s sent %.1f attempts per operation during ",
-		  herd_metric__name(h, m), c.their_attempts / c.ops);
+	text__add(&t, "clients of %s sent %.1f attempts per operation %s ", herd_metric__name(h, m),
+		  c.their_attempts / c.ops, in == &e->active ? "during" : "after");
 	herd__name_episode(x, e, &t);
 	if (usual > 0)
 		text__add(&t, ": %s/s, %.1f times the %s/s before the fault", as_rate(per_s).v,
 			  per_s / usual, as_rate(usual).v);
 	herd__add_evidence(x, SIGN_RETRIES, per_s, usual, &t);
 	return true;
+}
+
+/* Returns the time in which an outage that outlasts @e shows, if no fault is active then. The backlog comes first. */
+static struct window after_episode(const struct herd *x, const struct episode *e)
+{
+	const int64_t heal_ns = e->active.v[e->active.n - 1].end_ns;
+	const size_t next = windows__after(&x->run.active, heal_ns + NS_PER_S);
+	const struct window w = {
+		heal_ns + NS_PER_S,
+		MIN(heal_ns + 4 * NS_PER_S,
+		    next < x->run.active.n ? x->run.active.v[next].start_ns : INT64_MAX)};
+
+	return w.end_ns > x->run.end.end_ns || window__length(w) < 2 * NS_PER_S ? (struct window){0}
+										: w;
+}
+
+static bool check_episode(const struct history *h, const struct timing *t, struct herd *x,
+			  const struct herd_metric *m, const struct episode *e)
+{
+	struct window after = after_episode(x, e);
+
+	return check_workload(h, t, x, m, e, &e->active) ||
+	       (window__exists(after) &&
+		x->workloads[m->workload].attempts.span.start_ns < e->active.v[0].start_ns &&
+		check_workload(h, t, x, m, e, &(struct windows){&after, 1}));
 }
 
 /* Returns whether two counts differ by more than half, and by more than chance explains. */
@@ -435,23 +462,44 @@ static void check_service(const struct history *h, struct herd *x, const struct 
 	herd__add_evidence(x, sign, syn, usual, &t);
 }
 
-/* The outage that an action or a brief fault causes may only follow it. The backlog comes first. */
-static void check_after_brief_faults(const struct history *h, struct herd *x,
-				     const struct herd_metric *m)
+static bool was_failing(const struct history *h, const struct herd_metric *m,
+			const struct episode *e, struct window w)
+{
+	const struct service_rates now = service__rates(h, m->bins, w);
+	const struct service_rates before = service__rates(h, m->bins, e->baseline);
+	int64_t balance = 0;
+
+	/* The traffic does not show an error response, but the clients fail or wait for the retries. */
+	for (size_t i = LOWER_BOUND(h->n_ops, k, history__op(h, k).return_ns < w.start_ns);
+	     i < h->n_ops; i++) {
+		const struct history_op o = history__op(h, i);
+
+		if (o.return_ns > w.end_ns + 60 * NS_PER_S)
+			break;
+		if (o.scheduled_ns >= w.start_ns && o.scheduled_ns < w.end_ns)
+			balance += o.outcome != OP_OK || o.return_ns - o.scheduled_ns > NS_PER_S
+					   ? 1
+					   : -1;
+	}
+	return balance > 0 || service__is_failing(&now, &before);
+}
+
+/* The outage that an action or a brief fault causes may only follow it, and that of any fault may outlast it. */
+static void check_after_faults(const struct history *h, struct herd *x, const struct herd_metric *m)
 {
 	for (size_t i = 0; i < x->episodes.n && !x->kind_unknown; i++) {
 		struct episode e = x->episodes.v[i];
-		const struct window last = e.active.v[e.active.n - 1];
-		struct window after = {last.end_ns + NS_PER_S, last.end_ns + 4 * NS_PER_S};
+		struct window after = after_episode(x, &e);
 
-		if (window__length(last) > BRIEF_NS || after.end_ns > x->run.end.end_ns ||
-		    windows__overlap(&x->run.active, after))
+		if (!window__exists(after) ||
+		    (window__length(e.active.v[e.active.n - 1]) > BRIEF_NS &&
+		     !was_failing(h, m, &e, after)))
 			continue;
 		e.active = (struct windows){&after, 1};
 		x->kind_unknown =
 			service_sign(h, x, m, &e) == HERD_SIGNS
 				? NULL
-				: "a service got more connections after a brief fault or an action, but its traffic does not show whether they were retries";
+				: "a service got more connections after a fault or an action, but its traffic does not show whether they were retries";
 	}
 }
 
@@ -506,12 +554,12 @@ void retries__find(const struct history *h, const struct timing *t, struct herd 
 
 	for (size_t i = 0; i < x->n; i++)
 		for (size_t k = 0; x->v[i].reach && k < x->episodes.n; k++)
-			if (check_workload(h, t, x, &x->v[i], &x->episodes.v[k]))
+			if (check_episode(h, t, x, &x->v[i], &x->episodes.v[k]))
 				break;
 	for (size_t i = 0; !stampede && i < x->n; i++)
 		if (x->v[i].is_first) {
 			check_service(h, x, &x->v[i]);
-			check_after_brief_faults(h, x, &x->v[i]);
+			check_after_faults(h, x, &x->v[i]);
 		}
 	check_pools(h, x);
 }

@@ -664,6 +664,9 @@ static void describe(const struct history *h, int cache, const char *origin,
 	if (times >= SPIKE)
 		text__add(text, "; then it fetched %.0f times as often per client request as usual",
 			  times);
+	text__add(
+		text,
+		" (only the traffic is known, in which other calls for each request, such as error reports, look like fetches)");
 }
 
 /* Returns whether @cache sent less than one request upstream for each two of the workloads in @w. */
@@ -673,6 +676,19 @@ static bool has_hits(const struct history *h, int cache, const struct conn_serie
 	return w.start_ns >= 0 && 2 * sum(up->data, (size_t)(w.start_ns / up->width_ns),
 					  (size_t)(w.end_ns / up->width_ns), up->n) <
 					  count_in_flight(h, cache, w);
+}
+
+/* Such a peak may be a stampede too, as whenever a key expires, and is then no measure of what is usual. */
+static bool has_peak_in_baseline(const struct conn_series *up, const struct open_peak *all,
+				 struct window baseline)
+{
+	struct conn_series early = *up;
+	struct open_peak c;
+
+	early.n = CLAMP((size_t)(MAX(baseline.end_ns, 0) / up->width_ns), 1, up->n);
+	find_peak(&early, baseline.start_ns, &c);
+	return c.open - c.min >= 2 * SPIKE && c.open >= SPIKE * c.median &&
+	       all->open >= SPIKE * all->median;
 }
 
 static struct window peak_window(const struct conn_series *up, const struct open_peak *c)
@@ -794,6 +810,10 @@ static void evaluate(const struct history *h, const struct timing *t, const stru
 		if (keys > 0 && may_share_object(h, edge->client, &up, &c, keys, baseline))
 			best->doubt =
 				"a cache sent many more fetches at once than usual, and the keys of its clients do not show whether they were for one object";
+		else if (keys <= 0 && h->n_attempts && has_peak_in_baseline(&up, &c, baseline) &&
+			 2 * most_reads_waiting(h, rise) >= fetches)
+			best->doubt =
+				"a service got many connections at once both before and after the first fault, and without `${key}` the requests do not show whether they were for one object";
 		return;
 	}
 	if (is_fallback(h, x, edge, service, peak.start_ns)) {
