@@ -281,8 +281,11 @@ def a_permanent_kill_excuses_no_lasting_errors(t, _):
     s = emptied(t.s, duration=20, roles=None, traffic=None, settle=None, queue=None, allow=['requests.failed_excess'])
     add_nodes(s, 2, 1)
     add_workload(s, 'http', ['c1'], 'n1', rate=60, clients=8, timeout=0.2, mode=rng.choice(['open', 'closed']), think=0.05)
-    add_fault(s, 'kill', 5, 15, target='n2', permanent=True)
+    add_fault(s, 'kill', 5, 60, target='n2', permanent=True)
     until = rng.choice([8, 18, FOREVER])
+    if until != 18 and rng.random() < 0.5:
+        s['duration'] = 60
+        s['workloads'][0].update(rate=3, clients=2, think=0.6)
     add_episode(s, rng.choice(['errors', 'hang']), ['n1'], 5, until, ratio=rng.choice([0.2, 0.5, 0.9]))
     add_episode(s, 'errors', ['n1'], ratio=rng.choice([0, 0.005]))
     # One stray error after a recent outage cannot be told from its continuation.
@@ -319,6 +322,14 @@ def a_dead_server_has_no_heal_tail(t, _):
     add_fault(s, 'kill', 4, 12, target='n3', permanent=True)
     if (tail := chaos.run_virtual(s)[1].summary['availability']['heal_tail_s']) == NEVER:
         yield f'the heal tail is {tail}, although only the dead server failed'
+    # A replica was back at once, and is killed later.
+    s['followers'] = {'reads': 'serve', 'writes': 'refuse', 'witness': None}
+    s['faults'][1]['at'] = 11
+    add_episode(s, 'lead', ['n1'], epoch=1)
+    for process in None, 'server':
+        s['faults'][1]['process'] = process
+        if (tail := chaos.run_virtual(s)[1].summary['availability']['heal_tail_s']) == NEVER or tail > 1:
+            yield f'the heal tail is {tail}, although no server failed after the heal'
 
 
 @prop
@@ -434,7 +445,7 @@ def a_permanent_kill_passes_only_if_the_service_goes_on(t, _):
             add_workload(s, api, ['c1'], target, rate=10, timeout=0.5)
     if other:
         add_fault(s, 'pause', other, 2, target='n2')
-    add_fault(s, 'kill', at, s['duration'], target=victim, permanent=True)
+    add_fault(s, 'kill', at, s['duration'], target=victim, permanent=True, process=None if other else rng.choice([None, 'server']))
     add_episode(s, 'lead', ['n1'], 0, at if victim == 'n1' else FOREVER, epoch=1)
     if victim == 'n1':
         add_episode(s, 'lead', ['n2'], at + uniform(rng, 0.5, 1.5), epoch=2)

@@ -18,7 +18,7 @@
 /* Fewer failures in a row may be chance, unless the clients waited this long. */
 #define IN_A_ROW_MIN 3
 #define WAITED_MIN_NS (3 * NS_PER_S)
-/* The error rate at the end is that of this much time. */
+/* The error rate at the end is that of this much time or, for rare failures, of the later half since the kill. */
 #define LAST_NS (5 * NS_PER_S)
 /* Failures have ceased if their rate makes the successes that followed them less likely than this. */
 #define P_CEASED 0.001
@@ -34,16 +34,43 @@ const struct history_fault *permanent_kill__last(const struct history *h)
 	return last;
 }
 
-int64_t permanent_kill__time(const struct history *h, size_t workload, int node)
+int64_t permanent_kill__first(const struct history *h)
+{
+	int64_t first_ns = INT64_MAX;
+
+	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++)
+		if (f->permanent && f->actual.n)
+			first_ns = MIN(first_ns, f->actual.v[0].start_ns);
+	return first_ns;
+}
+
+/* With @by_name, the kill of a single process counts too, although that may not be the server. */
+static int64_t kill_time(const struct history *h, size_t workload, int node, bool by_name)
 {
 	const int server = workload__server(h, workload, node);
 	int64_t first_ns = INT64_MAX;
 
 	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++)
-		if (f->permanent && f->actual.n && !f->process && server >= 0 &&
+		if (f->permanent && f->actual.n && (by_name || !f->process) && server >= 0 &&
 		    history_fault__has_processes_of(h, f, server))
 			first_ns = MIN(first_ns, f->actual.v[0].start_ns);
 	return first_ns;
+}
+
+int64_t permanent_kill__time(const struct history *h, size_t workload, int node)
+{
+	return kill_time(h, workload, node, false);
+}
+
+/*
+ * A connection error shows that a single process was the server. An HTTP status shows that something else,
+ * such as an action, has restarted it.
+ */
+static bool is_for_dead_server(const struct history *h, const struct history_op *o)
+{
+	return o->outcome != OP_OK && !o->status &&
+	       kill_time(h, (size_t)o->workload, o->node, o->cause == CAUSE_CONNECTION) <=
+		       o->return_ns;
 }
 
 static bool send_alike(const struct history_workload *a, const struct history_workload *b)
@@ -59,7 +86,7 @@ static bool has_survivor(const struct history *h, size_t workload)
 	for (size_t w = 0; w < h->n_workloads; w++)
 		for (size_t i = 0; i < h->workloads[w].nodes.n; i++)
 			if (send_alike(&h->workloads[w], &h->workloads[workload]) &&
-			    permanent_kill__time(h, w, h->workloads[w].nodes.v[i]) == INT64_MAX)
+			    kill_time(h, w, h->workloads[w].nodes.v[i], true) == INT64_MAX)
 				return true;
 	return false;
 }
@@ -88,9 +115,7 @@ static struct tally count_requests(const struct remaining *r, struct window w)
 		const struct history_op o = history__op(r->h, i);
 
 		if (request__series(&o) != r->series || o.scheduled_ns < w.start_ns ||
-		    o.scheduled_ns >= w.end_ns ||
-		    (r->has_survivor &&
-		     permanent_kill__time(r->h, r->series / 2, o.node) != INT64_MAX))
+		    o.scheduled_ns >= w.end_ns || (r->has_survivor && is_for_dead_server(r->h, &o)))
 			continue;
 		if (r->x->result[i] == REQUEST_SUCCEEDED) {
 			sum.count.n++;
@@ -117,11 +142,11 @@ static bool all_fail(const struct remaining *r, struct window w)
 	return last.count.failed && MIN(last.failed_ns, w.end_ns) - from_ns >= WAITED_MIN_NS;
 }
 
-/* Returns whether more requests fail at the end of @w than before @fault_ns, as when a load balancer keeps a dead backend. */
-static bool some_fail(const struct remaining *r, struct window w, int64_t fault_ns)
+/* Returns whether more requests fail from @from_ns on than before @fault_ns, as when a load balancer keeps a dead backend. */
+static bool some_fail(const struct remaining *r, int64_t from_ns, int64_t fault_ns)
 {
-	const int64_t from_ns = MAX(w.start_ns, w.end_ns - LAST_NS);
 	const struct tally last = count_requests(r, (struct window){from_ns, INT64_MAX});
+	struct error_count before;
 	double after, rate;
 
 	if (!last.count.failed || window__length(last.failing) < FAILING_MIN_NS)
@@ -130,20 +155,22 @@ static bool some_fail(const struct remaining *r, struct window w, int64_t fault_
 	rate = last.count.failed /
 	       (count_requests(r, (struct window){last.failing.start_ns, INT64_MAX}).count.n -
 		after);
+	before = count_requests(r, (struct window){INT64_MIN, fault_ns}).count;
+	/* Slow clients send few requests, but then a large share of them fails. */
 	return pow(1 - rate, after) >= P_CEASED &&
-	       requests__fail_more(last.count,
-				   count_requests(r, (struct window){INT64_MIN, fault_ns}).count);
+	       (requests__fail_more(last.count, before) ||
+		(last.count.failed >= IN_A_ROW_MIN && fisher__test(last.count, before) < P_CEASED));
 }
 
 bool permanent_kill__ends_failing(const struct history *h, const struct timing *t,
 				  const struct outcomes *x, size_t series)
 {
-	const struct history_fault *kill = permanent_kill__last(h);
 	const struct remaining r = {h, x, series, has_survivor(h, series / 2)};
-	struct window w;
+	const struct window w = {permanent_kill__first(h), timing__load_end(h, t, series / 2)};
 
-	if (!kill || !history__clients_stopped(h))
+	if (w.start_ns == INT64_MAX || !history__clients_stopped(h))
 		return false;
-	w = (struct window){kill->actual.v[0].start_ns, timing__load_end(h, t, series / 2)};
-	return all_fail(&r, w) || some_fail(&r, w, t->first_fault_ns);
+	return all_fail(&r, w) ||
+	       some_fail(&r, MAX(w.start_ns, w.end_ns - LAST_NS), t->first_fault_ns) ||
+	       some_fail(&r, w.end_ns - window__length(w) / 2, t->first_fault_ns);
 }

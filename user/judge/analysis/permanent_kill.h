@@ -8,6 +8,8 @@
 
 /* Returns the last such kill, or NULL. */
 const struct history_fault *permanent_kill__last(const struct history *h);
+/* Returns when the first one began, or INT64_MAX. */
+int64_t permanent_kill__first(const struct history *h);
 /* Returns when such a kill ended all processes of the server that @workload uses at @node, or INT64_MAX. */
 int64_t permanent_kill__time(const struct history *h, size_t workload, int node);
 /*

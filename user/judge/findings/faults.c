@@ -64,9 +64,7 @@ static void process_fault(struct finding *f)
 				     phrases[i][x->processes_of.n > 1 && !x->process ? 2 : 1]);
 	for (size_t i = 0; i < x->actual.n && x->actual.n <= OCCURRENCES_MAX; i++) {
 		finding__add(f, "%s at %s", i ? ", and" : "", as_time(x->actual.v[i].start_ns).v);
-		if (x->permanent)
-			finding__add(f, ", and stayed down");
-		else
+		if (!x->permanent)
 			finding__add(f, ", until %s", as_time(x->actual.v[i].end_ns).v);
 	}
 	if (x->actual.n > OCCURRENCES_MAX)

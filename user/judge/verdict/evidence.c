@@ -629,9 +629,11 @@ static void explain_recovery(const struct metric_at *at, struct text *t)
 		return text__add(
 			t,
 			"%s of workload `%s` were still failing at the end, and fault `%s` has no heal; set a longer `duration` if the failover needs more time, or `allow: [recovery.time]` if the service cannot survive that kill",
-			series % 2				    ? "reads"
-			: at->a->h->workloads[series / 2].reads > 0 ? "writes"
-								    : "requests",
+			series % 2 ? "reads"
+			: at->a->h->workloads[series / 2].reads > 0 &&
+					strcmp(at->a->h->workloads[series / 2].check, "none") != 0
+				? "writes"
+				: "requests",
 			at->a->h->workloads[series / 2].name, kill->written_as ?: kill->name);
 	if (at->a->recovery.degraded)
 		return text__add(

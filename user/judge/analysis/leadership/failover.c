@@ -845,10 +845,9 @@ static void join_across_actions(const struct timing *t, const struct claims *c, 
 static bool needs_final_leader(const struct history *h, const struct timing *t,
 			       const struct claims *c)
 {
-	const struct history_fault *kill = permanent_kill__last(h);
 	struct window since, w;
 
-	if (kill && kill->actual.v[0].start_ns <= t->end_ns - NS_PER_S)
+	if (permanent_kill__first(h) <= t->end_ns - NS_PER_S)
 		return true;
 	if (!t->faults.n)
 		return false;

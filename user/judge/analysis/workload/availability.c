@@ -315,9 +315,10 @@ static void add_unfinished(const struct demand *d, struct window w, bool last,
 }
 
 static void side_tail__add(struct side_tail *s, const struct history *h, const struct history_op *o,
-			   enum request_result result)
+			   enum request_result result, int64_t next_fault_ns)
 {
-	if (s->served)
+	/* What happens to a replica that was back when the next fault began is no effect of this heal. */
+	if (s->served || (s->refusing && o->return_ns >= next_fault_ns))
 		return;
 	s->killed_ns = MAX(s->killed_ns, permanent_kill__time(h, (size_t)o->workload, o->node));
 	s->served = result == REQUEST_SUCCEEDED;
@@ -350,12 +351,27 @@ static struct window after_outages(const struct history *h, struct window tail)
 	return own;
 }
 
+/* Returns when the first fault began after @t_ns, or INT64_MAX. */
+static int64_t next_fault(const struct history *h, int64_t t_ns)
+{
+	int64_t next_ns = INT64_MAX;
+
+	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++) {
+		const size_t k = LOWER_BOUND(f->actual.n, i, f->actual.v[i].start_ns <= t_ns);
+
+		if (k < f->actual.n)
+			next_ns = MIN(next_ns, f->actual.v[k].start_ns);
+	}
+	return next_ns;
+}
+
 /* Returns what each series of add_gaps() saw in @w. The caller frees it. */
 static struct side_tail *follow_tails(const struct history *h, const struct timing *t,
 				      const struct outcomes *x, const struct demands *demands,
 				      struct window w)
 {
 	const size_t n = h->n_workloads + 1;
+	const int64_t next_fault_ns = next_fault(h, w.start_ns);
 	struct side_tail *v = xcalloc(t->n_sides * n + 1, sizeof(*v));
 
 	for (size_t i = LOWER_BOUND(h->n_ops, k, history__op(h, k).return_ns < w.start_ns);
@@ -367,8 +383,8 @@ static struct side_tail *follow_tails(const struct history *h, const struct timi
 			break;
 		if (!demands__side_has(demands, &o))
 			continue;
-		side_tail__add(all, h, &o, x->result[i]);
-		side_tail__add(&all[o.workload + 1], h, &o, x->result[i]);
+		side_tail__add(all, h, &o, x->result[i], next_fault_ns);
+		side_tail__add(&all[o.workload + 1], h, &o, x->result[i], next_fault_ns);
 	}
 	return v;
 }

@@ -519,22 +519,32 @@ static bool is_undecided(const struct history *h, const struct timing *t, const 
 	return is_significant(healed);
 }
 
-/* Returns whether requests that the last fault still explains were failing at the end of the run. */
+/*
+ * Returns whether requests that the last fault still explains were failing at the end of the run. If they
+ * fail rarely, it takes all the time since the heal to show that.
+ */
 static bool ends_failing(const struct history *h, const struct timing *t, const struct outcomes *x,
 			 const struct recovery *recovery)
 {
 	const int64_t from_ns = timing__last_due(h, t) - 2 * NS_PER_S;
-	struct tally last = {0};
+	const int64_t healed_ns =
+		t->faults.n ? t->faults.v[t->faults.n - 1].end_ns + NS_PER_S : INT64_MAX;
+	struct tally last = {0}, healed = {0};
+	size_t late_failures = 0;
 
-	if (!t->faults.n || t->faults.v[t->faults.n - 1].end_ns + NS_PER_S > from_ns)
+	if (healed_ns > from_ns)
 		return false;
 	for (size_t i = 0; i < h->n_ops; i++) {
 		const struct history_op o = history__op(h, i);
+		const struct tally one = {1, x->result[i] == REQUEST_FAILED};
 
 		if (o.scheduled_ns >= from_ns && is_explained(t, x, recovery, &o))
-			tally__add(&last, (struct tally){1, x->result[i] == REQUEST_FAILED}, 1);
+			tally__add(&last, one, 1);
+		if (o.scheduled_ns >= healed_ns)
+			tally__add(&healed, one, 1);
+		late_failures += o.scheduled_ns >= from_ns && one.failed;
 	}
-	return is_significant(last);
+	return is_significant(last) || (last.n && late_failures && is_significant(healed));
 }
 
 /*
