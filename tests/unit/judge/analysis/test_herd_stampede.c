@@ -87,6 +87,45 @@ static void reports_of_slow_requests_are_no_stampede(void **state)
 	}
 }
 
+static int first_peak;
+
+static int two_peaks(int i)
+{
+	return i == 150 ? 13 : i == first_peak ? 12 : 0;
+}
+
+static int two_peaks_end(int i)
+{
+	return two_peaks(i - 2);
+}
+
+/* An earlier peak does not make that of the fault normal: it is a cold start, or may be a stampede too. */
+static void an_earlier_peak_hides_no_stampede(void **state)
+{
+	(void)state;
+	for (first_peak = 1; first_peak < 100; first_peak += 60) {
+		_cleanup_json_ json_t *s = NULL;
+		struct ev_record e;
+
+		ev__run(&e, (struct ev_run){.faults = "{\"name\":\"slow\"}", .workloads = HTTP});
+		ev__armed(&e, "slow", first_peak == 1 ? 5000 : 7000);
+		ev__cleared(&e, "slow", 16000, 5);
+		bins(&e, (struct herd_series){"n1", "n2", 80, 100, 300, downstream, downstream,
+					      downstream});
+		bins(&e, (struct herd_series){"n2", "n3", 8080, 100, 300, two_peaks, two_peaks,
+					      two_peaks_end});
+		for (int i = 0; i < 100; i++)
+			request(&e, i, 0, 50 * i, 50 * i, 50 * i + 5, "ok", "");
+		for (int i = 100; i < 116; i++)
+			request(&e, i, 0, 14950, 14950, 15250, "ok", "");
+		s = ev__until(&e, 30000, "end");
+		if (first_peak == 1)
+			assert_string_at(s, "herd.kind", "cache stampede");
+		else
+			assert_true(json_is_null(at(s, "herd.kind")));
+	}
+}
+
 static int at_heal, open_for;
 
 static int deferred(int i)
@@ -770,6 +809,7 @@ int main(void)
 		cmocka_unit_test(a_late_workload_is_no_stampede),
 		cmocka_unit_test(deferred_calls_are_no_stampede),
 		cmocka_unit_test(a_series_of_fetches_is_no_stampede),
+		cmocka_unit_test(an_earlier_peak_hides_no_stampede),
 		cmocka_unit_test(reports_of_slow_requests_are_no_stampede),
 		cmocka_unit_test(the_backlog_of_the_clients_is_not_a_stampede),
 		cmocka_unit_test(a_load_balancer_is_not_a_cache),

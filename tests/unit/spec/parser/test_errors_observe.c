@@ -174,11 +174,12 @@ static const struct error_case cases[] = {
 	 "f.yaml:10:7: workload a already writes to this counter, and each would take the other's values for its own; expected ${workload} in the operations of system `kv`, or one workload"},
 	{LAB "  observe:\n    workloads:\n"
 	     "    - {name: a, system: kv, check: counter, endpoints: n1}\n"
-	     "    - {name: b, system: kv, check: none, endpoints: n1}\n"
+	     "    - {name: b, system: kv, check: none, endpoints: n2}\n"
 	     "  systems:\n  - name: kv\n    workload:\n      counter:\n"
 	     "        inc: {http: 'http://${ip}/inc'}\n"
-	     "        read: {http: 'http://${ip}/', ok: '([0-9]+)'}\n",
-	 "f.yaml:10:7: workload a already writes to this counter, and each would take the other's values for its own; expected ${workload} in the operations of system `kv`, or one workload"},
+	     "        read: {http: 'http://${ip}/', ok: '([0-9]+)'}\n"
+	     "      request: {http: 'http://${ip}/inc'}\n",
+	 "f.yaml:10:7: workload a already writes to this counter, and each would take the other's values for its own; expected ${workload} in the operations of system `kv`, or one workload, or a system for each if their servers share no data"},
 	{LAB "  observe:\n    workloads:\n"
 	     "    - {name: a, system: kv, check: counter, endpoints: n1}\n"
 	     "    - {name: b, system: kv, check: register, endpoints: n1}\n"
