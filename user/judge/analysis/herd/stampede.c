@@ -737,30 +737,34 @@ static bool may_share_object(const struct history *h, int cache, const struct co
 }
 
 /*
- * Returns whether the responses of the cache did not wait for the @fetches of the peak @c. While those
- * piled up, about as many responses were errors or unusually slow as connections were opened, not as
- * were answered. So it is if an application reports each such request to a tracing or logging server.
+ * Returns whether the responses of the cache did not wait for the fetches of the peak @c. Until the first of
+ * those ended, each bin has about as many errors and unusually slow responses as new connections. So it is if
+ * an application reports each such request to a tracing or logging server.
  */
 static bool follow_responses(const struct history *h, const struct conn_series *up,
-			     const struct open_peak *c, int64_t fetches, struct window baseline)
+			     const struct open_peak *c, struct window baseline)
 {
-	const struct window rise = {(int64_t)(c->rise_bin + 1) * up->width_ns,
-				    (int64_t)(c->bin + 1) * up->width_ns};
-	const int64_t opened = sum(up->opened, c->rise_bin + 1, c->bin + 1, up->n);
-	int64_t slowest_ns = 0, unusual = 0;
+	_cleanup_free_ int64_t *unusual = xcalloc(up->n, sizeof(*unusual));
+	int64_t slowest_ns = 0, opened = 0, unmatched = 0;
 	struct history_op a;
 
 	for (size_t i = 0; i < h->n_attempts; i++) {
-		if (!history__attempt(h, i, &a) || cause__is_no_response(a.cause))
+		if (!history__attempt(h, i, &a) || cause__is_no_response(a.cause) ||
+		    a.return_ns < MAX(baseline.start_ns, 0) ||
+		    (size_t)(a.return_ns / up->width_ns) >= up->n)
 			continue;
-		if (a.return_ns >= baseline.start_ns && a.return_ns < baseline.end_ns)
+		if (a.return_ns < baseline.end_ns)
 			slowest_ns = MAX(slowest_ns, a.return_ns - a.invoke_ns);
-		else if (a.return_ns >= rise.start_ns && a.return_ns < rise.end_ns)
-			unusual += a.outcome != OP_OK ||
-				   a.return_ns - a.invoke_ns > slowest_ns + HERD_BIN_NS;
+		else
+			unusual[a.return_ns / up->width_ns] +=
+				a.outcome != OP_OK ||
+				a.return_ns - a.invoke_ns > slowest_ns + HERD_BIN_NS;
 	}
-	return 4 * llabs(unusual - opened) <= fetches &&
-	       2 * sum(up->closed, c->bin, c->bin + 1, up->n) < fetches;
+	for (size_t i = c->rise_bin + 1; i <= c->bin && !up->closed[i]; i++) {
+		opened += up->opened[i];
+		unmatched += llabs(unusual[i] - up->opened[i]);
+	}
+	return opened >= FETCHES_MIN && 2 * unmatched <= opened;
 }
 
 static void evaluate(const struct history *h, const struct timing *t, const struct herd *x,
@@ -821,7 +825,7 @@ static void evaluate(const struct history *h, const struct timing *t, const stru
 			"a service was used while another was failing, and the traffic does not show whether that was a failover or the loss of a cache";
 		return;
 	}
-	if (follow_responses(h, &up, &c, fetches, baseline)) {
+	if (follow_responses(h, &up, &c, baseline)) {
 		best->doubt =
 			"a service got many connections at once, but no responses seem to have waited for them, so they may be reports of slow or failed requests";
 		return;
