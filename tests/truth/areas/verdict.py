@@ -3,6 +3,7 @@
 Expectations, defaults and the verdict: properties that hold for the whole table of metrics. The other areas compare the
 values with the truth. This one draws expectations around them, and derives each verdict from `chaos help verdict`.
 """
+import copy
 import math
 import operator
 import random
@@ -277,6 +278,22 @@ def longer_run_of_a_correct_system_never_fails(t, run):
     _, longer = chaos.run_virtual({**t.s, 'duration': 2 * t.s['duration']})
     if longer.summary['verdict'] == 'fail':
         yield f"twice the duration fails: {longer.summary['verdict_reasons']}"
+
+
+@prop
+def a_healthy_workload_elsewhere_changes_no_verdict(t, run):
+    """It may have far more requests than the others. The test service has one queue for all its servers."""
+    if t.real or t.s['seed'] % 16 != 5 or t.s['queue'] or t.s['expect'] or not t.workloads():
+        return
+    s, rng = copy.deepcopy(t.s), random.Random(t.s['seed'])
+    s['servers'].append('x1')
+    s['clients'].append('y1')
+    for f in s['faults']:
+        if 'sides' in f:
+            max(f['sides'], key=len).extend(['x1', 'y1'])
+    add_workload(s, 'http', ['y1'], 'x1', rate=rng.choice([5, 100]), clients=4, mode=rng.choice(['open', 'closed']), think=0.05)
+    if (summary := chaos.run_virtual(s)[1].summary)['verdict'] != run.summary['verdict']:
+        yield f"{run.summary['verdict']} becomes {summary['verdict']}: {summary['verdict_reasons']}"
 
 
 @prop
