@@ -468,8 +468,10 @@ static void exchange_command(struct custom_store *s, const struct custom_exchang
 	char **argv = build_argv(s, x->text, x->sh, resp);
 	struct program p = PROGRAM_NONE;
 	_cleanup_free_ char *text = NULL;
+	const int64_t start_ns = clock__now();
 	size_t len = 0;
 	int r, status;
+	bool starved;
 
 	if (!argv)
 		return;
@@ -479,7 +481,11 @@ static void exchange_command(struct custom_store *s, const struct custom_exchang
 		return response__errno(resp, r, false);
 	text = xmalloc(RESPONSE_MAX);
 	r = program__collect(&p, s->store.deadline_ns, text, RESPONSE_MAX, &len);
+	starved = r == -ETIMEDOUT && 2 * program__run_delay(&p) > clock__now() - start_ns;
 	status = program__kill(&p);
+	if (starved)
+		return response__fail(resp, OUTCOME_UNKNOWN, CAUSE_STALLED,
+				      "the command timed out while it was waiting for a CPU");
 	/* The output has been cut off, so it cannot be judged. The exit status alone still can. */
 	if (!r && len == RESPONSE_MAX - 1 && !match->start_suffices &&
 	    (x->comparison || reads_output(matcher)))

@@ -2,6 +2,8 @@
 #include "systems/transport/program.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
+#include "lib/file.h"
+#include "lib/memory.h"
 #include "lib/os/environment.h"
 #include "lib/os/process.h"
 #include "lib/os/wait.h"
@@ -9,6 +11,7 @@
 
 #include <fcntl.h>
 #include <signal.h>
+#include <string.h>
 #include <sys/pidfd.h>
 #include <sys/wait.h>
 
@@ -154,6 +157,41 @@ int program__kill(struct program *p)
 	safe_close(p->death_pipe[1]);
 	*p = PROGRAM_NONE;
 	return status;
+}
+
+static char *read_task(pid_t pid, const char *tid, const char *name)
+{
+	_cleanup_free_ char *path = xasprintf("/proc/%d/task/%s/%s", pid, tid, name);
+	char *text = NULL;
+	size_t len;
+
+	return file__read_at(AT_FDCWD, path, 4096, true, &text, &len) < 0 ? xstrdup("") : text;
+}
+
+int64_t program__run_delay(const struct program *p)
+{
+	enum { PROCESSES_MAX = 32 };
+	pid_t pids[PROCESSES_MAX] = {p->pid};
+	int64_t ns = 0;
+
+	for (size_t i = 0, n = 1; i < n; i++) {
+		_cleanup_free_ char *path = xasprintf("/proc/%d/task", pids[i]);
+		_cleanup_closedir_ DIR *dir = opendir(path);
+
+		for (const struct dirent *d; dir && (d = readdir(dir));) {
+			_cleanup_free_ char *stat = read_task(pids[i], d->d_name, "schedstat");
+			_cleanup_free_ char *children = read_task(pids[i], d->d_name, "children");
+
+			if (*d->d_name == '.')
+				continue;
+			/* The fields are the time on a CPU, the time on a run queue, and the time slices. */
+			ns += strtoll(strchrnul(stat, ' '), NULL, 10);
+			for (char *c = children;
+			     n < PROCESSES_MAX && (pids[n] = (pid_t)strtol(c, &c, 10)) > 0;)
+				n++;
+		}
+	}
+	return ns;
 }
 
 /* The default of fs.pipe-max-size. */

@@ -39,6 +39,9 @@ int program__start_foreground(char *const *argv, char **env, struct program *ret
  */
 int program__kill(struct program *p);
 
+/* Return for how long the threads of the program and of its descendants have waited for a CPU, in all. */
+int64_t program__run_delay(const struct program *p);
+
 /*
  * Read the program's output until it exits, keeping up to @size - 1 bytes and a NUL and discarding
  * the rest. Returns 0, or -ETIMEDOUT if it is still running at the deadline.
