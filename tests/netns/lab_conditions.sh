@@ -146,8 +146,9 @@ tick "sleep 100" >/dev/null
 is "a wait ends when the restored clock passes its deadline" true \
 	"$(awk 'NR == 1 { first = $1 } END { print ($1 - first > 2.5) ? "true" : "false" }' "$tmp/tick/nodes/n1/python3.log")"
 sed -e 's/, sleep 100//' -e 's/nodes: {/&n2: {run: env -i sleep 100}, /' -e 's/to: n1/to: [n1, n2]/' "$tmp/tick.yaml" >"$tmp/two.yaml"
-like "another node does not hide one that the fault cannot reach" "Verdict: unknown.*no process of n2 used the changed clock" \
+like "another node does not hide one that the fault cannot reach" "Verdict: unknown.*(no process of n2 used the changed clock|sleep on n2 .* LD_PRELOAD)" \
 	"$("$CHAOS" run -o "$tmp/two" "$tmp/two.yaml" 2>&1 | tr -s '\n ' ' ')"
+like "nor does another process" "Verdict: unknown.*sleep on n1 .* LD_PRELOAD" "$(tick "env -i sleep 100")"
 if command -v etcd >/dev/null; then
 	like "another process does not hide a Go program" "Verdict: unknown.*etcd on n1 is written in Go" "$(tick etcd)"
 else

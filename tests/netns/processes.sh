@@ -93,6 +93,7 @@ is "no child of a process that forks keeps running" 2 "$(grep -cx "$(grep -xm1 '
 kill -KILL $own
 wait $own 2>/dev/null
 # The children ask for SIGTERM when their parent dies, as those of keepalived do, and would then shut down cleanly.
+# So would the parent when a child dies.
 cat >"$tmp/family.py" <<'PYTHON'
 import ctypes, os, signal, sys, time
 for number in signal.SIGTERM, signal.SIGHUP:
@@ -103,6 +104,7 @@ for _ in range(200):
         os.setpgid(0, 0)  # a stopped group gets SIGHUP and SIGCONT when it is orphaned
         break
 else:
+    signal.signal(signal.SIGCHLD, signal.getsignal(signal.SIGTERM))
     open(sys.argv[1], 'w')
 time.sleep(100)
 PYTHON
@@ -111,7 +113,7 @@ own=$!
 wait_until 60 test -e "$tmp/host"
 "$CHAOS" inject kill --to "tree:$own" >"$tmp/out" 2>&1 </dev/null
 wait_gone 60 $own && wait $own 2>/dev/null
-check "no child outlives the kill of its parent" test ! -e "$tmp/host.clean"
+check "no process of a kill sees the death of another" test ! -e "$tmp/host.clean"
 cat >"$tmp/family.yaml" <<YAML
 apiVersion: netchaos.dev/v1alpha1
 kind: Experiment
@@ -120,12 +122,27 @@ spec:
   lab:
     nodes:
       n1: {run: flock $tmp/lock python3 $tmp/family.py $tmp/lab, ready: {command: test -e $tmp/lab, within: 120s}}
+      n3: {run: unshare --pid --fork sleep 600, ready: {command: "sh -c 'cat /proc/*/comm | grep -qx sleep'", within: 120s}}
       n2: {sh: true, run: "(until test -e $tmp/lab; do sleep 0.1; done; flock $tmp/lock false) | tee log", ready: {command: "true"}}
-  faults: [{name: k, at: 1s, to: n1, kill: true}]
+  faults: [{name: k, at: 1s, to: n1, kill: true}, {name: nested, at: 1s, to: n3, kill: sleep}]
 YAML
 "$CHAOS" run --out "$tmp/family" "$tmp/family.yaml" >"$tmp/out" 2>&1 </dev/null
 is "nor in a lab" "1 absent" "$(jq '.faults[0].occurrences' "$tmp/family/summary.json") $(test -e "$tmp/lab.clean" || echo absent)"
+like "a kill reaches a nested PID namespace" "kill sleep on n3: 1 process" "$(cat "$tmp/out")"
 is "the status of a pipeline does not show that its server has not crashed" null "$(jq .servers.crashed "$tmp/family/summary.json")"
+cat >"$tmp/starved.yaml" <<YAML
+apiVersion: netchaos.dev/v1alpha1
+kind: Experiment
+spec:
+  duration: 1s
+  lab: {nodes: {n1: {}}}
+  systems:
+    - {name: busy, workload: {request: {command: "taskset -c $(awk '/^Cpus_allowed_list/ { print $2 + 0 }' /proc/self/status) sh -c 'for i in 1 2 3; do yes >/dev/null & done; wait'"}}}
+  observe: {workloads: [{name: w, system: busy, check: none, endpoints: [n1], clients: 1, mode: closed, timeout: 1s}]}
+YAML
+"$CHAOS" run --out "$tmp/starved" "$tmp/starved.yaml" >"$tmp/out" 2>&1 </dev/null
+check "a command that waits for a CPU is no timeout of the server" \
+	jq -e '.requests | .failed > 0 and .stalled == .failed' "$tmp/starved/summary.json" || diag "$(cat "$tmp/out")"
 # runuser stops itself when its child is stopped, and then neither reaps nor restarts anything.
 if command -v runuser >/dev/null; then
 	cat >"$tmp/wrapped.yaml" <<-'YAML'

@@ -138,7 +138,6 @@ const char *lab__next_truncated(struct lab *lab, const char **ret_log, off_t *re
  * namespace of the lab's init, so the kernel removes it with the last process.
  */
 
-#define CLOCK_LIBRARY "chaos-clock.so"
 #define CLOCK_FILE "chaos-clock"
 
 bool lab__is_target(const struct experiment *e, const struct fault *f, const char *node)

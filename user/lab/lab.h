@@ -127,6 +127,8 @@ bool lab__is_target(const struct experiment *e, const struct fault *f, const cha
  * number, or -ENOENT if there is no such node.
  */
 int lab__kill(struct lab *lab, const char *node, const char *comm, int sig);
+/* Finds the processes that lab__kill() would signal, and returns their number. The caller frees *@ret. */
+size_t lab__find(const struct lab *lab, const char *node, const char *comm, pid_t **ret);
 
 /*
  * Like lab__kill(), for signals that terminate. The servers that it hits, and that exit before
@@ -151,8 +153,8 @@ int lab__restart(struct lab *lab, const char *node, const char *comm, struct err
  */
 int lab__set_clock(struct lab *lab, const char *node, int64_t offset_ns, double drift,
 		   struct window during);
-/* Returns the name of a Go program on the node, which ignores that clock, or NULL. The caller frees it. */
-char *lab__find_go_program(const struct lab *lab, const char *node);
+/* Returns the name of a program on the node that ignores that clock, and why; or NULL. The caller frees the name. */
+char *lab__find_unskewed(const struct lab *lab, const char *node, const char **ret_why);
 /* Has a process of the node read a skewed time since the clock was last correct? */
 bool lab__clock_was_read(const struct lab *lab, const char *node);
 

@@ -44,6 +44,13 @@ static pid_t parent_of(int proc, pid_t pid)
 							     : -1;
 }
 
+static bool descends_from(int proc, pid_t pid, pid_t ancestor)
+{
+	while (pid > 0 && pid != ancestor)
+		pid = parent_of(proc, pid);
+	return pid > 0;
+}
+
 /* All other processes descend from the init, which also adopts those whose parent exits. */
 static bool is_guest(int proc, pid_t pid, const struct pidns *ns)
 {
@@ -52,35 +59,49 @@ static bool is_guest(int proc, pid_t pid, const struct pidns *ns)
 	return !pid;
 }
 
-static void visit(int proc, pid_t pid, const struct pidns *ns, procs_fn *fn, void *arg)
+/* With @own, the PID namespace of chaos, it accepts processes in a namespace below that of the lab too. */
+static void visit(int proc, pid_t pid, const struct pidns *ns, const struct netns_id *own,
+		  procs_fn *fn, void *arg)
 {
 	_cleanup_close_ int pidfd = -1;
-	struct netns_id id;
+	struct netns_id id, again;
 
-	if (pid == ns->init || !ns_of(proc, pid, "pid", &id) || !netns_id__equal(&id, &ns->id) ||
-	    is_guest(proc, pid, ns))
+	if (pid == ns->init || !ns_of(proc, pid, "pid", &id))
+		return;
+	if (netns_id__equal(&id, &ns->id)
+		    ? is_guest(proc, pid, ns)
+		    : !own || netns_id__equal(&id, own) || !descends_from(proc, pid, ns->init))
 		return;
 	/*
 	 * Read it again: the pid may have been reused before the pidfd was opened, but not after.
 	 */
 	pidfd = pidfd_open(pid, 0);
-	if (pidfd < 0 || !ns_of(proc, pid, "pid", &id) || !netns_id__equal(&id, &ns->id) ||
+	if (pidfd < 0 || !ns_of(proc, pid, "pid", &again) || !netns_id__equal(&id, &again) ||
 	    !ns_of(proc, pid, "net", &id))
 		return;
 	fn(pid, pidfd, &id, arg);
 }
 
-int procs__each(const struct pidns *ns, procs_fn *fn, void *arg)
+/* A sandbox such as bubblewrap gives a server a @nested PID namespace. */
+static int scan(const struct pidns *ns, bool nested, procs_fn *fn, void *arg)
 {
 	_cleanup_closedir_ DIR *dir = opendir("/proc");
 	const struct dirent *d;
+	struct netns_id own;
 
 	if (!dir)
 		return -errno;
+	nested = nested && ns_of(dirfd(dir), getpid(), "pid", &own);
 	while ((d = readdir(dir)))
 		if (isdigit((unsigned char)d->d_name[0]))
-			visit(dirfd(dir), (pid_t)strtol(d->d_name, NULL, 10), ns, fn, arg);
+			visit(dirfd(dir), (pid_t)strtol(d->d_name, NULL, 10), ns,
+			      nested ? &own : NULL, fn, arg);
 	return 0;
+}
+
+int procs__each(const struct pidns *ns, procs_fn *fn, void *arg)
+{
+	return scan(ns, false, fn, arg);
 }
 
 struct process_search {
@@ -211,34 +232,12 @@ static int signal_all(const struct pidns *ns, const struct netns_id *netns, cons
 
 	do {
 		k.n_new = 0;
-		r = procs__each(ns, kill_one, &k);
+		r = scan(ns, true, kill_one, &k);
 	} while (!r && k.n_new && --rounds);
 	free(k.seen);
 	if (r)
 		return r;
 	return (int)k.n_seen;
-}
-
-/*
- * In a crash, no process can react to the death of another, as by shutting down cleanly. So they are stopped
- * first, except for the child of a server that survives, which may react to that too. Children die before
- * their parents, because the kernel resumes a stopped process group that has lost its parent.
- */
-static void kill_together(const struct pidns *ns, const pid_t *v, size_t n)
-{
-	_cleanup_close_ int proc = open("/proc", O_PATH | O_CLOEXEC);
-
-	for (size_t i = 0; i < n; i++) {
-		const pid_t parent = parent_of(proc, v[i]);
-		bool may_stop = parent == ns->init;
-
-		for (size_t k = 0; k < n; k++)
-			may_stop |= v[k] == parent;
-		if (may_stop)
-			stop_threads(v[i]);
-	}
-	while (n--)
-		kill(v[n], SIGKILL);
 }
 
 /* These programs stop themselves when their child is stopped, so they must be resumed after it. */
@@ -263,15 +262,10 @@ static void resume(const pid_t *v, size_t n)
 int procs__kill(const struct pidns *ns, const struct netns_id *netns, const char *comm, int sig)
 {
 	_cleanup_free_ pid_t *v = NULL;
-	const size_t n = sig == SIGKILL || sig == SIGCONT ? procs__find(ns, netns, comm, &v) : 0;
-	int r;
+	const size_t n = sig == SIGCONT ? procs__find(ns, netns, comm, &v) : 0;
 
-	if (sig == SIGCONT)
-		resume(v, n);
-	else
-		kill_together(ns, v, n);
-	r = signal_all(ns, netns, comm, sig);
-	return r < 0 || r > (int)n ? r : (int)n;
+	resume(v, n);
+	return signal_all(ns, netns, comm, sig);
 }
 
 size_t procs__find(const struct pidns *ns, const struct netns_id *netns, const char *comm,
@@ -279,7 +273,7 @@ size_t procs__find(const struct pidns *ns, const struct netns_id *netns, const c
 {
 	struct kill_state k = {.netns = netns, .comm = comm};
 
-	procs__each(ns, kill_one, &k);
+	scan(ns, true, kill_one, &k);
 	*ret = k.seen;
 	return k.n_seen;
 }

@@ -19,8 +19,8 @@ int procs__each(const struct pidns *ns, procs_fn *fn, void *arg);
 
 /*
  * Send @sig to each process in the network namespace @netns, or only to those named @comm unless it
- * is NULL. SIGKILL and SIGSTOP also reach those that are forked meanwhile. With SIGKILL, they
- * cannot react to each other's death. Returns the number of processes, or a negative errno.
+ * is NULL. SIGKILL and SIGSTOP also reach those that are forked meanwhile. Returns the number of
+ * processes, or a negative errno.
  */
 int procs__kill(const struct pidns *ns, const struct netns_id *netns, const char *comm, int sig);
 

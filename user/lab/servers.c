@@ -5,6 +5,7 @@
  * again when that fault ends. Each command has a mount namespace of its own, which tells whose a
  * daemon is.
  */
+#include "lab/clock_page.h"
 #include "lab/servers.h"
 
 #include "lab/failing_disk.h"
@@ -587,7 +588,15 @@ int lab__kill(struct lab *lab, const char *node, const char *comm, int sig)
 	return n ? procs__kill(&lab->pidns, &n->id, comm, sig) : -ENOENT;
 }
 
+size_t lab__find(const struct lab *lab, const char *node, const char *comm, pid_t **ret)
+{
+	const struct running_node *n = lab_nodes__find(lab->nodes, node);
+
+	return n ? procs__find(&lab->pidns, &n->id, comm, ret) : 0;
+}
+
 #define GO_NOTE_WITHIN_BYTES 32768
+#define MAPS_MAX_BYTES (16 << 20)
 
 /* The linker of Go puts a note of type 4 with the name "Go" near the start of each executable. */
 static bool is_go_program(pid_t pid)
@@ -603,15 +612,34 @@ static bool is_go_program(pid_t pid)
 	       memmem(head, n, &note, sizeof(note));
 }
 
-char *lab__find_go_program(const struct lab *lab, const char *node)
+/* A process that has just started may not have loaded its libraries yet. */
+static bool lacks_clock_library(const struct lab_process *p)
+{
+	_cleanup_free_ char *path = xasprintf("/proc/%d/maps", p->id.pid), *maps = NULL;
+	size_t n;
+
+	return p->started_ns < clock__boottime() - NS_PER_S &&
+	       !file__read_at(AT_FDCWD, path, MAPS_MAX_BYTES, true, &maps, &n) && n &&
+	       !strstr(maps, "/" CLOCK_LIBRARY);
+}
+
+char *lab__find_unskewed(const struct lab *lab, const char *node, const char **ret_why)
 {
 	const struct running_node *n = lab_nodes__find(lab->nodes, node);
 	_cleanup_free_ struct lab_process *v = NULL;
 	const size_t n_processes = n ? procs__list(&lab->pidns, &v) : 0;
 
-	for (size_t i = 0; i < n_processes; i++)
-		if (netns_id__equal(&v[i].netns, &n->id) && is_go_program(v[i].id.pid))
+	for (size_t i = 0; i < n_processes; i++) {
+		if (!netns_id__equal(&v[i].netns, &n->id))
+			continue;
+		*ret_why =
+			is_go_program(v[i].id.pid) ? "is written in Go"
+			: lacks_clock_library(&v[i])
+				? "is statically linked or was started without chaos's LD_PRELOAD"
+				: NULL;
+		if (*ret_why)
 			return xstrdup(v[i].comm);
+	}
 	return NULL;
 }
 

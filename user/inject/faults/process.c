@@ -37,7 +37,7 @@ struct process_faults {
 };
 
 struct victim {
-	pid_t pid, parent;
+	pid_t pid;
 	uint64_t start; /* with this, a reused pid cannot misdirect a signal */
 };
 
@@ -76,34 +76,35 @@ static void add_process(const struct snapshot *s, const struct discover_process 
 	if (fd < 0)
 		return;
 	if (has_type(f, FAULT_KILL))
-		*ARRAY_ADD(ret->victims, ret->n_victims) =
-			(struct victim){p->pid, p->ppid, p->start};
+		*ARRAY_ADD(ret->victims, ret->n_victims) = (struct victim){p->pid, p->start};
 	*ARRAY_ADD(ret->v, ret->n) = p->pid;
 }
 
-static int signal_victim(struct victim x, int sig)
+/*
+ * In a crash, no process can react to the death of another, as by shutting down cleanly or starting a new
+ * worker. So the processes @v are stopped until all have been killed. If that fails, they are killed anyway.
+ */
+static struct ptrace_stop *hold(const pid_t *v, size_t n)
 {
-	_cleanup_close_ int fd = discover_process__open(x.pid, x.start);
+	struct ptrace_stop *stop = NULL;
 
-	return fd < 0 || !pidfd_send_signal(fd, sig, NULL, 0) || errno == ESRCH ? 0 : -errno;
+	if (n)
+		ptrace_stop__begin(v, n, &stop);
+	return stop;
 }
 
-static bool has_victim(const struct process_list *l, pid_t pid)
-{
-	for (size_t i = 0; i < l->n_victims; i++)
-		if (l->victims[i].pid == pid)
-			return true;
-	return false;
-}
-
-/* Children are stopped, and killed before their parents, as kill_together() explains for a lab. */
 static void kill_victims(struct process_list *l)
 {
-	for (size_t i = 0; i < l->n_victims; i++)
-		if (has_victim(l, l->victims[i].parent))
-			signal_victim(l->victims[i], SIGSTOP);
-	while (l->n_victims)
-		l->error = signal_victim(l->victims[--l->n_victims], SIGKILL) ?: l->error;
+	struct ptrace_stop *stop = hold(l->v, l->n_victims);
+
+	for (size_t i = 0; i < l->n_victims; i++) {
+		_cleanup_close_ int fd =
+			discover_process__open(l->victims[i].pid, l->victims[i].start);
+
+		if (fd >= 0 && pidfd_send_signal(fd, SIGKILL, NULL, 0) && errno != ESRCH)
+			l->error = -errno;
+	}
+	ptrace_stop__end(stop);
 	free(TAKE_PTR(l->victims));
 }
 
@@ -425,6 +426,17 @@ static uint64_t count_syncs(const struct process_faults *pf, const struct fault 
 }
 
 /* Returns the number of processes that @fs affects on @node. */
+static int kill_on_node(struct lab *lab, const struct fault *f, const char *node)
+{
+	_cleanup_free_ pid_t *v = NULL;
+	const size_t n = lab__find(lab, node, f->process.name, &v);
+	struct ptrace_stop *stop = hold(v, n);
+	const int r = lab__terminate(lab, node, f->process.name, SIGKILL, f->name);
+
+	ptrace_stop__end(stop);
+	return r;
+}
+
 static int try_on_node(struct process_faults *pf, const struct process_fault_state *fs,
 		       const char *node)
 {
@@ -442,8 +454,9 @@ static int try_on_node(struct process_faults *pf, const struct process_fault_sta
 	}
 	if (has_type(f, FAULT_PAUSE))
 		return lab__kill(pf->ctx->lab, node, f->process.name, SIGSTOP);
-	return lab__terminate(pf->ctx->lab, node, f->process.name,
-			      has_type(f, FAULT_KILL) ? SIGKILL : SIGTERM, f->name);
+	if (has_type(f, FAULT_KILL))
+		return kill_on_node(pf->ctx->lab, f, node);
+	return lab__terminate(pf->ctx->lab, node, f->process.name, SIGTERM, f->name);
 }
 
 static int apply_to_node(struct process_faults *pf, const struct process_fault_state *fs,
@@ -586,13 +599,14 @@ static bool is_kept_by_another(const struct process_faults *pf, const struct fau
 static void report_unskewed(const struct process_faults *pf, const struct fault *f,
 			    const char *node, bool was_read)
 {
-	_cleanup_free_ char *program = lab__find_go_program(pf->ctx->lab, node);
+	const char *why = NULL;
+	_cleanup_free_ char *program = lab__find_unskewed(pf->ctx->lab, node, &why);
 
 	if (program)
 		journal__impair_now(
 			pf->ctx->journal, IMPAIRMENT_MEMBER_MISSED, f->name,
-			"%s: %s on %s is written in Go, so its clock was not changed; if it is not the target, run it on another node",
-			f->name, program, node);
+			"%s: %s on %s %s, so its clock was not changed; if it is not the target, run it on another node",
+			f->name, program, node, why);
 	else if (!was_read)
 		journal__impair_now(
 			pf->ctx->journal, IMPAIRMENT_MEMBER_MISSED, f->name,

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * ptrace_stop.h: pauses processes outside the lab. A dedicated thread stops them with ptrace(2),
+ * ptrace_stop.h: pauses processes outside the lab, and holds those of a kill. A thread stops them with ptrace(2),
  * and the kernel resumes them when that thread exits, for whatever reason. SIGSTOP would outlast
  * chaos, and would notify their parents.
  */

@@ -25,14 +25,18 @@ static void add_first_exit(struct finding *f, const struct history_fault *x)
 	}
 }
 
+/* A worker that its own server has replaced ends no command, so chaos has restarted nothing. */
 static bool was_restarted(const struct history *h, const struct history_fault *x)
 {
+	bool exited = false, started = false;
+
 	for (const struct history_node_event *e = h->node_events;
-	     e && e < h->node_events + h->n_node_events; e++)
-		if (!strcmp(e->event, "started") && e->t_ns > x->actual.v[0].start_ns &&
-		    history_fault__has_processes_of(h, x, e->node))
-			return true;
-	return false;
+	     e && e < h->node_events + h->n_node_events; e++) {
+		exited |= e->fault && !strcmp(e->fault, x->name);
+		started |= !strcmp(e->event, "started") && e->t_ns > x->actual.v[0].start_ns &&
+			   history_fault__has_processes_of(h, x, e->node);
+	}
+	return !x->permanent && started && (exited || !x->process);
 }
 
 static void process_fault(struct finding *f)
@@ -64,12 +68,12 @@ static void process_fault(struct finding *f)
 				     phrases[i][x->processes_of.n > 1 && !x->process ? 2 : 1]);
 	for (size_t i = 0; i < x->actual.n && x->actual.n <= OCCURRENCES_MAX; i++) {
 		finding__add(f, "%s at %s", i ? ", and" : "", as_time(x->actual.v[i].start_ns).v);
-		if (!x->permanent)
+		if (strcmp(x->types.v[0], "kill") != 0 || was_restarted(h, x))
 			finding__add(f, ", until %s", as_time(x->actual.v[i].end_ns).v);
 	}
 	if (x->actual.n > OCCURRENCES_MAX)
 		finding__add(f, " %s times", as_count(finding__count(f, ".occurrences")).v);
-	if (!strcmp(x->types.v[0], "kill") && !x->permanent && was_restarted(h, x))
+	if (!strcmp(x->types.v[0], "kill") && was_restarted(h, x))
 		finding__add(f, ", and then restarted");
 	if (finding__has(f, ".syncs"))
 		finding__add(f, "; it affected %s",
