@@ -273,10 +273,10 @@ def kinds_of(t, w):
     # With fewer attempts, the retries may be within the usual budget: 10 % of the requests, and a burst of 10.
     storm = True if factor > 1.5 and during * length(t, 'fault') > 38 else False if during / baseline_rate < 1.1 else None
     # An outage may outlast the fault.
-    for _, heal in fault_windows(t):
-        sent, retried = (sum(heal + 1 <= x < heal + 4 for x in times(t, name, what)) / 3 for what in ('sent', 'retried'))
-        if storm is not True and sent > 1.1 * baseline_rate and retried:
-            alone = len(fault_windows(t)) == 1 and heal + 4 < t.s['duration']
+    for start in (heal + after for _, heal in fault_windows(t) for after in (1, 4, 7)):
+        sent, retried = (sum(start <= x < start + 3 for x in times(t, name, what)) / 3 for what in ('sent', 'retried'))
+        if storm is not True and 1.5 * sent > 1.1 * baseline_rate and retried:  # the end may leave only 2 s
+            alone = len(fault_windows(t)) == 1 and start + 3 < t.s['duration']
             storm = True if alone and sent > max(2 * baseline_rate, 20) and 2 * retried > sent else None
     burst = max(bins(t, name, 'heal', 'reconnected'))
     flood = (False if max(bins(t, name, 'later', 'retried')) < 10 else

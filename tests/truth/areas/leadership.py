@@ -288,6 +288,10 @@ def a_permanent_kill_excuses_no_lasting_errors(t, _):
         s['workloads'][0].update(rate=3, clients=2, think=0.6)
     add_episode(s, rng.choice(['errors', 'hang']), ['n1'], 5, until, ratio=rng.choice([0.2, 0.5, 0.9]))
     add_episode(s, 'errors', ['n1'], ratio=rng.choice([0, 0.005]))
+    if until == FOREVER and s['duration'] == 20 and rng.random() < 0.4:  # in bursts, the last of which ends early
+        del s['script'][0]
+        for start in 5, 10, 15:
+            s['script'].insert(0, add_episode({'script': []}, 'errors', ['n1'], start, start + 3.2))
     # One stray error after a recent outage cannot be told from its continuation.
     right = ['unknown'] if until == FOREVER else ['pass'] + ['unknown'] * (until == 18 and s['script'][-1]['ratio'] > 0)
     if (verdict := chaos.run_virtual(s)[1].summary['verdict']) not in right:

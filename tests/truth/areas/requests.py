@@ -479,8 +479,9 @@ def a_run_that_ends_while_requests_fail_does_not_pass(t, run):
     # One connection of a pool stays broken, so one request in 15 fails.
     s.update(duration=10.5, script=[])
     s['workloads'][0]['rate'] = 10
+    add_workload(s, 'http', ['c1'], 'n1', rate=100)
     for at in 6.5, 8, 9.5:
-        add_episode(s, 'errors', ['n1'], at, at + 0.1)
+        add_episode(s, 'errors', ['n1'], at, at + 0.1, workload='http1')
     if chaos.run_virtual(s)[1].summary['verdict'] == 'pass':
         yield 'the verdict is pass with a failure every 1.5 s'
 

@@ -44,6 +44,16 @@ int64_t permanent_kill__first(const struct history *h)
 	return first_ns;
 }
 
+/* Returns whether an action ran on @server after @t_ns. */
+static bool may_be_restarted(const struct history *h, int server, int64_t t_ns)
+{
+	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++)
+		if (f->command && f->actual.n && f->actual.v[f->actual.n - 1].start_ns > t_ns &&
+		    history_fault__has_processes_of(h, f, server))
+			return true;
+	return false;
+}
+
 /* With @by_name, the kill of a single process counts too, although that may not be the server. */
 static int64_t kill_time(const struct history *h, size_t workload, int node, bool by_name)
 {
@@ -52,7 +62,8 @@ static int64_t kill_time(const struct history *h, size_t workload, int node, boo
 
 	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++)
 		if (f->permanent && f->actual.n && (by_name || !f->process) && server >= 0 &&
-		    history_fault__has_processes_of(h, f, server))
+		    history_fault__has_processes_of(h, f, server) &&
+		    !may_be_restarted(h, server, f->actual.v[0].start_ns))
 			first_ns = MIN(first_ns, f->actual.v[0].start_ns);
 	return first_ns;
 }
@@ -62,22 +73,18 @@ int64_t permanent_kill__time(const struct history *h, size_t workload, int node)
 	return kill_time(h, workload, node, false);
 }
 
-/*
- * A connection error shows that a single process was the server. An HTTP status shows that something else,
- * such as an action, has restarted it.
- */
+/* A connection error shows that a single process was the server. */
 static bool is_for_dead_server(const struct history *h, const struct history_op *o)
 {
-	return o->outcome != OP_OK && !o->status &&
-	       kill_time(h, (size_t)o->workload, o->node, o->cause == CAUSE_CONNECTION) <=
-		       o->return_ns;
+	return o->outcome != OP_OK && kill_time(h, (size_t)o->workload, o->node,
+						o->cause == CAUSE_CONNECTION) <= o->return_ns;
 }
 
 static bool send_alike(const struct history_workload *a, const struct history_workload *b)
 {
 	return !strcmp(a->system ?: "", b->system ?: "") &&
 	       !strcmp(a->check ?: "", b->check ?: "") && a->writes == b->writes &&
-	       (a->reads == 1) == (b->reads == 1);
+	       !strcmp(a->path ?: "", b->path ?: "") && (a->reads == 1) == (b->reads == 1);
 }
 
 /* Returns whether @workload, or one with the same kind of requests, has a server left. */
@@ -97,11 +104,13 @@ struct remaining {
 	const struct outcomes *x;
 	size_t series;
 	bool has_survivor;
+	bool shed_fails; /* a request that was shed counts as a failure */
 };
 
 struct tally {
 	struct error_count count;
 	struct window failing; /* from when the first failure was due until the last one was */
+	int64_t pause_ns;      /* the longest time between the ends of two failures */
 	int64_t failed_ns;     /* when the last failure ended */
 	int64_t served_ns;     /* when the last success was due, or the start of the window */
 };
@@ -117,10 +126,13 @@ static struct tally count_requests(const struct remaining *r, struct window w)
 		if (request__series(&o) != r->series || o.scheduled_ns < w.start_ns ||
 		    o.scheduled_ns >= w.end_ns || (r->has_survivor && is_for_dead_server(r->h, &o)))
 			continue;
-		if (r->x->result[i] == REQUEST_SUCCEEDED) {
+		if (r->x->result[i] == REQUEST_SUCCEEDED &&
+		    !(r->shed_fails && request__is_shed(&o))) {
 			sum.count.n++;
 			sum.served_ns = MAX(sum.served_ns, o.scheduled_ns);
-		} else if (request__has_failed(r->x->result[i])) {
+		} else if (request__has_failed(r->x->result[i]) || request__is_shed(&o)) {
+			if (sum.count.failed)
+				sum.pause_ns = MAX(sum.pause_ns, o.return_ns - sum.failed_ns);
 			sum.count.n++;
 			sum.count.failed++;
 			sum.failing.start_ns = MIN(sum.failing.start_ns, o.scheduled_ns);
@@ -142,10 +154,10 @@ static bool all_fail(const struct remaining *r, struct window w)
 	return last.count.failed && MIN(last.failed_ns, w.end_ns) - from_ns >= WAITED_MIN_NS;
 }
 
-/* Returns whether more requests fail from @from_ns on than before @fault_ns, as when a load balancer keeps a dead backend. */
-static bool some_fail(const struct remaining *r, int64_t from_ns, int64_t fault_ns)
+/* Returns whether more requests fail in @w, which ends with the load, than before @fault_ns, as when a load balancer keeps a dead backend. */
+static bool some_fail(const struct remaining *r, struct window w, int64_t fault_ns)
 {
-	const struct tally last = count_requests(r, (struct window){from_ns, INT64_MAX});
+	const struct tally last = count_requests(r, (struct window){w.start_ns, INT64_MAX});
 	struct error_count before;
 	double after, rate;
 
@@ -156,21 +168,28 @@ static bool some_fail(const struct remaining *r, int64_t from_ns, int64_t fault_
 	       (count_requests(r, (struct window){last.failing.start_ns, INT64_MAX}).count.n -
 		after);
 	before = count_requests(r, (struct window){INT64_MIN, fault_ns}).count;
+	/* Failures may also come in bursts. */
+	if (pow(1 - rate, after) < P_CEASED &&
+	    w.end_ns - last.failing.end_ns > 3 * last.pause_ns / 2)
+		return false;
 	/* Slow clients send few requests, but then a large share of them fails. */
-	return pow(1 - rate, after) >= P_CEASED &&
-	       (requests__fail_more(last.count, before) ||
-		(last.count.failed >= IN_A_ROW_MIN && fisher__test(last.count, before) < P_CEASED));
+	return requests__fail_more(last.count, before) ||
+	       (last.count.failed >= IN_A_ROW_MIN && fisher__test(last.count, before) < P_CEASED);
 }
 
 bool permanent_kill__ends_failing(const struct history *h, const struct timing *t,
 				  const struct outcomes *x, size_t series)
 {
-	const struct remaining r = {h, x, series, has_survivor(h, series / 2)};
+	struct remaining r = {h, x, series, has_survivor(h, series / 2)};
 	const struct window w = {permanent_kill__first(h), timing__load_end(h, t, series / 2)};
 
 	if (w.start_ns == INT64_MAX || !history__clients_stopped(h))
 		return false;
-	return all_fail(&r, w) ||
-	       some_fail(&r, MAX(w.start_ns, w.end_ns - LAST_NS), t->first_fault_ns) ||
-	       some_fail(&r, w.end_ns - window__length(w) / 2, t->first_fault_ns);
+	if (all_fail(&r, w))
+		return true;
+	r.shed_fails = true;
+	return some_fail(&r, (struct window){MAX(w.start_ns, w.end_ns - LAST_NS), w.end_ns},
+			 t->first_fault_ns) ||
+	       some_fail(&r, (struct window){w.end_ns - window__length(w) / 2, w.end_ns},
+			 t->first_fault_ns);
 }

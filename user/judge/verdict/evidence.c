@@ -628,7 +628,7 @@ static void explain_recovery(const struct metric_at *at, struct text *t)
 	if (series >= 0)
 		return text__add(
 			t,
-			"%s of workload `%s` were still failing at the end, and fault `%s` has no heal; set a longer `duration` if the failover needs more time, or `allow: [recovery.time]` if the service cannot survive that kill",
+			"%s of workload `%s` were still failing or shed at the end, and fault `%s` has no heal; set a longer `duration` if the failover needs more time, or `allow: [recovery.time]` if the service cannot survive that kill",
 			series % 2 ? "reads"
 			: at->a->h->workloads[series / 2].reads > 0 &&
 					strcmp(at->a->h->workloads[series / 2].check, "none") != 0

@@ -38,6 +38,9 @@
 #define BUDGET_BURST 10
 #define INFERRED_STORM 1.5
 #define BRIEF_NS (1500 * NS_PER_MS)
+/* These windows cover the 10 s after a heal in which a fault explains failures. */
+#define AFTER_NS (3 * NS_PER_S)
+#define AFTER_WINDOWS 3
 #define MAIN_CLIENT 0.9
 #define ATTEMPTS_MIN 20
 /* A lower rate of new connections is normal among the members of a cluster. */
@@ -116,29 +119,36 @@ static bool check_workload(const struct history *h, const struct timing *timing,
 	return true;
 }
 
-/* Returns the time in which an outage that outlasts @e shows, if no fault is active then. The backlog comes first. */
-static struct window after_episode(const struct herd *x, const struct episode *e)
+/*
+ * Returns window @k of those in which an outage that outlasts @e shows. It is empty if the next fault or the
+ * end leaves too little of it. The backlog comes before the first.
+ */
+static struct window after_episode(const struct herd *x, const struct episode *e, int k)
 {
-	const int64_t heal_ns = e->active.v[e->active.n - 1].end_ns;
-	const size_t next = windows__after(&x->run.active, heal_ns + NS_PER_S);
-	const struct window w = {
-		heal_ns + NS_PER_S,
-		MIN(heal_ns + 4 * NS_PER_S,
-		    next < x->run.active.n ? x->run.active.v[next].start_ns : INT64_MAX)};
+	const int64_t first_ns = e->active.v[e->active.n - 1].end_ns + NS_PER_S;
+	const size_t next = windows__after(&x->run.active, first_ns);
+	const int64_t end_ns =
+		next < x->run.active.n ? x->run.active.v[next].start_ns : x->run.end.end_ns;
+	const struct window w = {first_ns + k * AFTER_NS,
+				 MIN(first_ns + (k + 1) * AFTER_NS, end_ns)};
 
-	return w.end_ns > x->run.end.end_ns || window__length(w) < 2 * NS_PER_S ? (struct window){0}
-										: w;
+	return window__length(w) < 2 * AFTER_NS / 3 ? (struct window){0} : w;
 }
 
 static bool check_episode(const struct history *h, const struct timing *t, struct herd *x,
 			  const struct herd_metric *m, const struct episode *e)
 {
-	struct window after = after_episode(x, e);
+	bool found = check_workload(h, t, x, m, e, &e->active);
 
-	return check_workload(h, t, x, m, e, &e->active) ||
-	       (window__exists(after) &&
-		x->workloads[m->workload].attempts.span.start_ns < e->active.v[0].start_ns &&
-		check_workload(h, t, x, m, e, &(struct windows){&after, 1}));
+	if (x->workloads[m->workload].attempts.span.start_ns >= e->active.v[0].start_ns)
+		return found;
+	for (int k = 0; k < AFTER_WINDOWS && !found; k++) {
+		struct window after = after_episode(x, e, k);
+
+		found = window__exists(after) &&
+			check_workload(h, t, x, m, e, &(struct windows){&after, 1});
+	}
+	return found;
 }
 
 /* Returns whether two counts differ by more than half, and by more than chance explains. */
@@ -489,7 +499,7 @@ static void check_after_faults(const struct history *h, struct herd *x, const st
 {
 	for (size_t i = 0; i < x->episodes.n && !x->kind_unknown; i++) {
 		struct episode e = x->episodes.v[i];
-		struct window after = after_episode(x, &e);
+		struct window after = after_episode(x, &e, 0);
 
 		if (!window__exists(after) ||
 		    (window__length(e.active.v[e.active.n - 1]) > BRIEF_NS &&

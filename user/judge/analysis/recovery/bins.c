@@ -231,7 +231,7 @@ static void discount_stalls(const struct windows *stalls, int64_t end_ns, struct
 static bool is_for_killed_server(const struct history *h, const struct outcomes *x,
 				 const struct history_op *o)
 {
-	return !h->workloads[o->workload].closed && !o->status &&
+	return !h->workloads[o->workload].closed &&
 	       permanent_kill__time(h, (size_t)o->workload, o->node) <=
 		       o->scheduled_ns + outcomes__max_in_flight(x, o);
 }

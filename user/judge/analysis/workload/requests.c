@@ -519,6 +519,12 @@ static bool is_undecided(const struct history *h, const struct timing *t, const 
 	return is_significant(healed);
 }
 
+struct final_tallies {
+	struct tally healed;	/* since just after the last heal */
+	struct tally last;	/* of the last 2 s */
+	struct tally explained; /* those of @last that a fault explains */
+};
+
 /*
  * Returns whether requests that the last fault still explains were failing at the end of the run. If they
  * fail rarely, it takes all the time since the heal to show that.
@@ -529,22 +535,28 @@ static bool ends_failing(const struct history *h, const struct timing *t, const 
 	const int64_t from_ns = timing__last_due(h, t) - 2 * NS_PER_S;
 	const int64_t healed_ns =
 		t->faults.n ? t->faults.v[t->faults.n - 1].end_ns + NS_PER_S : INT64_MAX;
-	struct tally last = {0}, healed = {0};
-	size_t late_failures = 0;
+	_cleanup_free_ struct final_tallies *v = xcalloc(2 * h->n_workloads + 1, sizeof(*v));
+	struct tally all = {0};
 
-	if (healed_ns > from_ns)
-		return false;
-	for (size_t i = 0; i < h->n_ops; i++) {
+	for (size_t i = 0; i < h->n_ops && healed_ns <= from_ns; i++) {
 		const struct history_op o = history__op(h, i);
 		const struct tally one = {1, x->result[i] == REQUEST_FAILED};
+		const size_t k = request__series(&o);
 
 		if (o.scheduled_ns >= from_ns && is_explained(t, x, recovery, &o))
-			tally__add(&last, one, 1);
+			tally__add(&v[k].explained, one, 1);
+		if (o.scheduled_ns >= from_ns)
+			tally__add(&v[k].last, one, 1);
 		if (o.scheduled_ns >= healed_ns)
-			tally__add(&healed, one, 1);
-		late_failures += o.scheduled_ns >= from_ns && one.failed;
+			tally__add(&v[k].healed, one, 1);
 	}
-	return is_significant(last) || (last.n && late_failures && is_significant(healed));
+	for (size_t k = 0; k < 2 * h->n_workloads; k++) {
+		tally__add(&all, v[k].explained, 1);
+		if (is_significant(v[k].explained) ||
+		    (v[k].explained.n && v[k].last.failed && is_significant(v[k].healed)))
+			return true;
+	}
+	return is_significant(all);
 }
 
 /*
