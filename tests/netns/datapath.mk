@@ -4,7 +4,7 @@
 # other attaches third-party BPF programs.
 
 DATAPATH_TOOLS := $(patsubst %,$(O)/tests/netns/%,dpctl netio other)
-NETNS_TOOLS    += $(DATAPATH_TOOLS) $(O)/tests/netns/other.bpf.o $(O)/tests/netns/shortconn
+NETNS_TOOLS    += $(DATAPATH_TOOLS) $(O)/tests/netns/other.bpf.o $(O)/tests/netns/shortconn $(O)/tests/netns/reexec
 DATAPATH_LIBS  := $(call unit_libs,inject)
 
 $(DATAPATH_TOOLS): $(O)/tests/netns/%: tests/netns/tools/%.c $(DATAPATH_LIBS)
@@ -12,8 +12,8 @@ $(DATAPATH_TOOLS): $(O)/tests/netns/%: tests/netns/tools/%.c $(DATAPATH_LIBS)
 	@mkdir -p $(@D)
 	$(Q)$(CC) $(UNIT_CFLAGS) -o $@ $< $(DATAPATH_LIBS) $(LIBS)
 
-# Not sanitized, because it must open connections as fast as possible.
-$(O)/tests/netns/shortconn: tests/netns/tools/shortconn.c $(call lib,lib)
+# Not sanitized, because they must be as fast as possible.
+$(O)/tests/netns/shortconn $(O)/tests/netns/reexec: $(O)/tests/netns/%: tests/netns/tools/%.c $(call lib,lib)
 	$(call msg,TEST,$@)
 	@mkdir -p $(@D)
 	$(Q)$(CC) $(ALL_CFLAGS) -MF $@.d -MT $@ -o $@ $^ $(LIBS)

@@ -134,15 +134,28 @@ cat >"$tmp/starved.yaml" <<YAML
 apiVersion: netchaos.dev/v1alpha1
 kind: Experiment
 spec:
-  duration: 1s
+  duration: 3s
   lab: {nodes: {n1: {}}}
   systems:
     - {name: busy, workload: {request: {command: "taskset -c $(awk '/^Cpus_allowed_list/ { print $2 + 0 }' /proc/self/status) sh -c 'for i in 1 2 3; do yes >/dev/null & done; wait'"}}}
-  observe: {workloads: [{name: w, system: busy, check: none, endpoints: [n1], clients: 1, mode: closed, timeout: 1s}]}
+  observe: {workloads: [{name: w, system: busy, check: none, endpoints: [n1], rate: 1/s, timeout: 1s}]}
 YAML
 "$CHAOS" run --out "$tmp/starved" "$tmp/starved.yaml" >"$tmp/out" 2>&1 </dev/null
 check "a command that waits for a CPU is no timeout of the server" \
 	jq -e '.requests | .failed > 0 and .stalled == .failed' "$tmp/starved/summary.json" || diag "$(cat "$tmp/out")"
+# execve() waits until the threads that it ends have been reaped, and keeps their tracer from attaching to the others.
+hung=0
+for _ in $(seq 20); do
+	"$O/tests/netns/reexec" &
+	own=$!
+	timeout -s KILL 30 "$CHAOS" inject kill --to "pid:$own" >/dev/null 2>&1 </dev/null
+	[ $? -ne 137 ] || hung=1
+	kill -KILL $own 2>/dev/null
+	wait $own 2>/dev/null
+	[ $hung -eq 0 ] || break
+done
+is "a process that calls execve() while it is being stopped does not block chaos" "0 true" \
+	"$hung $(test -x "$O/tests/netns/reexec" && echo true)"
 # runuser stops itself when its child is stopped, and then neither reaps nor restarts anything.
 if command -v runuser >/dev/null; then
 	cat >"$tmp/wrapped.yaml" <<-'YAML'

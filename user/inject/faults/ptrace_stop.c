@@ -18,6 +18,7 @@
 /* How long the end of a stop waits for the tracer of a predecessor. */
 #define RESUME_TIMEOUT_NS (5 * NS_PER_S)
 #define REAP_INTERVAL_NS (250 * NS_PER_MS)
+#define ATTACH_INTERVAL_NS (20 * NS_PER_MS)
 #define TRACER_STACK_BYTES (256 << 10)
 
 /* A thread, whose exit resumes its processes. If stops are shared, each process has its own. */
@@ -154,15 +155,17 @@ static void reap_killed(struct tracer *t)
 	}
 }
 
+static bool wait_for(sem_t *sem, int64_t timeout_ns)
+{
+	const int64_t ns = clock__realtime() + timeout_ns;
+
+	return !sem_timedwait(sem, &(struct timespec){ns / NS_PER_S, ns % NS_PER_S});
+}
+
 static void wait_for_end(struct tracer *t)
 {
-	for (;;) {
-		const int64_t ns = clock__realtime() + REAP_INTERVAL_NS;
-
-		if (!sem_timedwait(&t->end, &(struct timespec){ns / NS_PER_S, ns % NS_PER_S}))
-			return;
+	while (!wait_for(&t->end, REAP_INTERVAL_NS))
 		reap_killed(t);
-	}
 }
 
 static void *tracer_main(void *arg)
@@ -226,6 +229,26 @@ static void start_shared(struct tracer *t)
 		set_lock(t->locks, F_OFD_SETLK, *t->pids, LOCK_TRACED, F_UNLCK);
 }
 
+/*
+ * A thread that calls execve() kills the others of its process, and waits until their tracer has reaped them.
+ * Meanwhile it holds a lock that the tracer needs to attach to the next, so another thread must reap them.
+ */
+static void reap_threads(pid_t pid)
+{
+	const int flags = WEXITED | WNOHANG | __WALL;
+	_cleanup_free_ char *path = xasprintf("/proc/%d/task", pid);
+	_cleanup_closedir_ DIR *dir = opendir(path);
+
+	for (const struct dirent *d; dir && (d = readdir(dir));) {
+		const pid_t tid = (pid_t)strtol(d->d_name, NULL, 10);
+		siginfo_t info = {0};
+
+		if (tid > 0 && tid != pid && !waitid(P_PID, (id_t)tid, &info, flags | WNOWAIT) &&
+		    info.si_pid && info.si_code != CLD_TRAPPED)
+			waitid(P_PID, (id_t)tid, &info, flags);
+	}
+}
+
 int ptrace_stop__begin(const pid_t *pids, size_t n, struct ptrace_stop **ret)
 {
 	struct ptrace_stop *s = xcalloc(1, sizeof(*s));
@@ -244,8 +267,9 @@ int ptrace_stop__begin(const pid_t *pids, size_t n, struct ptrace_stop **ret)
 			start_shared(&s->tracers[i]);
 	}
 	for (struct tracer *t = s->tracers; t < s->tracers + s->n_tracers; t++) {
-		while (t->running && sem_wait(&t->ready) && errno == EINTR)
-			;
+		while (t->running && !wait_for(&t->ready, ATTACH_INTERVAL_NS))
+			for (size_t i = 0; i < t->n; i++)
+				reap_threads(t->pids[i]);
 		n_stopped += t->n_stopped + t->borrowed;
 		if (t->error)
 			error = t->error;
