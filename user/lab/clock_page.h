@@ -8,7 +8,7 @@
 
 #include <stdint.h>
 
-#define CLOCK_LIBRARY "chaos-clock.so"
+#define CLOCK_FILE "chaos-clock"
 #define CLOCK_PAGE_VARIABLE "CHAOS_CLOCK" /* the environment variable with its path */
 
 struct clock_page {

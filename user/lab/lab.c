@@ -138,7 +138,7 @@ const char *lab__next_truncated(struct lab *lab, const char **ret_log, off_t *re
  * namespace of the lab's init, so the kernel removes it with the last process.
  */
 
-#define CLOCK_FILE "chaos-clock"
+#define CLOCK_LIBRARY "chaos-clock.so"
 
 bool lab__is_target(const struct experiment *e, const struct fault *f, const char *node)
 {

@@ -15,7 +15,7 @@
 #include <sys/stat.h>
 #include <sys/syscall.h>
 
-enum { TASK_COMM_LEN = 16 };
+enum { TASK_COMM_LEN = 16, RESUME_REPEATS = 4, RESUME_INTERVAL_US = 10000 };
 
 static bool ns_of(int proc, pid_t pid, const char *kind, struct netns_id *ret)
 {
@@ -147,11 +147,11 @@ static void add_process(pid_t pid, int pidfd, const struct netns_id *netns, void
 	snprintf(p->comm, sizeof(p->comm), "%.*s", (int)(end - comm - 1), comm + 1);
 }
 
-size_t procs__list(const struct pidns *ns, struct lab_process **ret)
+size_t procs__list(const struct pidns *ns, bool nested, struct lab_process **ret)
 {
 	struct process_search s = {0};
 
-	procs__each(ns, add_process, &s);
+	scan(ns, nested, add_process, &s);
 	*ret = s.v;
 	return s.n;
 }
@@ -227,13 +227,14 @@ static int signal_all(const struct pidns *ns, const struct netns_id *netns, cons
 		      int sig)
 {
 	struct kill_state k = {.netns = netns, .comm = comm, .sig = sig};
-	/* A process may have forked after /proc was read, and before it was killed. */
-	int rounds = sig == SIGKILL || sig == SIGSTOP ? 10 : 1, r = 0;
+	const int rounds = sig == SIGKILL || sig == SIGSTOP ? 10 : 1;
+	int r = 0;
 
-	do {
+	/* A process may have forked after /proc was read. If it has also exited, the first round finds nothing. */
+	for (int i = 0; !r && i < rounds && (i < 2 || k.n_new); i++) {
 		k.n_new = 0;
 		r = scan(ns, true, kill_one, &k);
-	} while (!r && k.n_new && --rounds);
+	}
 	free(k.seen);
 	if (r)
 		return r;
@@ -243,20 +244,24 @@ static int signal_all(const struct pidns *ns, const struct netns_id *netns, cons
 /* These programs stop themselves when their child is stopped, so they must be resumed after it. */
 static bool follows_child(pid_t pid)
 {
-	return has_comm(pid, "su") || has_comm(pid, "runuser") || has_comm(pid, "sudo");
+	return has_comm(pid, "su") || has_comm(pid, "runuser") || has_comm(pid, "sudo") ||
+	       has_comm(pid, "script");
 }
 
-static void resume(const pid_t *v, size_t n)
+/* Returns whether there is such a program among the parents of @v. */
+static bool resume(const pid_t *v, size_t n)
 {
 	_cleanup_close_ int proc = open("/proc", O_PATH | O_CLOEXEC);
+	bool has_wrapper = false;
 
 	while (n--) {
 		pid_t pid = v[n];
 
-		do
-			kill(pid, SIGCONT);
-		while ((pid = parent_of(proc, pid)) > 0 && follows_child(pid));
+		kill(pid, SIGCONT);
+		while ((pid = parent_of(proc, pid)) > 0 && follows_child(pid))
+			has_wrapper |= !kill(pid, SIGCONT);
 	}
+	return has_wrapper;
 }
 
 int procs__kill(const struct pidns *ns, const struct netns_id *netns, const char *comm, int sig)
@@ -264,7 +269,9 @@ int procs__kill(const struct pidns *ns, const struct netns_id *netns, const char
 	_cleanup_free_ pid_t *v = NULL;
 	const size_t n = sig == SIGCONT ? procs__find(ns, netns, comm, &v) : 0;
 
-	resume(v, n);
+	/* A wrapper that was stopped along with its child learns of that only now, and then stops again. */
+	for (int i = 0; resume(v, n) && i < RESUME_REPEATS; i++)
+		usleep(RESUME_INTERVAL_US);
 	return signal_all(ns, netns, comm, sig);
 }
 

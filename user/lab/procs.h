@@ -32,8 +32,8 @@ struct lab_process {
 	char comm[16];
 };
 
-/* Finds the processes of procs__each(). The caller frees *@ret. Returns their number. */
-size_t procs__list(const struct pidns *ns, struct lab_process **ret);
+/* Finds the processes of procs__each(), and with @nested those of PID namespaces below. The caller frees *@ret. Returns their number. */
+size_t procs__list(const struct pidns *ns, bool nested, struct lab_process **ret);
 /*
  * Returns the pids of the init's children as text for the caller to free, or NULL if the kernel
  * does not list them. This is much cheaper.

@@ -211,7 +211,7 @@ static void find_daemons(struct lab *lab)
 	lab->children = procs__list_children(&lab->pidns);
 	if (lab->lost || (before && lab->children && !strcmp(before, lab->children)))
 		return;
-	count = procs__list(&lab->pidns, &v);
+	count = procs__list(&lab->pidns, false, &v);
 	for (size_t i = 0; i < count; i++) {
 		const char *name = lab__node_of(lab, &v[i].netns);
 		struct running_node *n = name ? lab_nodes__find(lab->nodes, name) : NULL;
@@ -268,7 +268,7 @@ static void expose_servers(struct lab *lab, const struct running_node *n, const 
 {
 	const int64_t until_ns = MAX(lab->ready_ns, clock__boottime() - DAEMON_MIN_NS);
 	_cleanup_free_ struct lab_process *v = NULL;
-	const size_t count = procs__list(&lab->pidns, &v);
+	const size_t count = procs__list(&lab->pidns, false, &v);
 
 	for (const struct lab_process *p = v; p < v + count; p++) {
 		struct exposed_server x = {missing_server(n, p->comm, fault), p->id};
@@ -309,7 +309,7 @@ void lab__poll(struct lab *lab)
 
 	find_daemons(lab);
 	check_exposed(lab);
-	count = lab->n_missing ? procs__list(&lab->pidns, &v) : 0;
+	count = lab->n_missing ? procs__list(&lab->pidns, false, &v) : 0;
 	for (size_t i = lab->n_missing; i-- > 0;)
 		if (count_servers(&lab->missing[i], v, count) >= lab->missing[i].count)
 			lab->missing[i] = lab->missing[--lab->n_missing];
@@ -613,29 +613,29 @@ static bool is_go_program(pid_t pid)
 }
 
 /* A process that has just started may not have loaded its libraries yet. */
-static bool lacks_clock_library(const struct lab_process *p)
+static bool lacks_clock_page(const struct lab_process *p)
 {
 	_cleanup_free_ char *path = xasprintf("/proc/%d/maps", p->id.pid), *maps = NULL;
 	size_t n;
 
 	return p->started_ns < clock__boottime() - NS_PER_S &&
 	       !file__read_at(AT_FDCWD, path, MAPS_MAX_BYTES, true, &maps, &n) && n &&
-	       !strstr(maps, "/" CLOCK_LIBRARY);
+	       !strstr(maps, "/" CLOCK_FILE "\n");
 }
 
 char *lab__find_unskewed(const struct lab *lab, const char *node, const char **ret_why)
 {
 	const struct running_node *n = lab_nodes__find(lab->nodes, node);
 	_cleanup_free_ struct lab_process *v = NULL;
-	const size_t n_processes = n ? procs__list(&lab->pidns, &v) : 0;
+	const size_t n_processes = n ? procs__list(&lab->pidns, true, &v) : 0;
 
 	for (size_t i = 0; i < n_processes; i++) {
 		if (!netns_id__equal(&v[i].netns, &n->id))
 			continue;
 		*ret_why =
 			is_go_program(v[i].id.pid) ? "is written in Go"
-			: lacks_clock_library(&v[i])
-				? "is statically linked or was started without chaos's LD_PRELOAD"
+			: lacks_clock_page(&v[i])
+				? "is statically linked, sandboxed, or was started without chaos's LD_PRELOAD"
 				: NULL;
 		if (*ret_why)
 			return xstrdup(v[i].comm);

@@ -41,7 +41,8 @@ static int start_init(struct pidns *ns)
 	pid = process__fork(&(struct fork_options){
 		.flags = FORK_RAW_CLONE | FORK_RESET_SIGNALS | FORK_BLOCK_SIGNALS |
 			 FORK_NEW_SESSION | FORK_CLOSE_FDS | FORK_CHDIR_ROOT,
-		.clone_flags = CLONE_NEWPID,
+		/* A server that is killed leaves its System V shared memory behind. */
+		.clone_flags = CLONE_NEWPID | CLONE_NEWIPC,
 		.name = "chaos-lab",
 		.death_signal = SIGKILL,
 		.stdio = FORK_STDIO_NULL,

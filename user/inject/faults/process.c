@@ -670,6 +670,21 @@ static int revert_on_node(struct process_faults *pf, const struct process_fault_
 	return 1;
 }
 
+/* The command of a server that has just been restarted may not have executed its program yet. */
+static int check_pauses(struct process_faults *pf, const struct process_fault_state *ended,
+			const char *node)
+{
+	for (const struct process_fault_state *o = pf->faults; o->f; o++)
+		if (o->active && has_type(o->f, FAULT_PAUSE) && o->f->process.name &&
+		    lab__is_target(pf->ctx->e, o->f, node) &&
+		    !lab__kill(pf->ctx->lab, node, o->f->process.name, 0))
+			journal__impair_now(
+				pf->ctx->journal, IMPAIRMENT_MEMBER_MISSED, o->f->name,
+				"%s: %s has no process %s after fault %s, and one that starts later is not paused",
+				o->f->name, node, o->f->process.name, ended->f->name);
+	return 0;
+}
+
 void process_faults__end(struct process_faults *pf, size_t fault)
 {
 	struct process_fault_state *fs = &pf->faults[fault];
@@ -692,6 +707,8 @@ void process_faults__end(struct process_faults *pf, size_t fault)
 	for (const struct process_fault_state *o = pf->faults; o->f; o++)
 		if (o->active && is_persistent(o->f))
 			for_each_node(pf, o, apply_to_node);
+	if (!is_persistent(fs->f) && !fault__is_permanent_kill(fs->f))
+		for_each_node(pf, fs, check_pauses);
 }
 
 struct process_faults *process_faults__new(const struct inject_context *ctx)
