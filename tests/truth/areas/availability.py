@@ -396,6 +396,9 @@ def tails(t, most, shift):
         start = next((w.get('at') or 0 for w in t.workloads() if ops and w['name'] == ops[0][0].workload), 0)
         for heal, until in ((heal + shift, until) for heal, until in after_heals(t)):
             after = sorted((o for o in ops if heal <= o[-1].ended < until), key=lambda o: o[-1].ended)
+            # A side that is a replica when another fault begins is back, whatever that fault does to it.
+            fault = min((begin for f in t.faults.values() for begin, _ in f.windows if begin > heal), default=math.inf)
+            after = next((after[:i] for i in range(1, len(after)) if id(after[i - 1]) in declined and after[i][-1].ended >= fault), after)
             back = [o[-1].ended for o in after if served(o)][:1]
             if not back and after and id(after[-1]) in declined:
                 back = [b[-1].ended for a, b in pairwise(after) if id(a) not in declined and id(b) in declined][-1:]

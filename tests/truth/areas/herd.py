@@ -272,8 +272,9 @@ def kinds_of(t, w):
     factor = min(during / baseline_rate, 1 + rate(t, name, 'retried', 'fault') / max(rate(t, name, 'offered', 'fault'), 1e-9))
     # With fewer attempts, the retries may be within the usual budget: 10 % of the requests, and a burst of 10.
     storm = True if factor > 1.5 and during * length(t, 'fault') > 38 else False if during / baseline_rate < 1.1 else None
-    # An outage may outlast the fault.
-    for start in (heal + after for _, heal in fault_windows(t) for after in (1, 4, 7)):
+    # An outage may outlast the fault, or end long before it.
+    for start in ([heal + after for _, heal in fault_windows(t) for after in (1, 4, 7)] +
+                  [start for start, end in fault_windows(t) if end - start > 3]):
         sent, retried = (sum(start <= x < start + 3 for x in times(t, name, what)) / 3 for what in ('sent', 'retried'))
         if storm is not True and 1.5 * sent > 1.1 * baseline_rate and retried:  # the end may leave only 2 s
             alone = len(fault_windows(t)) == 1 and start + 3 < t.s['duration']

@@ -382,6 +382,23 @@ def a_harmless_final_delay_hides_no_damage(t, _):
 
 
 @prop
+def a_background_outage_hides_no_new_errors(t, _):
+    """A server that the clients can do without is down from early on. After a partition, some requests fail for good."""
+    if t.real or t.s['family'] != 'sparse' or t.s['seed'] % 8 != 3:
+        return
+    for ratio in 0, 0.1:
+        s = emptied(t.s, duration=30, invariants=[])
+        add_nodes(s, 2, 1)
+        add_workload(s, 'http', ['c1'], 'n1', rate=20)
+        add_workload(s, 'http', ['c1'], 'n2', rate=20, **{'for': 0.5})
+        add_fault(s, 'pause', 2, 28, target='n2')
+        add_fault(s, 'partition', 6, 3, sides=isolate(s, 'n1'))
+        add_episode(s, 'errors', ['n1'], 9, ratio=ratio)
+        if ((verdict := chaos.run_virtual(s)[1].summary['verdict']) == 'pass') == bool(ratio):
+            yield f'{verdict} with an error rate of {ratio} after the heal'
+
+
+@prop
 def a_recovery_under_a_final_delay_counts(t, _):
     """The delay begins while the service is still down after a partition. It comes back later, or never."""
     if t.real or t.s['family'] != 'sparse' or t.s['seed'] % 8 != 1:

@@ -4,6 +4,7 @@
  * of the run leaves none after the other faults. If it is not among timing.onsets, such as a short delay,
  * it may well have had no effect. So the same analyzers run again on the record without that fault, and
  * each result must allow for both: the fault was the cause of what they find there, or it was not.
+ * Any other such fault may still have been harmless before a fault within it, so new errors count for that too.
  */
 #include "judge/analysis/final_faults.h"
 #include "judge/analysis/intervals.h"
@@ -26,6 +27,7 @@ struct view {
 	struct history_workload *workloads;
 	uint32_t *ops;
 	bool *op_lost;
+	bool omits_background; /* also one that is among timing.onsets */
 };
 
 static void cleanup_view(struct view *v)
@@ -41,6 +43,18 @@ static const struct window *last_window(const struct history_fault *f)
 	return f->actual.n ? &f->actual.v[f->actual.n - 1] : NULL;
 }
 
+/* Returns whether the last window of @f had a time of its own before another fault began and ended. */
+static bool precedes_heal(const struct view *v, const struct history_fault *f)
+{
+	const struct window w = *last_window(f);
+
+	for (const struct history_fault *g = v->faults; g < v->faults + v->h.n_faults; g++)
+		if (g->actual.n && last_window(g)->start_ns >= w.start_ns + BASELINE_MIN_NS &&
+		    last_window(g)->end_ns + ADJACENT_NS < w.end_ns)
+			return true;
+	return false;
+}
+
 /* Returns the fault whose last window covers the most time before @from_ns, without a pause; or NULL. */
 static struct history_fault *find_previous(const struct timing *t, const struct view *v,
 					   int64_t from_ns)
@@ -50,8 +64,9 @@ static struct history_fault *find_previous(const struct timing *t, const struct 
 	for (struct history_fault *f = v->faults; f < v->faults + v->h.n_faults; f++) {
 		const struct window *w = last_window(f);
 
-		if (!w || f->command || t->is_onset[f - v->faults] || w->start_ns >= from_ns ||
-		    w->end_ns + ADJACENT_NS <= from_ns)
+		if (!w || f->command ||
+		    (t->is_onset[f - v->faults] && !(v->omits_background && precedes_heal(v, f))) ||
+		    w->start_ns >= from_ns || w->end_ns + ADJACENT_NS <= from_ns)
 			continue;
 		if (!found || w->start_ns < last_window(found)->start_ns)
 			found = f;
@@ -189,13 +204,22 @@ static void allow_for_requests(struct analysis *a, const struct view *v, int64_t
 	demands__compute(&v->h, &t, &outcomes, &demands);
 	recovery__compute(&v->h, &t, &writes, &outcomes, &demands, &recovery);
 	clients__compute(&v->h, &t, &outcomes, &demands, &recovery, &clients);
+	effect_end_ns = t.faults.n ? recovery.effect_end_ns[t.faults.n - 1] : INT64_MIN;
+	for (size_t i = 0; i < 2 * a->h->n_workloads && from_ns < effect_end_ns; i++) {
+		if (!has_new_failures(&v->h, &t, &outcomes, i, effect_end_ns))
+			continue;
+		a->requests.excess.rate = fmax(a->requests.excess.rate, 0);
+		a->requests.excess.at_least = true;
+	}
+	/* The analyzers allow for such a background by themselves; see struct inner_heal. */
+	if (v->omits_background)
+		return;
 	recovery__allow_for(&a->recovery, &recovery, a->h->n_workloads);
 	if (clients.outage_ns > MAX(a->clients.max_outage_ns, NS_PER_S)) {
 		a->clients.max_outage_ns = clients.outage_ns;
 		a->clients.max_outage_from_ns = clients.outage_from_ns;
 	}
 	/* If they began later, the time before them shows in which state the other faults have left the service. */
-	effect_end_ns = t.faults.n ? recovery.effect_end_ns[t.faults.n - 1] : INT64_MIN;
 	if (from_ns >= effect_end_ns)
 		return;
 	/* A second suffices to see the usual response time. */
@@ -207,32 +231,36 @@ static void allow_for_requests(struct analysis *a, const struct view *v, int64_t
 		a->clients.interrupted = fmax(a->clients.interrupted, 0);
 		a->clients.interrupted_under_fault = true;
 	}
-	for (size_t i = 0; i < 2 * a->h->n_workloads; i++) {
-		if (!has_new_failures(&v->h, &t, &outcomes, i, effect_end_ns))
-			continue;
-		a->requests.excess.rate = fmax(a->requests.excess.rate, 0);
-		a->requests.excess.at_least = true;
-	}
 }
 
-void final_faults__allow_for(struct analysis *a)
+static void allow_for(struct analysis *a, bool omits_background)
 {
-	_cleanup_(cleanup_view) struct view v = {0};
-	int64_t from_ns, next_ns;
+	_cleanup_(cleanup_view) struct view v = {.omits_background = omits_background};
+	const int64_t from_ns = omit_final_faults(a->h, &a->timing, &v);
+	int64_t next_ns;
 	bool is_background;
 
-	/* To a guard, any active fault would seem to last until the end. */
-	if (a->h->n_faults < 2 || !history__clients_stopped(a->h))
-		return;
-	from_ns = omit_final_faults(a->h, &a->timing, &v);
 	if (from_ns == HISTORY_NONE)
 		return;
-	allow_for_roles_and_invariants(a, &v);
+	if (!omits_background)
+		allow_for_roles_and_invariants(a, &v);
 	if (!a->h->n_workloads)
 		return;
 	/* What a background fault did before the other faults, it may also do after them. */
 	next_ns = next_fault(&v, from_ns);
 	is_background = next_ns != INT64_MAX && next_ns - from_ns >= BASELINE_MIN_NS;
+	if (omits_background && !is_background)
+		return;
 	select_requests(a, is_background ? from_ns : INT64_MIN, &v);
 	allow_for_requests(a, &v, from_ns);
+}
+
+void final_faults__allow_for(struct analysis *a)
+{
+	/* To a guard, any active fault would seem to last until the end. */
+	if (a->h->n_faults < 2 || !history__clients_stopped(a->h))
+		return;
+	allow_for(a, false);
+	if (a->timing.n_inner_heals && a->timing.onsets.n)
+		allow_for(a, true);
 }

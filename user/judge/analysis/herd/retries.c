@@ -77,13 +77,14 @@ static bool began_in_outage(const struct history *h, const struct herd *x,
 	return herd_metric__health(h, x, m, e, &(struct windows){&before, 1}) == HEALTH_FAILING;
 }
 
-/* Returns whether there was a storm in @in, which is the time of @e or follows it. */
+/* Returns whether there was a storm in @in, which is the time of @e, its first part, or a time after it. */
 static bool check_workload(const struct history *h, const struct timing *timing, struct herd *x,
 			   const struct herd_metric *m, const struct episode *e,
 			   const struct windows *in)
 {
 	const struct attempts *a = &x->workloads[m->workload].attempts;
 	const struct attempt_counts c = attempts__count(a, in);
+	const bool during = in->v[0].start_ns == e->active.v[0].start_ns;
 	struct attempt_counts before;
 	struct window baseline;
 	struct text t = {0};
@@ -91,7 +92,7 @@ static bool check_workload(const struct history *h, const struct timing *timing,
 
 	if (c.sent < ATTEMPTS_MIN || !c.ops || c.their_attempts < RECORDED_STORM * c.ops ||
 	    c.their_attempts - c.ops <= BUDGET_RATIO * c.ops + BUDGET_BURST ||
-	    (in == &e->active && herd_metric__is_bystander(h, x, m, e)))
+	    (during && herd_metric__is_bystander(h, x, m, e)))
 		return false;
 	baseline = own_baseline(h, timing, a->span, e);
 	before = attempts__count(a, &(struct windows){&baseline, 1});
@@ -110,7 +111,10 @@ static bool check_workload(const struct history *h, const struct timing *timing,
 		return false;
 	}
 	text__add(&t, "clients of %s sent %.1f attempts per operation %s ", herd_metric__name(h, m),
-		  c.their_attempts / c.ops, in == &e->active ? "during" : "after");
+		  c.their_attempts / c.ops,
+		  in == &e->active ? "during"
+		  : during	   ? "at the start of"
+				   : "after");
 	herd__name_episode(x, e, &t);
 	if (usual > 0)
 		text__add(&t, ": %s/s, %.1f times the %s/s before the fault", as_rate(per_s).v,
@@ -138,8 +142,12 @@ static struct window after_episode(const struct herd *x, const struct episode *e
 static bool check_episode(const struct history *h, const struct timing *t, struct herd *x,
 			  const struct herd_metric *m, const struct episode *e)
 {
+	struct window first = {e->active.v[0].start_ns, e->active.v[0].start_ns + AFTER_NS};
 	bool found = check_workload(h, t, x, m, e, &e->active);
 
+	/* A long fault must not dilute a storm that a failover has ended. */
+	if (!found && first.end_ns < e->active.v[0].end_ns)
+		found = check_workload(h, t, x, m, e, &(struct windows){&first, 1});
 	if (x->workloads[m->workload].attempts.span.start_ns >= e->active.v[0].start_ns)
 		return found;
 	for (int k = 0; k < AFTER_WINDOWS && !found; k++) {
