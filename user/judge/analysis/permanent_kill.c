@@ -107,7 +107,7 @@ struct remaining {
 	bool shed_fails; /* a request that was shed counts as a failure */
 };
 
-struct tally {
+struct remaining_counts {
 	struct error_count count;
 	struct window failing; /* from when the first failure was due until the last one was */
 	int64_t pause_ns;      /* the longest time between the ends of two failures */
@@ -116,9 +116,9 @@ struct tally {
 };
 
 /* Counts the requests that were due in @w. */
-static struct tally count_requests(const struct remaining *r, struct window w)
+static struct remaining_counts count_requests(const struct remaining *r, struct window w)
 {
-	struct tally sum = {.failing = {INT64_MAX, INT64_MIN}, .served_ns = w.start_ns};
+	struct remaining_counts sum = {.failing = {INT64_MAX, INT64_MIN}, .served_ns = w.start_ns};
 
 	for (size_t i = 0; i < r->h->n_ops; i++) {
 		const struct history_op o = history__op(r->h, i);
@@ -147,7 +147,7 @@ static struct tally count_requests(const struct remaining *r, struct window w)
 static bool all_fail(const struct remaining *r, struct window w)
 {
 	const int64_t from_ns = count_requests(r, (struct window){w.start_ns, INT64_MAX}).served_ns;
-	const struct tally last = count_requests(r, (struct window){from_ns, INT64_MAX});
+	const struct remaining_counts last = count_requests(r, (struct window){from_ns, INT64_MAX});
 
 	if (last.count.failed >= IN_A_ROW_MIN)
 		return last.failed_ns - from_ns >= FAILING_MIN_NS;
@@ -157,7 +157,8 @@ static bool all_fail(const struct remaining *r, struct window w)
 /* Returns whether more requests fail in @w, which ends with the load, than before @fault_ns, as when a load balancer keeps a dead backend. */
 static bool some_fail(const struct remaining *r, struct window w, int64_t fault_ns)
 {
-	const struct tally last = count_requests(r, (struct window){w.start_ns, INT64_MAX});
+	const struct remaining_counts last =
+		count_requests(r, (struct window){w.start_ns, INT64_MAX});
 	struct error_count before;
 	double after, rate;
 

@@ -71,15 +71,6 @@ double requests__error_rate(const struct request_counts *c)
 	return uncensored_rate((double)(c->failed + c->would_fail), (double)c->due, &c->censored);
 }
 
-bool requests__fail_more(struct error_count now, struct error_count before)
-{
-	/* Fewer failures, or a less significant rise, may be chance. */
-	const double failures_min = 10, p_value = 0.01;
-
-	return now.failed > TOLERATED_ERROR_RATE * now.n && now.failed >= failures_min &&
-	       (!before.failed || fisher__test(now, before) < p_value);
-}
-
 static void censoring__add(struct censoring *c, bool would_fail)
 {
 	c->n += !would_fail;

@@ -77,7 +77,15 @@ bool requests__are_overdue(const struct request_counts *c);
 /* Returns the error rate of @c, from 0 to 1. */
 double requests__error_rate(const struct request_counts *c);
 /* Returns whether the error rate @now is above the tolerated one, and significantly above @before. */
-bool requests__fail_more(struct error_count now, struct error_count before);
+static inline bool requests__fail_more(struct error_count now, struct error_count before)
+{
+	/* Fewer failures, or a less significant rise, may be chance. */
+	const double failures_min = 10, p_value = 0.01;
+
+	return now.failed > TOLERATED_ERROR_RATE * now.n && now.failed >= failures_min &&
+	       (!before.failed || fisher__test(now, before) < p_value);
+}
+
 /*
  * In a run that goes on, returns which fraction has ended of the requests that were due in @times, up
  * to the latest that has. It assumes that open loops keep the rate of their baseline.
