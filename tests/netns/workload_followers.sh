@@ -101,7 +101,7 @@ check "without the pattern, a finding suggests it" grep -q 'match it with `not_l
 run killed --set killed=true
 is "a dead server has no samples" 0 "$(jq -s '(map(select(.type == "server_exit"))[0].t_ns + 1e9) as $dead |
 	map(select(.type == "replica" and .node == "n1" and .t_ns > $dead)) | length' "$tmp/killed/events.jsonl")"
-like "nothing has taken over, which is no pass" 'all writes of workload `set` were failing at the end' \
+like "nothing has taken over, which is no pass" 'writes of workload `set` were still failing or shed at the end' \
 	"$(jq -r '.verdict_reasons[]' "$tmp/killed/summary.json")"
 like "the end of its kill is no heal" 'invariant `up` counts from a heal, and fault .* has none' \
 	"$(jq -r '.verdict_reasons[]' "$tmp/killed/summary.json")"
