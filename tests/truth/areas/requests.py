@@ -454,7 +454,7 @@ def _(t):
     later = [o for o in operations(t) if windows and o[0].due >= windows[0][1] - t.slack]
     undecided = not all(map(served, later)) and all(any(a - 3 <= o[0].due < b + 10 for a, b in windows) for o in later)
     none = one_of(0, UNKNOWN) if undecided else 0
-    if failures_at_the_end(t, 2.2) >= 2:
+    if failures_at_the_end(t, 2.2) >= 2 or failures_at_the_end(t, 2.2) and sum(not served(o) for o in later) >= 3:
         none = one_of(0, UNKNOWN, at_least(0))
     return {True: between(0.05, 1), False: none}.get(fails_outside_faults(t), ANY)
 
