@@ -388,9 +388,9 @@ def after_heals(t):
             for (_, heal), (until, _) in pairwise(merge(windows) + [(math.inf, None)])}
 
 
-def tails(t, most, shift):
+def tails(t, most, shift, declined):
     """Returns (at least, at most) or NEVER for each side and heal, if that is `shift` later. At most is None if it was cut short."""
-    declined, found = set(map(id, refusals(t)[not most])), []
+    declined, found = set(map(id, declined)), []
     for ops, pooled in [(ops, True) for ops in sides(t).values()] + [(ops, False) for ops in workloads_by_side(t)]:
         clients = Clients(t, ops, most)
         start = next((w.get('at') or 0 for w in t.workloads() if ops and w['name'] == ops[0][0].workload), 0)
@@ -422,7 +422,12 @@ def first_ack(t):
     m, results = margin(t), []
     if t.real and (m > 1 or max(end for _, end in partition_windows(t)) + m >= t.s['duration']) or not replicas_are_known(t):
         return ANY
-    for found in (tails(t, most, shift) for most in (False, True) for shift in (-m, 0, m)):
+    certain, possible = refusals(t)
+    # A deposed leader that refuses writes is a replica only from the end of its claim.
+    unclaimed = [o for o in possible if not any(
+        e['what'] == 'lead' and o[0].server in e['nodes'] and e['from'] < o[-1].ended < e['to'] for e in t.s['script'])]
+    for found in (tails(t, most, shift, declined) for most, declined in ((False, possible), (False, unclaimed), (True, certain))
+                  for shift in (-m, 0, m)):
         if NEVER in found:
             results.append(NEVER)
         elif any(high is None for _, high in found):

@@ -8,6 +8,8 @@
 #include "judge/analysis/connectivity.h"
 #include "judge/analysis/intervals.h"
 #include "judge/analysis/workload/requests.h"
+#include "lib/array.h"
+#include "lib/cleanup.h"
 
 #include <math.h>
 #include <string.h>
@@ -22,6 +24,8 @@
 #define LAST_NS (5 * NS_PER_S)
 /* Failures have ceased if their rate makes the successes that followed them less likely than this. */
 #define P_CEASED 0.001
+/* Between two bursts, up to one in this many of all failures may be unrelated to them. */
+#define STRAY_ONE_IN 50
 
 const struct history_fault *permanent_kill__last(const struct history *h)
 {
@@ -110,10 +114,23 @@ struct remaining {
 struct remaining_counts {
 	struct error_count count;
 	struct window failing; /* from when the first failure was due until the last one was */
-	int64_t pause_ns;      /* the longest time between the ends of two failures */
 	int64_t failed_ns;     /* when the last failure ended */
 	int64_t served_ns;     /* when the last success was due, or the start of the window */
 };
+
+/* Returns whether request @i of the history is one of @r that was due in @w, and stores it in @o. */
+static bool is_due_in(const struct remaining *r, size_t i, struct window w, struct history_op *o)
+{
+	*o = history__op(r->h, i);
+	return request__series(o) == r->series && o->scheduled_ns >= w.start_ns &&
+	       o->scheduled_ns < w.end_ns && !(r->has_survivor && is_for_dead_server(r->h, o));
+}
+
+static bool has_failed(const struct remaining *r, size_t i, const struct history_op *o)
+{
+	return request__has_failed(r->x->result[i]) ||
+	       (request__is_shed(o) && (r->shed_fails || r->x->result[i] != REQUEST_SUCCEEDED));
+}
 
 /* Counts the requests that were due in @w. */
 static struct remaining_counts count_requests(const struct remaining *r, struct window w)
@@ -121,26 +138,40 @@ static struct remaining_counts count_requests(const struct remaining *r, struct 
 	struct remaining_counts sum = {.failing = {INT64_MAX, INT64_MIN}, .served_ns = w.start_ns};
 
 	for (size_t i = 0; i < r->h->n_ops; i++) {
-		const struct history_op o = history__op(r->h, i);
+		struct history_op o;
 
-		if (request__series(&o) != r->series || o.scheduled_ns < w.start_ns ||
-		    o.scheduled_ns >= w.end_ns || (r->has_survivor && is_for_dead_server(r->h, &o)))
+		if (!is_due_in(r, i, w, &o))
 			continue;
-		if (r->x->result[i] == REQUEST_SUCCEEDED &&
-		    !(r->shed_fails && request__is_shed(&o))) {
-			sum.count.n++;
-			sum.served_ns = MAX(sum.served_ns, o.scheduled_ns);
-		} else if (request__has_failed(r->x->result[i]) || request__is_shed(&o)) {
-			if (sum.count.failed)
-				sum.pause_ns = MAX(sum.pause_ns, o.return_ns - sum.failed_ns);
+		if (has_failed(r, i, &o)) {
 			sum.count.n++;
 			sum.count.failed++;
 			sum.failing.start_ns = MIN(sum.failing.start_ns, o.scheduled_ns);
 			sum.failing.end_ns = MAX(sum.failing.end_ns, o.scheduled_ns);
 			sum.failed_ns = o.return_ns;
+		} else if (r->x->result[i] == REQUEST_SUCCEEDED) {
+			sum.count.n++;
+			sum.served_ns = MAX(sum.served_ns, o.scheduled_ns);
 		}
 	}
 	return sum;
+}
+
+/* Returns the longest time between two failures of @w. A few stray failures do not divide it. */
+static int64_t longest_pause(const struct remaining *r, struct window w)
+{
+	_cleanup_free_ int64_t *ends = NULL;
+	int64_t longest_ns = 0;
+	size_t n = 0;
+
+	for (size_t i = 0; i < r->h->n_ops; i++) {
+		struct history_op o;
+
+		if (is_due_in(r, i, w, &o) && has_failed(r, i, &o))
+			*ARRAY_ADD(ends, n) = o.return_ns;
+	}
+	for (size_t i = 0, step = 1 + n / STRAY_ONE_IN; i + step < n; i++)
+		longest_ns = MAX(longest_ns, ends[i + step] - ends[i]);
+	return longest_ns;
 }
 
 /* Returns whether no request succeeded in the last part of @w, which ends with the load. */
@@ -171,7 +202,8 @@ static bool some_fail(const struct remaining *r, struct window w, int64_t fault_
 	before = count_requests(r, (struct window){INT64_MIN, fault_ns}).count;
 	/* Failures may also come in bursts. */
 	if (pow(1 - rate, after) < P_CEASED &&
-	    w.end_ns - last.failing.end_ns > 3 * last.pause_ns / 2)
+	    w.end_ns - last.failing.end_ns >
+		    3 * longest_pause(r, (struct window){w.start_ns, INT64_MAX}) / 2)
 		return false;
 	/* Slow clients send few requests, but then a large share of them fails. */
 	return requests__fail_more(last.count, before) ||

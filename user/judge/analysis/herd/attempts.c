@@ -11,7 +11,7 @@
 #define BINS_MAX 100000
 
 struct attempt_sums {
-	uint32_t sent, failed, ops, their_attempts;
+	uint32_t sent, failed, retries, ops, their_attempts;
 };
 
 /* Returns the first element that includes the time @t_ns, or NULL if it is outside the span. */
@@ -42,6 +42,7 @@ void attempts__index(const struct history *h, int workload, struct window span,
 			continue;
 		s->sent++;
 		s->failed += a.outcome != OP_OK;
+		s->retries += a.attempt > 0;
 	}
 	for (size_t i = 0; i < h->n_ops; i++) {
 		const struct history_op o = history__op(h, i);
@@ -55,6 +56,7 @@ void attempts__index(const struct history *h, int workload, struct window span,
 	for (s = ret->sums + 1; s < ret->sums + n; s++) {
 		s->sent += s[-1].sent;
 		s->failed += s[-1].failed;
+		s->retries += s[-1].retries;
 		s->ops += s[-1].ops;
 		s->their_attempts += s[-1].their_attempts;
 	}
@@ -85,6 +87,7 @@ struct attempt_counts attempts__count(const struct attempts *a, const struct win
 		c.seconds += (double)((to - from) * a->width_ns) / NS_PER_S;
 		c.sent += to->sent - from->sent;
 		c.failed += to->failed - from->failed;
+		c.retries += to->retries - from->retries;
 		c.ops += to->ops - from->ops;
 		c.their_attempts += to->their_attempts - from->their_attempts;
 	}

@@ -18,9 +18,9 @@ struct attempts {
 };
 
 struct attempt_counts {
-	double seconds;		    /* for which the workload ran */
-	double sent, failed;	    /* attempts that began in that time */
-	double ops, their_attempts; /* operations that were scheduled in it, and sent */
+	double seconds;		      /* for which the workload ran */
+	double sent, failed, retries; /* attempts that began in that time */
+	double ops, their_attempts;   /* operations that were scheduled in it, and sent */
 };
 
 void attempts__index(const struct history *h, int workload, struct window span,

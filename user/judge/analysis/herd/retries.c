@@ -85,13 +85,16 @@ static bool check_workload(const struct history *h, const struct timing *timing,
 	const struct attempts *a = &x->workloads[m->workload].attempts;
 	const struct attempt_counts c = attempts__count(a, in);
 	const bool during = in->v[0].start_ns == e->active.v[0].start_ns;
+	/* The retries that follow a fault mostly belong to operations that were due in it. */
+	const double ops = during ? c.ops : c.sent - c.retries;
+	const double attempts = during ? c.their_attempts : c.sent;
 	struct attempt_counts before;
 	struct window baseline;
 	struct text t = {0};
 	double per_s, usual;
 
-	if (c.sent < ATTEMPTS_MIN || !c.ops || c.their_attempts < RECORDED_STORM * c.ops ||
-	    c.their_attempts - c.ops <= BUDGET_RATIO * c.ops + BUDGET_BURST ||
+	if (c.sent < ATTEMPTS_MIN || !ops || attempts < RECORDED_STORM * ops ||
+	    attempts - ops <= BUDGET_RATIO * ops + BUDGET_BURST ||
 	    (during && herd_metric__is_bystander(h, x, m, e)))
 		return false;
 	baseline = own_baseline(h, timing, a->span, e);
@@ -111,7 +114,7 @@ static bool check_workload(const struct history *h, const struct timing *timing,
 		return false;
 	}
 	text__add(&t, "clients of %s sent %.1f attempts per operation %s ", herd_metric__name(h, m),
-		  c.their_attempts / c.ops,
+		  attempts / ops,
 		  in == &e->active ? "during"
 		  : during	   ? "at the start of"
 				   : "after");
