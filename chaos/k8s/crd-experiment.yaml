@@ -643,7 +643,7 @@ spec:
                       epoch:
                         minLength: 1
                         type: string
-                        description: Regular expression whose first group captures the epoch or term in the response.
+                        description: "Regular expression whose first group captures the epoch or term in the response: a decimal number, or a hexadecimal one after 0x."
                       workload:
                         properties:
                           setup:

@@ -132,9 +132,10 @@ size_t lab__find(const struct lab *lab, const char *node, const char *comm, pid_
 
 /*
  * Like lab__kill(), for signals that terminate. The servers that it hits, and that exit before
- * lab__restart(), are attributed to @fault. That string and @comm must outlive the lab.
+ * lab__restart(), are attributed to @f, which must outlive the lab. If @f kills the whole node, or is
+ * permanent, only the exits of the next 2 s are.
  */
-int lab__terminate(struct lab *lab, const char *node, const char *comm, int sig, const char *fault);
+int lab__terminate(struct lab *lab, const char *node, int sig, const struct fault *f);
 /*
  * Finds a program that a fault has terminated, and that has not been seen since that fault ended.
  * Returns the fault, or NULL if there is no further one.
@@ -145,6 +146,11 @@ const char *lab__next_not_restarted(struct lab *lab, const char **ret_node, cons
  * the commands that have exited, except those that another active fault has terminated too.
  */
 int lab__restart(struct lab *lab, const char *node, const char *comm, struct error *err);
+/*
+ * Advances the readiness check of a node that lab__restart() has started. Returns true until it has
+ * succeeded or timed out. A TCP check may block for 60 ms.
+ */
+bool lab__is_starting(struct lab *lab, const char *node);
 
 /*
  * Advance the wall clock of the node's processes by @offset_ns, plus @drift times the time since

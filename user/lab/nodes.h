@@ -42,7 +42,9 @@ struct termination {
 	const char *comm; /* the name of the processes; NULL: all */
 	pid_t *pids;	  /* with @comm: those that were signalled */
 	size_t n_pids;
-	bool met_action; /* an action has begun on the node since */
+	bool met_action;  /* an action has begun on the node since */
+	int64_t until_ns; /* CLOCK_MONOTONIC: it explains no later exit */
+	bool is_past;	  /* the exits until then have been collected */
 };
 
 struct running_node {
@@ -61,6 +63,7 @@ struct running_node {
 	struct termination *terminations; /* the active ones, oldest first */
 	size_t n_terminations;
 	int64_t died_ns; /* CLOCK_BOOTTIME: when one of its servers last failed or was killed, or 0 */
+	int64_t restarted_ns;	      /* CLOCK_MONOTONIC; 0 if it has been ready since */
 	const char *disk_fault;	      /* the active fault that makes its disk fail, or NULL */
 	struct lab_command *commands; /* spec->n_run elements of lab_nodes.commands */
 	char *ready_url;

@@ -65,16 +65,21 @@ struct lab_daemon {
 
 /* --- causes of exits, and daemons ------------------------------------------------------------- */
 
-/* Returns the latest active fault that has terminated @c, or NULL. */
-static const char *killed_by(const struct lab_command *c)
+static const char *find_termination(const struct lab_command *c, bool with_past)
 {
 	for (size_t i = c->node->n_terminations; i-- > 0;) {
 		const struct termination *t = &c->node->terminations[i];
 
-		if (!t->comm || !strcmp(t->comm, c->hit_name ?: ""))
+		if ((with_past || !t->is_past) && (!t->comm || !strcmp(t->comm, c->hit_name ?: "")))
 			return t->fault;
 	}
 	return NULL;
+}
+
+/* Returns the latest active fault that has terminated @c, or NULL. */
+static const char *killed_by(const struct lab_command *c)
+{
+	return find_termination(c, true);
 }
 
 /* Returns the disk fault that may have made @c exit with @status now, or NULL. */
@@ -91,7 +96,9 @@ static const char *disk_fault_of(const struct lab_command *c, int status)
 /* Returns the fault that explains an exit of @c with @status now, or NULL. */
 static const char *terminated_by(const struct lab_command *c, int status)
 {
-	return killed_by(c) ?: disk_fault_of(c, status);
+	/* A killed process may take long to exit. */
+	return find_termination(c, WIFSIGNALED(status) && WTERMSIG(status) == SIGKILL)
+		       ?: disk_fault_of(c, status);
 }
 
 /*
@@ -302,6 +309,17 @@ static void check_exposed(struct lab *lab)
 	}
 }
 
+/* A stall of chaos must not make an exit seem later than it was. */
+static void expire_terminations(struct lab *lab)
+{
+	const int64_t now = clock__now();
+
+	servers__collect_exits(lab);
+	for (struct running_node *n = lab->nodes->v; n < lab->nodes->v + lab->e->n_nodes; n++)
+		for (size_t i = 0; i < n->n_terminations; i++)
+			n->terminations[i].is_past = now > n->terminations[i].until_ns;
+}
+
 void lab__poll(struct lab *lab)
 {
 	_cleanup_free_ struct lab_process *v = NULL;
@@ -309,6 +327,7 @@ void lab__poll(struct lab *lab)
 
 	find_daemons(lab);
 	check_exposed(lab);
+	expire_terminations(lab);
 	count = lab->n_missing ? procs__list(&lab->pidns, false, &v) : 0;
 	for (size_t i = lab->n_missing; i-- > 0;)
 		if (count_servers(&lab->missing[i], v, count) >= lab->missing[i].count)
@@ -657,8 +676,11 @@ static void mark_hit(struct lab *lab, const struct termination *t)
 	}
 }
 
-int lab__terminate(struct lab *lab, const char *node, const char *comm, int sig, const char *fault)
+int lab__terminate(struct lab *lab, const char *node, int sig, const struct fault *f)
 {
+	const char *comm = f->process.name;
+	/* What exits later is a replacement, or has survived the fault and has a reason of its own. */
+	const bool is_instant = sig == SIGKILL && (!comm || fault__is_permanent_kill(f));
 	struct running_node *n = lab_nodes__find(lab->nodes, node);
 	struct termination *t;
 
@@ -667,7 +689,8 @@ int lab__terminate(struct lab *lab, const char *node, const char *comm, int sig,
 	if (!n)
 		return -ENOENT;
 	t = ARRAY_ADD(n->terminations, n->n_terminations);
-	*t = (struct termination){fault, comm};
+	*t = (struct termination){f->name, comm,
+				  .until_ns = is_instant ? clock__now() + KILL_NS : INT64_MAX};
 	if (comm) {
 		t->n_pids = procs__find(&lab->pidns, &n->id, comm, &t->pids);
 		mark_hit(lab, t);
@@ -840,6 +863,8 @@ int lab__restart(struct lab *lab, const char *node, const char *comm, struct err
 			node, comm, shared->c.text);
 	}
 	r = restart_terminated(lab, n, is_replaced ? comm : NULL, err);
+	if (r > 0)
+		n->restarted_ns = clock__now();
 	return r < 0 ? r : 0;
 }
 

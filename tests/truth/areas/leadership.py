@@ -382,7 +382,8 @@ def refusals_fail_only_without_a_leader(t, _):
     s = five_nodes(t, 12)
     add_workload(s, 'kv', s['servers'], mode='closed', think=2, reads=0.2, timeout=0.5)
     add_episode(s, 'lead', ['n1'], epoch=1)
-    if failed := chaos.run_virtual(s)[1].summary['requests']['failed']:
+    truth, own = chaos.run_virtual(s)
+    if (failed := own.summary['requests']['failed']) and any(a.node == 'n1' for a in truth.attempts):
         yield f'{failed} requests failed in a healthy cluster'
     s = five_nodes(t, 12)
     for part in {'for': 3}, {'at': 5}:

@@ -188,6 +188,15 @@ static void test_command_epochs(void **state)
 		assert_string_equal(st.role, i ? "follower" : "error");
 		assert_int_equal(st.epoch, -1);
 	}
+	for (int with_prefix = 0; with_prefix < 2; with_prefix++) {
+		custom((struct custom_system){.kind = EXCHANGE_COMMAND,
+					      .command = (char *)"echo term=0x1aF",
+					      .leader_re = (char *)"leader",
+					      .epoch_re =
+						      (char *)(with_prefix ? "=(.*)" : "0x(.*)")},
+		       1, &st);
+		assert_int_equal(st.epoch, 0x1af);
+	}
 }
 
 static void test_command_fails(void **state)

@@ -7,7 +7,9 @@
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 #include "lib/compare.h"
+#include "lib/file.h"
 
+#include <fcntl.h>
 #include <signal.h>
 #include <string.h>
 #include <sys/param.h>
@@ -25,8 +27,9 @@ struct process_fault_state {
 	struct window during;	    /* as planned, in run time */
 	struct ptrace_stop **stops; /* of the paused processes outside the lab */
 	size_t n_stops;
-	json_t *containers;	 /* the IDs of those of its pods that a pause has seen, as keys */
-	uint64_t syncs;		 /* calls that it failed or delayed in earlier occurrences */
+	bool *unreverted;   /* by lab node: it has ended, but the restart waits for `depends_on` */
+	json_t *containers; /* the IDs of those of its pods that a pause has seen, as keys */
+	uint64_t syncs;	    /* calls that it failed or delayed in earlier occurrences */
 	uint64_t syncs_at_start; /* count_syncs() at the start of this occurrence */
 };
 
@@ -425,18 +428,58 @@ static uint64_t count_syncs(const struct process_faults *pf, const struct fault 
 	return sum;
 }
 
-/* Returns the number of processes that @fs affects on @node. */
+/* Returns a child of the main thread of @pid that is not among the @n processes @v, or 0. */
+static pid_t other_child(pid_t pid, const pid_t *v, size_t n)
+{
+	_cleanup_free_ char *path = xasprintf("/proc/%d/task/%d/children", pid, pid), *text = NULL;
+	size_t len;
+	pid_t child;
+
+	if (file__read_at(AT_FDCWD, path, 4096, true, &text, &len) < 0)
+		return 0;
+	for (char *at = text; (child = (pid_t)strtol(at, &at, 10)) && *at;)
+		if (!bsearch(&child, v, n, sizeof(*v), by_pid) &&
+		    file__process_status(child, "\nVmSize:") > 0)
+			return child;
+	return 0;
+}
+
+/* To pause only a supervisor is a valid fault, but a launcher may have been mistaken for its server. */
+static void warn_of_children(const struct process_faults *pf, const struct fault *f, pid_t *v,
+			     size_t n)
+{
+	qsort(v, n, sizeof(*v), by_pid);
+	for (size_t i = 0; i < n; i++)
+		if (other_child(v[i], v, n))
+			return journal__note(
+				pf->ctx->journal, NOTE_WARNING,
+				"%s: a paused process has children that keep running, because the fault does not select them",
+				f->name);
+}
+
+static int pause_on_node(const struct process_faults *pf, const struct fault *f, const char *node)
+{
+	const int r = lab__kill(pf->ctx->lab, node, f->process.name, SIGSTOP);
+	_cleanup_free_ pid_t *v = NULL;
+	const size_t n = f->process.name ? lab__find(pf->ctx->lab, node, f->process.name, &v) : 0;
+
+	if (n)
+		warn_of_children(pf, f, v, n);
+	return r;
+}
+
 static int kill_on_node(struct lab *lab, const struct fault *f, const char *node)
 {
 	_cleanup_free_ pid_t *v = NULL;
 	const size_t n = lab__find(lab, node, f->process.name, &v);
 	struct ptrace_stop *stop = hold(v, n);
-	const int r = lab__terminate(lab, node, f->process.name, SIGKILL, f->name);
+	const int r = lab__terminate(lab, node, SIGKILL, f);
 
 	ptrace_stop__end(stop);
 	return r;
 }
 
+/* Returns the number of processes that @fs affects on @node. */
 static int try_on_node(struct process_faults *pf, const struct process_fault_state *fs,
 		       const char *node)
 {
@@ -453,10 +496,10 @@ static int try_on_node(struct process_faults *pf, const struct process_fault_sta
 		return lab__kill(pf->ctx->lab, node, NULL, 0);
 	}
 	if (has_type(f, FAULT_PAUSE))
-		return lab__kill(pf->ctx->lab, node, f->process.name, SIGSTOP);
+		return pause_on_node(pf, f, node);
 	if (has_type(f, FAULT_KILL))
 		return kill_on_node(pf->ctx->lab, f, node);
-	return lab__terminate(pf->ctx->lab, node, f->process.name, SIGTERM, f->name);
+	return lab__terminate(pf->ctx->lab, node, SIGTERM, f);
 }
 
 static int apply_to_node(struct process_faults *pf, const struct process_fault_state *fs,
@@ -473,76 +516,6 @@ static int apply_to_node(struct process_faults *pf, const struct process_fault_s
 bool process_fault__detects_hits(const struct fault *f)
 {
 	return has_type(f, FAULT_CLOCK) || fault__affects_syncs(f);
-}
-
-unsigned int process_faults__begin(struct process_faults *pf, size_t fault, struct window during)
-{
-	const int64_t t_ns = during.start_ns;
-	struct process_fault_state *fs = &pf->faults[fault];
-	const struct fault *f = fs->f;
-	struct process_list outside = {.spares_ssh = pf->ctx->e->has_ssh};
-	char description[256];
-	int64_t scan_ns;
-	int n, r;
-
-	fs->active = true;
-	fs->during = during;
-	if (has_type(f, FAULT_COMMAND))
-		return pf->ctx->hooks.start_commands(pf->ctx->hooks.arg, f);
-	fs->syncs_at_start = count_syncs(pf, f);
-	n = for_each_node(pf, fs, apply_to_node);
-	if (has_type(f, FAULT_PAUSE) && selection__lists_pods(pf->ctx->plan->selection))
-		fs->containers = list_containers(pf, f);
-	scan_ns = clock__now();
-	r = find_outside_lab(pf, f, &outside);
-	kill_victims(&outside);
-	scan_ns = clock__now() - scan_ns;
-	if (outside.n && scan_ns > TOLERANCE_MAX_NS)
-		journal__impair(
-			pf->ctx->journal,
-			&(struct impairment){.kind = IMPAIRMENT_WINDOW_MISSED,
-					     .fault = f->name,
-					     .from_ns = t_ns,
-					     .to_ns = t_ns + scan_ns},
-			"%s: it began %.1f s late: chaos was stalled while it listed the processes of the host",
-			f->name, SECONDS(scan_ns));
-	if (!r && outside.n)
-		r = has_type(f, FAULT_PAUSE) ? pause_processes(pf, fs, &outside) : (int)outside.n;
-	for (size_t i = 0; i < outside.n && has_type(f, FAULT_KILL); i++)
-		server_exits__attribute(pf->ctx->exits, outside.v[i], f->name);
-	free(outside.v);
-	if (r < 0)
-		journal__impair_now(
-			pf->ctx->journal, IMPAIRMENT_FAULT_FAILED, f->name, "%s: %s", f->name,
-			r == -EPERM ? "not permitted to stop the processes; " TRACED_HINT
-				    : strerror(-r));
-	if (outside.error)
-		journal__impair_now(pf->ctx->journal, IMPAIRMENT_FAULT_FAILED, f->name,
-				    "%s: not all processes were killed: %s", f->name,
-				    strerror(-outside.error));
-	/* The hits of other endpoints and occurrences would otherwise hide this. */
-	else if (outside.missed && (f->to.n > 1 || f->every_ns || f->n_occurrences || outside.n))
-		journal__impair_now(pf->ctx->journal, IMPAIRMENT_FAULT_FAILED, f->name,
-				    "%s: reached no process of %s at +%.1f s", f->name,
-				    outside.missed, (double)t_ns / NS_PER_S);
-	fs->failed |= r < 0 || outside.error ||
-		      (outside.missed && selection__lists_pods(pf->ctx->plan->selection));
-	n += outside.n_pods + (r > 0 ? r : 0);
-	if (!n && pf->ctx->e->has_ssh) /* the processes may be on another machine */
-		return 0;
-	/* The hits of other occurrences would otherwise hide this one. */
-	if (!n && fault__is_kill(f) && has_no_pods(pf, f))
-		journal__impair_now(
-			pf->ctx->journal, IMPAIRMENT_FAULT_FAILED, f->name,
-			"%s: no pod was killed: the selected pods were gone, and no others had been selected yet",
-			f->name);
-	fault__describe(f, description, sizeof(description));
-	journal__log(pf->ctx->journal, t_ns, "%s: %s: %d %s%s", f->name, description, n,
-		     f->process.delete_pods ? "pod" : "process",
-		     n == 1		      ? ""
-		     : f->process.delete_pods ? "s"
-					      : "es");
-	return (unsigned int)n;
 }
 
 static int clock_was_read(struct process_faults *pf, const struct process_fault_state *fs,
@@ -636,8 +609,8 @@ static void revert_clock_or_disk(struct process_faults *pf, const struct fault *
 		report_unskewed(pf, f, node, was_read);
 }
 
-static int revert_on_node(struct process_faults *pf, const struct process_fault_state *fs,
-			  const char *node)
+static void revert_on_node(struct process_faults *pf, const struct process_fault_state *fs,
+			   const char *node)
 {
 	const struct fault *f = fs->f;
 	struct error err = {0};
@@ -645,34 +618,33 @@ static int revert_on_node(struct process_faults *pf, const struct process_fault_
 
 	if (has_type(f, FAULT_CLOCK) || (has_type(f, FAULT_DISK) && !fails_disk(f))) {
 		revert_clock_or_disk(pf, f, node);
-		return 0;
+		return;
 	}
 	/* A server that came back only for the final reads could take over again, with old data. */
 	if (fault__is_permanent_kill(f))
-		return 0;
+		return;
 	if (is_persistent(f) && is_kept_by_another(pf, f, node))
-		return 0;
+		return;
 	if (has_type(f, FAULT_PAUSE))
-		return lab__kill(pf->ctx->lab, node, f->process.name, SIGCONT);
+		return (void)lab__kill(pf->ctx->lab, node, f->process.name, SIGCONT);
 	r = fails_disk(f) ? lab__fail_disk(pf->ctx->lab, node, NULL, &err)
 			  : lab__restart(pf->ctx->lab, node, f->process.name, &err);
 	if (r < 0) {
 		journal__impair_now(pf->ctx->journal, IMPAIRMENT_NOT_RESTARTED, f->name,
 				    "%s: not restarted: %s", f->name, err.msg);
-		return 0;
+		return;
 	}
 	/* Servers may survive a failing disk, in which case none was restarted. */
 	if (fails_disk(f) && !r)
-		return 0;
+		return;
 	journal__event(pf->ctx->journal, EVENT_NODE, journal__now(pf->ctx->journal),
 		       json_pack("{s:s,s:s}", "node", node, "event", "started"));
 	pf->ctx->hooks.node_restarted(pf->ctx->hooks.arg, node);
-	return 1;
 }
 
 /* The command of a server that has just been restarted may not have executed its program yet. */
-static int check_pauses(struct process_faults *pf, const struct process_fault_state *ended,
-			const char *node)
+static void check_pauses(struct process_faults *pf, const struct process_fault_state *ended,
+			 const char *node)
 {
 	for (const struct process_fault_state *o = pf->faults; o->f; o++)
 		if (o->active && has_type(o->f, FAULT_PAUSE) && o->f->process.name &&
@@ -682,11 +654,149 @@ static int check_pauses(struct process_faults *pf, const struct process_fault_st
 				pf->ctx->journal, IMPAIRMENT_MEMBER_MISSED, o->f->name,
 				"%s: %s has no process %s after fault %s, and one that starts later is not paused",
 				o->f->name, node, o->f->process.name, ended->f->name);
-	return 0;
+}
+
+static bool restarts(const struct fault *f)
+{
+	return !is_persistent(f) && !has_type(f, FAULT_COMMAND) && !fault__is_permanent_kill(f);
+}
+
+/* Returns whether node @i is being restarted, or is about to be by a fault that ends with @fs. */
+static bool is_coming_back(const struct process_faults *pf, const struct process_fault_state *fs,
+			   size_t i)
+{
+	const char *node = pf->ctx->e->nodes[i].name;
+
+	for (const struct process_fault_state *o = pf->faults; o->f; o++)
+		if (restarts(o->f) &&
+		    (o->unreverted[i] || (o->active && o->during.end_ns <= fs->during.end_ns &&
+					  lab__is_target(pf->ctx->e, o->f, node))))
+			return true;
+	return lab__is_starting(pf->ctx->lab, node);
+}
+
+static bool must_wait(const struct process_faults *pf, const struct process_fault_state *fs,
+		      const struct lab_node *node)
+{
+	for (size_t i = 0; restarts(fs->f) && i < node->n_depends_on; i++)
+		if (is_coming_back(pf, fs, node->depends_on[i]))
+			return true;
+	return false;
+}
+
+/* Reverts @fs on the nodes that need not wait, or with @force on all. Returns whether any is left. */
+static bool revert_nodes(struct process_faults *pf, struct process_fault_state *fs, bool force)
+{
+	const struct experiment *e = pf->ctx->e;
+	bool any = false, left = false;
+
+	for (size_t i = 0; i < e->n_nodes; i++) {
+		if (fs->unreverted[i] && (force || !must_wait(pf, fs, &e->nodes[i]))) {
+			fs->unreverted[i] = false;
+			revert_on_node(pf, fs, e->nodes[i].name);
+			if (restarts(fs->f))
+				check_pauses(pf, fs, e->nodes[i].name);
+			any = true;
+		}
+		left |= fs->unreverted[i];
+	}
+	/*
+	 * Reapply the other active faults, because their processes may have been resumed or
+	 * restarted.
+	 */
+	for (const struct process_fault_state *o = pf->faults; any && o->f; o++)
+		if (o->active && is_persistent(o->f))
+			for_each_node(pf, o, apply_to_node);
+	return left;
+}
+
+bool process_faults__restart_dependents(struct process_faults *pf, bool force)
+{
+	bool left = false;
+
+	for (struct process_fault_state *fs = pf->faults; fs->f; fs++)
+		left |= revert_nodes(pf, fs, force);
+	return left;
+}
+
+unsigned int process_faults__begin(struct process_faults *pf, size_t fault, struct window during)
+{
+	const int64_t t_ns = during.start_ns;
+	struct process_fault_state *fs = &pf->faults[fault];
+	const struct fault *f = fs->f;
+	struct process_list outside = {.spares_ssh = pf->ctx->e->has_ssh};
+	char description[256];
+	int64_t scan_ns;
+	int n, r;
+
+	/* A restart that still waits is overtaken by this occurrence, which has to find the servers. */
+	revert_nodes(pf, fs, true);
+	fs->active = true;
+	fs->during = during;
+	if (has_type(f, FAULT_COMMAND))
+		return pf->ctx->hooks.start_commands(pf->ctx->hooks.arg, f);
+	fs->syncs_at_start = count_syncs(pf, f);
+	n = for_each_node(pf, fs, apply_to_node);
+	if (has_type(f, FAULT_PAUSE) && selection__lists_pods(pf->ctx->plan->selection))
+		fs->containers = list_containers(pf, f);
+	scan_ns = clock__now();
+	r = find_outside_lab(pf, f, &outside);
+	for (size_t i = 0; i < outside.n_victims; i++)
+		server_exits__attribute(pf->ctx->exits, outside.v[i], f->name,
+					f->for_ns > 0 ? during.end_ns : t_ns);
+	kill_victims(&outside);
+	scan_ns = clock__now() - scan_ns;
+	if (outside.n && scan_ns > TOLERANCE_MAX_NS)
+		journal__impair(
+			pf->ctx->journal,
+			&(struct impairment){.kind = IMPAIRMENT_WINDOW_MISSED,
+					     .fault = f->name,
+					     .from_ns = t_ns,
+					     .to_ns = t_ns + scan_ns},
+			"%s: it began %.1f s late: chaos was stalled while it listed the processes of the host",
+			f->name, SECONDS(scan_ns));
+	if (!r && outside.n)
+		r = has_type(f, FAULT_PAUSE) ? pause_processes(pf, fs, &outside) : (int)outside.n;
+	if (r > 0 && has_type(f, FAULT_PAUSE))
+		warn_of_children(pf, f, outside.v, outside.n);
+	free(outside.v);
+	if (r < 0)
+		journal__impair_now(
+			pf->ctx->journal, IMPAIRMENT_FAULT_FAILED, f->name, "%s: %s", f->name,
+			r == -EPERM ? "not permitted to stop the processes; " TRACED_HINT
+				    : strerror(-r));
+	if (outside.error)
+		journal__impair_now(pf->ctx->journal, IMPAIRMENT_FAULT_FAILED, f->name,
+				    "%s: not all processes were killed: %s", f->name,
+				    strerror(-outside.error));
+	/* The hits of other endpoints and occurrences would otherwise hide this. */
+	else if (outside.missed && (f->to.n > 1 || f->every_ns || f->n_occurrences || outside.n))
+		journal__impair_now(pf->ctx->journal, IMPAIRMENT_FAULT_FAILED, f->name,
+				    "%s: reached no process of %s at +%.1f s", f->name,
+				    outside.missed, (double)t_ns / NS_PER_S);
+	fs->failed |= r < 0 || outside.error ||
+		      (outside.missed && selection__lists_pods(pf->ctx->plan->selection));
+	n += outside.n_pods + (r > 0 ? r : 0);
+	if (!n && pf->ctx->e->has_ssh) /* the processes may be on another machine */
+		return 0;
+	/* The hits of other occurrences would otherwise hide this one. */
+	if (!n && fault__is_kill(f) && has_no_pods(pf, f))
+		journal__impair_now(
+			pf->ctx->journal, IMPAIRMENT_FAULT_FAILED, f->name,
+			"%s: no pod was killed: the selected pods were gone, and no others had been selected yet",
+			f->name);
+	fault__describe(f, description, sizeof(description));
+	journal__log(pf->ctx->journal, t_ns, "%s: %s: %d %s%s", f->name, description, n,
+		     f->process.delete_pods ? "pod" : "process",
+		     n == 1		      ? ""
+		     : f->process.delete_pods ? "s"
+					      : "es");
+	return (unsigned int)n;
 }
 
 void process_faults__end(struct process_faults *pf, size_t fault)
 {
+	const struct experiment *e = pf->ctx->e;
 	struct process_fault_state *fs = &pf->faults[fault];
 
 	fs->active = false;
@@ -698,17 +808,13 @@ void process_faults__end(struct process_faults *pf, size_t fault)
 		ptrace_stop__end(fs->stops[--fs->n_stops]);
 	free(TAKE_PTR(fs->stops));
 	json_decref(TAKE_PTR(fs->containers));
-	for_each_node(pf, fs, revert_on_node);
+	for (size_t i = 0; i < e->n_nodes; i++)
+		fs->unreverted[i] = lab__is_target(e, fs->f, e->nodes[i].name);
+	if (revert_nodes(pf, fs, false))
+		journal__log(pf->ctx->journal, journal__now(pf->ctx->journal),
+			     "%s: a node with `depends_on` is restarted when those nodes are ready",
+			     fs->f->name);
 	fs->syncs += count_syncs(pf, fs->f) - fs->syncs_at_start;
-	/*
-	 * Reapply the other active faults, because their processes may have been resumed or
-	 * restarted.
-	 */
-	for (const struct process_fault_state *o = pf->faults; o->f; o++)
-		if (o->active && is_persistent(o->f))
-			for_each_node(pf, o, apply_to_node);
-	if (!is_persistent(fs->f) && !fault__is_permanent_kill(fs->f))
-		for_each_node(pf, fs, check_pauses);
 }
 
 struct process_faults *process_faults__new(const struct inject_context *ctx)
@@ -718,13 +824,17 @@ struct process_faults *process_faults__new(const struct inject_context *ctx)
 	pf->ctx = ctx;
 	pf->faults = xcalloc(ctx->e->n_faults + 1, sizeof(*pf->faults));
 	for (size_t i = 0; i < ctx->e->n_faults; i++)
-		pf->faults[i].f = &ctx->e->faults[i];
+		pf->faults[i] = (struct process_fault_state){
+			&ctx->e->faults[i],
+			.unreverted = xcalloc(ctx->e->n_nodes + 1, sizeof(bool))};
 	return pf;
 }
 
 void process_faults__free(struct process_faults *pf)
 {
 	json_decref(pf->pods_to_delete);
+	for (struct process_fault_state *fs = pf->faults; fs->f; fs++)
+		free(fs->unreverted);
 	free(pf->faults);
 	free(pf);
 }

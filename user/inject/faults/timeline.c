@@ -906,8 +906,9 @@ static void begin_process_fault(struct timeline *tl, struct fault_state *fs, int
 		record_hit(tl, fs, t_ns);
 }
 
-void timeline__follow_pods(struct timeline *tl)
+void timeline__follow_processes(struct timeline *tl)
 {
+	process_faults__restart_dependents(tl->processes, false);
 	for (struct fault_state *fs = tl->faults; fs->f; fs++) {
 		const unsigned int n = process_faults__follow_pods(tl->processes, fs->i);
 
@@ -1378,4 +1379,8 @@ void timeline__finish(struct timeline *tl, int64_t now, int64_t end_ns)
 		if (fs->active)
 			end_window(tl, fs, end_ns);
 	}
+	/* The final reads need all servers. */
+	while (process_faults__restart_dependents(
+		tl->processes, journal__outcome(tl->ctx->journal) != RUN_COMPLETE))
+		usleep(10000);
 }

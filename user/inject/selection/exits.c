@@ -10,15 +10,21 @@
 #include "lib/array.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
+#include "lib/file.h"
 #include "lib/memory.h"
 #include "lib/os/process.h"
 
 #include <string.h>
 #include <sys/ioctl.h>
+#include <sys/param.h>
 #include <sys/wait.h>
 
 /* This bounds the cost of polling if a selector matches a whole host. */
 enum { SERVERS_MAX = 256 };
+/* This guards against a cycle of pids that were reused while they were read. */
+enum { DEPTH_MAX = 32 };
+/* A launcher gets at least this long to follow its killed child. */
+#define FOLLOW_NS (2 * NS_PER_S)
 /* The init process of a container may take seconds to reap an orphan. */
 #define REAP_NS (10 * NS_PER_S)
 
@@ -28,7 +34,8 @@ struct watched_server {
 	int pidfd; /* or negative */
 	const struct selector *selector;
 	const char *endpoint, *fault;
-	uint64_t argv_hash; /* identifies its replacement after a restart */
+	int64_t fault_until_ns; /* @fault has killed only a descendant; else 0 */
+	uint64_t argv_hash;	/* identifies its replacement after a restart */
 	/* Arguments are not recorded, because they may contain secrets. */
 	char comm[DISCOVER_COMM];
 	bool may_be_client, gone;
@@ -133,8 +140,7 @@ static bool listens(const struct snapshot *s, pid_t pid)
 		const bool serves = k->listening && (k->proto == DISCOVER_TCP ||
 						     k->local_port < EPHEMERAL_PORT_MIN);
 
-		/* The limit guards against a cycle of pids that were reused while they were read. */
-		for (int depth = 0; p && serves && depth < 32; depth++) {
+		for (int depth = 0; p && serves && depth < DEPTH_MAX; depth++) {
 			if (p->pid == pid)
 				return true;
 			p = snapshot__process(s, p->ppid);
@@ -237,26 +243,34 @@ size_t server_exits__count(const struct server_exits *x)
 	return x ? x->n : 0;
 }
 
-void server_exits__attribute(struct server_exits *x, pid_t pid, const char *fault)
+void server_exits__attribute(struct server_exits *x, pid_t pid, const char *fault, int64_t end_ns)
 {
-	struct watched_server *w = find(x, pid);
+	for (int depth = 0; x && pid > 0 && depth < DEPTH_MAX; depth++) {
+		struct watched_server *w = find(x, pid);
 
-	if (w)
-		w->fault = fault;
+		if (w && !(w->fault && !w->fault_until_ns)) {
+			w->fault = fault;
+			w->fault_until_ns =
+				depth ? MAX(end_ns, journal__now(x->journal) + FOLLOW_NS) : 0;
+		}
+		pid = (pid_t)file__process_status(pid, "\nPPid:");
+	}
 }
 
 /* @status is as from waitpid(), or -1 if it is unknown. */
 static void record(struct server_exits *x, struct watched_server *w, int status)
 {
-	json_t *o = json_pack("{s:s,s:s*}", "node", w->endpoint, "fault", w->fault);
+	const int64_t t_ns = w->gone ? w->gone_ns : journal__now(x->journal);
+	const bool crashed = status >= 0 && process__crashed(status);
+	const bool is_own = w->fault_until_ns && (crashed || t_ns > w->fault_until_ns);
+	json_t *o = json_pack("{s:s,s:s*}", "node", w->endpoint, "fault", is_own ? NULL : w->fault);
 
 	fields__string(o, "command", w->comm);
 	fields__exit_status(o, status);
 	/* These signals come from a bug, which matters in any program of the endpoint. */
-	if (w->may_be_client && !(status >= 0 && process__crashed(status)))
+	if (w->may_be_client && !crashed)
 		json_object_set_new(o, "may_be_client", json_true());
-	journal__event(x->journal, EVENT_SERVER_EXIT,
-		       w->gone ? w->gone_ns : journal__now(x->journal), o);
+	journal__event(x->journal, EVENT_SERVER_EXIT, t_ns, o);
 	w->pid = 0;
 }
 

@@ -10,6 +10,7 @@
 #ifndef CHAOS_SELECTION_EXITS_H
 #define CHAOS_SELECTION_EXITS_H
 
+#include <stdint.h>
 #include <sys/types.h>
 
 struct changes;
@@ -26,8 +27,11 @@ struct server_exits *server_exits__new(const struct selection *sel, struct journ
 void server_exits__free(struct server_exits *x);
 size_t server_exits__count(const struct server_exits *x);
 
-/* The fault named @fault, a borrowed string, has killed process @pid. */
-void server_exits__attribute(struct server_exits *x, pid_t pid, const char *fault);
+/*
+ * The fault named @fault, a borrowed string, is about to kill process @pid, and ends at run time @end_ns.
+ * Until then it also explains the exit of an ancestor, such as a launcher that only waits for its child.
+ */
+void server_exits__attribute(struct server_exits *x, pid_t pid, const char *fault, int64_t end_ns);
 
 /* Records the exits among @c, with their status. */
 void server_exits__read(struct server_exits *x, const struct changes *c);

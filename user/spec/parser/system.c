@@ -643,7 +643,7 @@ static const struct option_def system_options[] = {
 	      .help = "Regular expression that matches the response of a follower. By default, any that is not of a leader or a candidate, except an HTTP error. The status 503 is such an error only if it comes without an epoch, and other followers respond with 2xx."),
 	FIELD("epoch", CUSTOM, custom_system, epoch_re, .parse = read_epoch,
 	      .value_type = OPTION_STRING, .example = "\"term: ([0-9]+)\"",
-	      .help = "Regular expression whose first group captures the epoch or term in the response."),
+	      .help = "Regular expression whose first group captures the epoch or term in the response: a decimal number, or a hexadecimal one after 0x."),
 	OPTION("workload", CUSTOM, .parse = parse_custom_workload, .sub = &custom_workload_table),
 };
 

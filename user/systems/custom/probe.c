@@ -237,6 +237,7 @@ int64_t custom__epoch(const struct pattern *pattern, const char *response)
 	const char *at, *end;
 	struct pattern_span m[2];
 	int64_t v = 0;
+	bool is_hex;
 
 	if (pattern__find(pattern, response, strlen(response), 0, m) <= 0)
 		return -1;
@@ -244,12 +245,16 @@ int64_t custom__epoch(const struct pattern *pattern, const char *response)
 		m[1] = m[0];
 	at = response + m[1].from;
 	end = response + m[1].to;
-	if (at == end)
-		return -1;
-	if (strspn(at, "0123456789") < (size_t)(end - at))
+	if (end - at > 2 && !strncmp(at, "0x", 2))
+		at += 2;
+	/* The group need not include the prefix. */
+	is_hex = at - response >= 2 && !strncmp(at - 2, "0x", 2);
+	if (at == end ||
+	    strspn(at, is_hex ? "0123456789abcdefABCDEF" : "0123456789") < (size_t)(end - at))
 		return -1;
 	for (; at < end; at++)
-		if (ckd_mul(&v, v, 10) || ckd_add(&v, v, *at - '0'))
+		if (ckd_mul(&v, v, is_hex ? 16 : 10) ||
+		    ckd_add(&v, v, *at <= '9' ? *at - '0' : (*at | 0x20) - 'a' + 10))
 			return -ERANGE;
 	return v;
 }
