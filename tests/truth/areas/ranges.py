@@ -382,6 +382,23 @@ def a_harmless_final_delay_hides_no_damage(t, _):
 
 
 @prop
+def a_harmless_background_fault_turns_no_run_into_a_pass(t, _):
+    """After a pause, a few requests fail for good."""
+    if t.real or t.s['family'] != 'sparse' or t.s['seed'] % 4 != 2:
+        return
+    rng = random.Random(t.s['seed'])
+    s = emptied(t.s, duration=rng.choice([11, 15, 22]), roles=None, traffic=None, settle=None, queue=None)
+    add_nodes(s, 1, 1)
+    add_workload(s, 'http', ['c1'], 'n1', rate=60, clients=20, timeout=0.5)
+    add_fault(s, 'pause', 5, 2, target='n1')
+    add_episode(s, 'errors', ['n1'], 7, ratio=rng.choice([0.05, 0.1]))
+    alone = chaos.run_virtual(s)[1].summary['verdict']
+    add_fault(s, 'delay', at := rng.choice([0, 2]), s['duration'] - at, source='c1', target='n1', latency=0.001)
+    if alone != 'pass' and chaos.run_virtual(s)[1].summary['verdict'] == 'pass':
+        yield f"a delay of 1 ms from {at} s on turns {alone} into pass: {s['script']}"
+
+
+@prop
 def a_background_outage_hides_no_new_errors(t, _):
     """A server that the clients can do without is down from early on. After a partition, some requests fail for good."""
     if t.real or t.s['family'] != 'sparse' or t.s['seed'] % 8 != 3:

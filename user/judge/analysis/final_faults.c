@@ -186,8 +186,19 @@ static bool has_new_failures(const struct history *h, const struct timing *t,
 	return requests__fail_more(after, before);
 }
 
-/* The final faults began at @from_ns. */
-static void allow_for_requests(struct analysis *a, const struct view *v, int64_t from_ns)
+/* Returns whether @h would not pass for its errors, although its baseline had none. */
+static bool has_only_later_excess(const struct history *h, const struct timing *t,
+				  const struct outcomes *x, const struct recovery *recovery)
+{
+	_cleanup_(requests__free) struct requests r = {0};
+
+	requests__compute(h, t, x, recovery, &r);
+	return !r.baseline.failed && (r.excess.rate > 0 || r.excess.at_least);
+}
+
+/* The final faults began at @from_ns. With @is_background, the baseline of @v is under them. */
+static void allow_for_requests(struct analysis *a, const struct view *v, int64_t from_ns,
+			       bool is_background)
 {
 	_cleanup_(timing__free) struct timing t = {0};
 	_cleanup_(outcomes__free) struct outcomes outcomes = {0};
@@ -197,6 +208,7 @@ static void allow_for_requests(struct analysis *a, const struct view *v, int64_t
 	struct clients clients = {0};
 	struct slowdown slowdown = {TIME_NONE};
 	int64_t effect_end_ns;
+	bool fails;
 
 	writes.op_lost = v->op_lost;
 	timing__compute(&v->h, &t);
@@ -205,9 +217,10 @@ static void allow_for_requests(struct analysis *a, const struct view *v, int64_t
 	recovery__compute(&v->h, &t, &writes, &outcomes, &demands, &recovery);
 	clients__compute(&v->h, &t, &outcomes, &demands, &recovery, &clients);
 	effect_end_ns = t.faults.n ? recovery.effect_end_ns[t.faults.n - 1] : INT64_MIN;
-	for (size_t i = 0; i < 2 * a->h->n_workloads && from_ns < effect_end_ns; i++) {
-		if (!has_new_failures(&v->h, &t, &outcomes, i, effect_end_ns))
-			continue;
+	fails = is_background && has_only_later_excess(&v->h, &t, &outcomes, &recovery);
+	for (size_t i = 0; i < 2 * a->h->n_workloads && from_ns < effect_end_ns && !fails; i++)
+		fails = has_new_failures(&v->h, &t, &outcomes, i, effect_end_ns);
+	if (fails) {
 		a->requests.excess.rate = fmax(a->requests.excess.rate, 0);
 		a->requests.excess.at_least = true;
 	}
@@ -252,7 +265,7 @@ static void allow_for(struct analysis *a, bool omits_background)
 	if (omits_background && !is_background)
 		return;
 	select_requests(a, is_background ? from_ns : INT64_MIN, &v);
-	allow_for_requests(a, &v, from_ns);
+	allow_for_requests(a, &v, from_ns, is_background);
 }
 
 void final_faults__allow_for(struct analysis *a)
