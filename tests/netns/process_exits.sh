@@ -2,10 +2,12 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 180
 #
-# Which exits a kill explains, and the order in which it restarts the nodes of a lab.
+# Which processes a kill reaches, which exits it explains, and the order in which it restarts the nodes of a lab.
 . "$(dirname "$0")/../lib/tap.sh"
 need_root
-command -v jq >/dev/null || skip_all "no jq"
+for program in jq python3; do
+	command -v $program >/dev/null || skip_all "no $program"
+done
 
 tmp=$(mktemp -d) own=''
 trap '[ -z "$own" ] || kill -KILL $own 2>/dev/null; wait; forget_runs "\"$tmp/"; rm -rf "$tmp"' EXIT
@@ -47,15 +49,52 @@ run later <<'YAML'
       replaced: {run: sleep 600}
       master: {sh: true, run: "tail -f /dev/null; sleep 4; exit 1"}
       launcher: {sh: true, run: "tail -f /dev/null; exit 1"}
+      server: {run: "python3 -c 'import os, socket; s = socket.create_server((\"\", 80)); exit(os.system(\"tail -f /dev/null\") > 0)'", ready: {command: "sh -c 'grep -qx tail /proc/*/comm && grep -q \" 0A \" /proc/net/tcp'", within: 60s}}
       parent: {sh: true, run: "tail -f /dev/null; exit 1"}
   faults:
     - {name: node, at: 1s, to: replaced, kill: true}
     - {name: new, at: 2s, to: replaced, command: {sh: true, run: "(sleep 3; exit 1) &"}}
-    - {name: worker, at: 1s, to: [master, launcher], kill: tail}
+    - {name: worker, at: 1s, to: [master, launcher, server], kill: tail}
     - {name: freeze, at: 1s, for: 1s, to: parent, pause: sh}
 YAML
-is "a permanent kill explains no later exit" "master replaced" "$(crashes later)" || diag "$(cat "$tmp/later.out")"
+is "a kill explains no later exit, nor that of a server whose helper it ends" "master replaced server" "$(crashes later)" || diag "$(cat "$tmp/later.out")"
 like "a pause says that it leaves children running" 'freeze: a paused process has children' "$(cat "$tmp/later.out")"
+
+# Each server prints a line as soon as the other has closed their FIFO.
+mkfifo "$tmp/fifo"
+cat >"$tmp/pair.py" <<PY
+import os, select, sys, time
+fd = os.open('$tmp/fifo', os.O_RDONLY if sys.argv[1] == 'reader' else os.O_WRONLY)
+open('$tmp/' + sys.argv[1], 'w')
+p = select.poll()
+p.register(fd, 0)
+p.poll()
+print('survived', flush=True)
+time.sleep(600)
+PY
+run power <<YAML
+  duration: 2s
+  lab:
+    nodes:
+      n1: {run: python3 $tmp/pair.py reader, ready: {command: test -e $tmp/reader, within: 60s}}
+      n2: {run: sleep 600}
+      n3: {run: python3 $tmp/pair.py writer, ready: {command: test -e $tmp/writer, within: 60s}}
+  faults:
+    - {name: partial, at: 0s, for: 500ms, to: [n1, n2], pause: sleep}
+    - {name: power, at: 1s, to: [n1, n2, n3], kill: true}
+YAML
+like "a name that only some nodes have is reported" 'partial: reached no process of n1' "$(cat "$tmp/power.out")"
+is "no node sees the death of another in the same kill" "" "$(grep -rlx survived "$tmp/power/nodes")"
+
+# The server forks every few milliseconds, and its workers would outlive it.
+cp "$(command -v bash)" "$tmp/fork$$"
+# shellcheck disable=SC2016 # for the other shell
+"$tmp/fork$$" -c 'exec 3<>"$0"; for ((i = 0; i < 5000; i++)); do read -rt 2 -u 3 & read -rt 0.005 -u 3; done' "$tmp/fifo" &
+own=$!
+wait_until 60 pgrep -P $own >/dev/null
+{ "$CHAOS" inject kill --to "comm:fork$$" >"$tmp/forks.out" 2>&1 </dev/null; wait $own; } 2>/dev/null
+is "outside a lab, a kill includes the children that are forked meanwhile" 0 "$(pgrep -cx -r S "fork$$")" ||
+	diag "$(cat "$tmp/forks.out")"
 
 for delay in 0 4; do
 	sh -c "tail --pid=\$\$ -f /dev/null; sleep $delay; exit 1" 2>/dev/null &

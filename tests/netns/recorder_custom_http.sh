@@ -68,6 +68,8 @@ sed 's,/commit/,/add/,; s,8080/list,8080/page/20,; s/duration: 10s/duration: 4s\
 (cd "$tmp" && "$CHAOS" run page.yaml --out page >page.out 2>&1)
 sed 's,/page/20,/page/0,' "$tmp/page.yaml" >"$tmp/empty.yaml"
 (cd "$tmp" && "$CHAOS" run empty.yaml --out empty >empty.out 2>&1)
+sed 's,/page/20,/error,; s,/has/,/error/,' "$tmp/page.yaml" >"$tmp/error.yaml"
+(cd "$tmp" && "$CHAOS" run error.yaml --out error >error.out 2>&1)
 sed 's,/add/,/lossy/,' "$tmp/page.yaml" >"$tmp/lossy.yaml"
 (cd "$tmp" && "$CHAOS" run lossy.yaml --out lossy >lossy.out 2>&1)
 sed 's,/commit/,/add/,; s,8080/list,8080/index,; s/duration: 10s/duration: 2s/' "$tmp/late.yaml" >"$tmp/index.yaml"
@@ -95,6 +97,7 @@ is "the values beyond the first page of a list are not lost" '"unknown"' "$(jq .
 	diag "$(cat "$tmp/page.out")"
 check "nor are they if the first of them really is" jq -e '.verdict == "unknown"' "$tmp/lossy/summary.json"
 check "or if the list is empty" jq -e '.verdict == "unknown"' "$tmp/empty/summary.json"
+check "or if the reads fail too" jq -e '.writes.lost == null' "$tmp/error/summary.json"
 check "nor are they stale" jq -e '.reads.max_staleness_s < 1' "$tmp/page/summary.json"
 is "nor are those that a read finds and a list shows late" 0 "$(jq .writes.lost "$tmp/index/summary.json")" ||
 	diag "$(cat "$tmp/index.out")"

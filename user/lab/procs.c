@@ -284,12 +284,3 @@ size_t procs__find(const struct pidns *ns, const struct netns_id *netns, const c
 	*ret = k.seen;
 	return k.n_seen;
 }
-
-pid_t procs__ancestor(const struct pidns *ns, pid_t pid)
-{
-	_cleanup_close_ int proc = open("/proc", O_PATH | O_CLOEXEC);
-
-	for (pid_t parent; (parent = parent_of(proc, pid)) > 0 && parent != ns->init;)
-		pid = parent;
-	return pid;
-}

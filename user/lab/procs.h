@@ -42,8 +42,6 @@ char *procs__list_children(const struct pidns *ns);
 /* Finds the processes named @comm in @netns. The caller frees *@ret. Returns their number. */
 size_t procs__find(const struct pidns *ns, const struct netns_id *netns, const char *comm,
 		   pid_t **ret);
-/* Returns the child of the init that is @pid or its ancestor. */
-pid_t procs__ancestor(const struct pidns *ns, pid_t pid);
 
 /* Does the process @pid exist, other than as a zombie? */
 bool procs__is_alive(pid_t pid);

@@ -662,18 +662,17 @@ char *lab__find_unskewed(const struct lab *lab, const char *node, const char **r
 	return NULL;
 }
 
-/* Marks the servers that have one of the processes of @t. The exit of any other is its own. */
+/* Marks the servers that are processes of @t, or their launchers. The exit of any other is its own. */
 static void mark_hit(struct lab *lab, const struct termination *t)
 {
 	struct lab_command *c;
 
-	for (size_t k = 0; k < t->n_pids; k++) {
-		const pid_t pid = procs__ancestor(&lab->pidns, t->pids[k]);
-
-		for (size_t i = 0; (c = server_at(lab, i)); i++)
-			if (c->running && c->id.pid == pid)
-				c->hit_name = t->comm;
-	}
+	for (size_t k = 0; k < t->n_pids; k++)
+		for (pid_t pid = t->pids[k]; pid && pid != lab->pidns.init;
+		     pid = process__launcher(pid))
+			for (size_t i = 0; (c = server_at(lab, i)); i++)
+				if (c->running && c->id.pid == pid)
+					c->hit_name = t->comm;
 }
 
 int lab__terminate(struct lab *lab, const char *node, int sig, const struct fault *f)

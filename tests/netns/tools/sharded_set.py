@@ -5,7 +5,7 @@
 /commit/V adds to the local set in groups, twice a second. The first value of three groups is visible only 5 s later.
 /defer/V adds a value that is visible only after a request for /deferred. /page/N lists the first N values.
 /index lists three values until 10 s after its first request, and then all.
-/lossy/V is /add/V, but forgets the value 20.
+/lossy/V is /add/V, but forgets the value 20. /error responds with an error message, and the status 200.
 /depths gives two numbers: the first is 1 until the second, which falls with each request, is 0.
 """
 import http.server
@@ -57,6 +57,8 @@ class Handler(http.server.BaseHTTPRequestHandler):
             body = str(argument in values).lower()
         elif verb == "list":
             body = "\n".join(set(values))
+        elif verb == "error":
+            body = "no leader"
         elif verb == "defer":
             deferred.add(argument)
         elif verb == "deferred":

@@ -23,9 +23,10 @@ enum { RESCANS_MAX = 4 };
 struct process_fault_state {
 	const struct fault *f;
 	bool active;
-	bool failed;		    /* processes outside the lab could not be paused or killed */
-	struct window during;	    /* as planned, in run time */
-	struct ptrace_stop **stops; /* of the paused processes outside the lab */
+	bool failed;	      /* processes outside the lab could not be paused or killed */
+	struct window during; /* as planned, in run time */
+	struct ptrace_stop *
+		*stops; /* of the paused processes outside the lab, or of those of a kill */
 	size_t n_stops;
 	bool *unreverted;   /* by lab node: it has ended, but the restart waits for `depends_on` */
 	json_t *containers; /* the IDs of those of its pods that a pause has seen, as keys */
@@ -47,7 +48,7 @@ struct victim {
 struct process_list {
 	pid_t *v;
 	size_t n;
-	struct victim *victims; /* of a kill, until kill_victims() */
+	struct victim *victims; /* of a kill */
 	size_t n_victims;
 	int n_pods;	     /* pods that the agent deletes */
 	int error;	     /* of a process that could not be killed */
@@ -83,23 +84,8 @@ static void add_process(const struct snapshot *s, const struct discover_process 
 	*ARRAY_ADD(ret->v, ret->n) = p->pid;
 }
 
-/*
- * In a crash, no process can react to the death of another, as by shutting down cleanly or starting a new
- * worker. So the processes @v are stopped until all have been killed. If that fails, they are killed anyway.
- */
-static struct ptrace_stop *hold(const pid_t *v, size_t n)
-{
-	struct ptrace_stop *stop = NULL;
-
-	if (n)
-		ptrace_stop__begin(v, n, &stop);
-	return stop;
-}
-
 static void kill_victims(struct process_list *l)
 {
-	struct ptrace_stop *stop = hold(l->v, l->n_victims);
-
 	for (size_t i = 0; i < l->n_victims; i++) {
 		_cleanup_close_ int fd =
 			discover_process__open(l->victims[i].pid, l->victims[i].start);
@@ -107,8 +93,6 @@ static void kill_victims(struct process_list *l)
 		if (fd >= 0 && pidfd_send_signal(fd, SIGKILL, NULL, 0) && errno != ESRCH)
 			l->error = -errno;
 	}
-	ptrace_stop__end(stop);
-	free(TAKE_PTR(l->victims));
 }
 
 static void add_matches(const struct snapshot *s, const struct selection_member *x,
@@ -266,14 +250,21 @@ static int add_stop(struct process_fault_state *fs, const pid_t *pids, size_t n)
 	return r;
 }
 
+static void end_stops(struct process_fault_state *fs)
+{
+	while (fs->n_stops)
+		ptrace_stop__end(fs->stops[--fs->n_stops]);
+	free(TAKE_PTR(fs->stops));
+}
+
 ORDER_VALUES(by_pid, pid_t);
 
 /*
- * Pauses the processes @v, and those that they have forked since they were found, which are added to
- * @v. Returns their number, or -errno if none was paused.
+ * Stops the processes @v, and those that they have forked since they were found, which are added to
+ * @v. Returns their number, or -errno if none was stopped.
  */
-static int pause_processes(struct process_faults *pf, struct process_fault_state *fs,
-			   struct process_list *v)
+static int stop_processes(struct process_faults *pf, struct process_fault_state *fs,
+			  struct process_list *v)
 {
 	size_t distinct = 1;
 	int n;
@@ -285,7 +276,8 @@ static int pause_processes(struct process_faults *pf, struct process_fault_state
 			v->v[distinct++] = v->v[i];
 	v->n = distinct;
 	n = add_stop(fs, v->v, v->n);
-	if (n > 0 && ptrace_stop__is_partial(fs->stops[fs->n_stops - 1])) {
+	if (n > 0 && has_type(fs->f, FAULT_PAUSE) &&
+	    ptrace_stop__is_partial(fs->stops[fs->n_stops - 1])) {
 		fs->failed = true;
 		journal__impair_now(pf->ctx->journal, IMPAIRMENT_FAULT_FAILED, fs->f->name,
 				    "%s: not all processes were stopped; " TRACED_HINT,
@@ -298,10 +290,15 @@ static int pause_processes(struct process_faults *pf, struct process_fault_state
 
 		qsort(v->v, seen, sizeof(*v->v), by_pid);
 		find_outside_lab(pf, fs->f, &now);
-		for (size_t i = 0; i < now.n; i++)
-			if (!bsearch(&now.v[i], v->v, seen, sizeof(*v->v), by_pid))
-				*ARRAY_ADD(v->v, v->n) = now.v[i];
+		for (size_t i = 0; i < now.n; i++) {
+			if (bsearch(&now.v[i], v->v, seen, sizeof(*v->v), by_pid))
+				continue;
+			*ARRAY_ADD(v->v, v->n) = now.v[i];
+			if (now.victims)
+				*ARRAY_ADD(v->victims, v->n_victims) = now.victims[i];
+		}
 		free(now.v);
+		free(now.victims);
 		if (v->n == seen)
 			break;
 		/* This fails for the child of a traced process, which is stopped from its start. */
@@ -310,7 +307,7 @@ static int pause_processes(struct process_faults *pf, struct process_fault_state
 		if (r > 0 && scan == RESCANS_MAX - 1)
 			journal__note(
 				pf->ctx->journal, NOTE_WARNING,
-				"%s: matching processes keep starting, and later ones are not paused; select their parent too",
+				"%s: matching processes keep starting, and later ones are not affected; select their parent too",
 				fs->f->name);
 	}
 	return n;
@@ -327,7 +324,7 @@ static unsigned int pause_new_containers(struct process_faults *pf, struct proce
 		return 0;
 	r = find_outside_lab(pf, fs->f, &found);
 	if (!r && found.n)
-		r = pause_processes(pf, fs, &found);
+		r = stop_processes(pf, fs, &found);
 	free(found.v);
 	json_object_update(fs->containers, all);
 	if (r < 0 && r != -ESRCH)
@@ -468,17 +465,6 @@ static int pause_on_node(const struct process_faults *pf, const struct fault *f,
 	return r;
 }
 
-static int kill_on_node(struct lab *lab, const struct fault *f, const char *node)
-{
-	_cleanup_free_ pid_t *v = NULL;
-	const size_t n = lab__find(lab, node, f->process.name, &v);
-	struct ptrace_stop *stop = hold(v, n);
-	const int r = lab__terminate(lab, node, SIGKILL, f);
-
-	ptrace_stop__end(stop);
-	return r;
-}
-
 /* Returns the number of processes that @fs affects on @node. */
 static int try_on_node(struct process_faults *pf, const struct process_fault_state *fs,
 		       const char *node)
@@ -497,9 +483,7 @@ static int try_on_node(struct process_faults *pf, const struct process_fault_sta
 	}
 	if (has_type(f, FAULT_PAUSE))
 		return pause_on_node(pf, f, node);
-	if (has_type(f, FAULT_KILL))
-		return kill_on_node(pf->ctx->lab, f, node);
-	return lab__terminate(pf->ctx->lab, node, SIGTERM, f);
+	return lab__terminate(pf->ctx->lab, node, has_type(f, FAULT_KILL) ? SIGKILL : SIGTERM, f);
 }
 
 static int apply_to_node(struct process_faults *pf, const struct process_fault_state *fs,
@@ -719,6 +703,64 @@ bool process_faults__restart_dependents(struct process_faults *pf, bool force)
 	return left;
 }
 
+/*
+ * In a crash or a power failure, no process can react to the death of another, as by shutting down cleanly or
+ * starting a new worker. So all are stopped until all have been killed. If that fails, they are killed anyway.
+ */
+static void hold(struct process_faults *pf, struct process_fault_state *fs,
+		 struct process_list *outside)
+{
+	const struct experiment *e = pf->ctx->e;
+	_cleanup_free_ pid_t *all = NULL;
+	size_t n_all = 0;
+
+	for (const struct lab_node *node = e->nodes; e->n_nodes && node < e->nodes + e->n_nodes;
+	     node++) {
+		_cleanup_free_ pid_t *v = NULL;
+		size_t n = 0;
+
+		if (lab__is_target(e, fs->f, node->name))
+			n = lab__find(pf->ctx->lab, node->name, fs->f->process.name, &v);
+		for (size_t i = 0; i < n; i++)
+			*ARRAY_ADD(all, n_all) = v[i];
+	}
+	if (n_all)
+		add_stop(fs, all, n_all);
+	if (outside->n)
+		stop_processes(pf, fs, outside);
+}
+
+/* Returns whether another fault than @fs has terminated processes of node @i. */
+static bool is_terminated(const struct process_faults *pf, const struct process_fault_state *fs,
+			  size_t i)
+{
+	for (const struct process_fault_state *o = pf->faults; o->f; o++)
+		if (o != fs && !is_persistent(o->f) && !has_type(o->f, FAULT_COMMAND) &&
+		    (o->active || o->unreverted[i]) &&
+		    lab__is_target(pf->ctx->e, o->f, pf->ctx->e->nodes[i].name))
+			return true;
+	return false;
+}
+
+/* Returns the number of processes, and sets *@missed to a node on which none has the fault's name. */
+static int apply_to_lab(struct process_faults *pf, const struct process_fault_state *fs,
+			const char **missed)
+{
+	int sum = 0;
+
+	for (size_t i = 0; i < pf->ctx->e->n_nodes; i++) {
+		const struct lab_node *node = &pf->ctx->e->nodes[i];
+		const int n = lab__is_target(pf->ctx->e, fs->f, node->name)
+				      ? apply_to_node(pf, fs, node->name)
+				      : -1;
+
+		if (!n && fs->f->process.name && !is_terminated(pf, fs, i))
+			*missed = node->name;
+		sum += MAX(n, 0);
+	}
+	return sum;
+}
+
 unsigned int process_faults__begin(struct process_faults *pf, size_t fault, struct window during)
 {
 	const int64_t t_ns = during.start_ns;
@@ -736,16 +778,20 @@ unsigned int process_faults__begin(struct process_faults *pf, size_t fault, stru
 	if (has_type(f, FAULT_COMMAND))
 		return pf->ctx->hooks.start_commands(pf->ctx->hooks.arg, f);
 	fs->syncs_at_start = count_syncs(pf, f);
-	n = for_each_node(pf, fs, apply_to_node);
 	if (has_type(f, FAULT_PAUSE) && selection__lists_pods(pf->ctx->plan->selection))
 		fs->containers = list_containers(pf, f);
 	scan_ns = clock__now();
 	r = find_outside_lab(pf, f, &outside);
+	if (has_type(f, FAULT_KILL))
+		hold(pf, fs, &outside);
 	for (size_t i = 0; i < outside.n_victims; i++)
-		server_exits__attribute(pf->ctx->exits, outside.v[i], f->name,
+		server_exits__attribute(pf->ctx->exits, outside.victims[i].pid, f->name,
 					f->for_ns > 0 ? during.end_ns : t_ns);
 	kill_victims(&outside);
 	scan_ns = clock__now() - scan_ns;
+	n = apply_to_lab(pf, fs, &outside.missed);
+	if (has_type(f, FAULT_KILL))
+		end_stops(fs);
 	if (outside.n && scan_ns > TOLERANCE_MAX_NS)
 		journal__impair(
 			pf->ctx->journal,
@@ -756,10 +802,11 @@ unsigned int process_faults__begin(struct process_faults *pf, size_t fault, stru
 			"%s: it began %.1f s late: chaos was stalled while it listed the processes of the host",
 			f->name, SECONDS(scan_ns));
 	if (!r && outside.n)
-		r = has_type(f, FAULT_PAUSE) ? pause_processes(pf, fs, &outside) : (int)outside.n;
+		r = has_type(f, FAULT_PAUSE) ? stop_processes(pf, fs, &outside) : (int)outside.n;
 	if (r > 0 && has_type(f, FAULT_PAUSE))
 		warn_of_children(pf, f, outside.v, outside.n);
 	free(outside.v);
+	free(outside.victims);
 	if (r < 0)
 		journal__impair_now(
 			pf->ctx->journal, IMPAIRMENT_FAULT_FAILED, f->name, "%s: %s", f->name,
@@ -770,7 +817,8 @@ unsigned int process_faults__begin(struct process_faults *pf, size_t fault, stru
 				    "%s: not all processes were killed: %s", f->name,
 				    strerror(-outside.error));
 	/* The hits of other endpoints and occurrences would otherwise hide this. */
-	else if (outside.missed && (f->to.n > 1 || f->every_ns || f->n_occurrences || outside.n))
+	else if (outside.missed &&
+		 (f->to.n > 1 || f->every_ns || f->n_occurrences || outside.n || n))
 		journal__impair_now(pf->ctx->journal, IMPAIRMENT_FAULT_FAILED, f->name,
 				    "%s: reached no process of %s at +%.1f s", f->name,
 				    outside.missed, (double)t_ns / NS_PER_S);
@@ -804,9 +852,7 @@ void process_faults__end(struct process_faults *pf, size_t fault)
 		pf->ctx->hooks.finish_commands(pf->ctx->hooks.arg, fs->f);
 		return;
 	}
-	while (fs->n_stops)
-		ptrace_stop__end(fs->stops[--fs->n_stops]);
-	free(TAKE_PTR(fs->stops));
+	end_stops(fs);
 	json_decref(TAKE_PTR(fs->containers));
 	for (size_t i = 0; i < e->n_nodes; i++)
 		fs->unreverted[i] = lab__is_target(e, fs->f, e->nodes[i].name);

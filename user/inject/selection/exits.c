@@ -10,7 +10,6 @@
 #include "lib/array.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
-#include "lib/file.h"
 #include "lib/memory.h"
 #include "lib/os/process.h"
 
@@ -253,7 +252,7 @@ void server_exits__attribute(struct server_exits *x, pid_t pid, const char *faul
 			w->fault_until_ns =
 				depth ? MAX(end_ns, journal__now(x->journal) + FOLLOW_NS) : 0;
 		}
-		pid = (pid_t)file__process_status(pid, "\nPPid:");
+		pid = process__launcher(pid);
 	}
 }
 

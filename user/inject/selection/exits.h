@@ -29,7 +29,7 @@ size_t server_exits__count(const struct server_exits *x);
 
 /*
  * The fault named @fault, a borrowed string, is about to kill process @pid, and ends at run time @end_ns.
- * Until then it also explains the exit of an ancestor, such as a launcher that only waits for its child.
+ * Until then it also explains the exit of its launchers; see process__launcher().
  */
 void server_exits__attribute(struct server_exits *x, pid_t pid, const char *fault, int64_t end_ns);
 

@@ -4,6 +4,7 @@
 #include "lib/cleanup.h"
 #include "lib/file.h"
 #include "lib/log.h"
+#include "lib/memory.h"
 
 #include <fcntl.h>
 #include <sched.h>
@@ -221,4 +222,47 @@ bool process__crashed(int status)
 	const int sig = WIFSIGNALED(status) ? WTERMSIG(status) : 0;
 
 	return sig == SIGSEGV || sig == SIGABRT || sig == SIGBUS || sig == SIGILL || sig == SIGFPE;
+}
+
+static bool has_socket(pid_t pid, const char *inode)
+{
+	/* A server opens its listening sockets before its many connections. */
+	enum { FDS_MAX = 1024 };
+	_cleanup_free_ char *path = xasprintf("/proc/%d/fd", pid);
+	_cleanup_free_ char *wanted = xasprintf("socket:[%s]", inode);
+	_cleanup_closedir_ DIR *dir = opendir(path);
+	const struct dirent *d;
+
+	for (int i = 0; dir && i < FDS_MAX && (d = readdir(dir)); i++) {
+		char link[64] = "";
+
+		if (readlinkat(dirfd(dir), d->d_name, link, sizeof(link) - 1) > 0 &&
+		    !strcmp(link, wanted))
+			return true;
+	}
+	return false;
+}
+
+/* The kernel lists the listening sockets of @table first; their state is 0A. */
+static bool listens(pid_t pid, const char *table)
+{
+	_cleanup_free_ char *path = xasprintf("/proc/%d/net/%s", pid, table);
+	_cleanup_fclose_ FILE *f = fopen(path, "re");
+	char line[256], state[3], inode[21];
+
+	if (!f || !fgets(line, sizeof(line), f))
+		return false;
+	while (fgets(line, sizeof(line), f) &&
+	       sscanf(line, "%*s %*s %*s %2s %*s %*s %*s %*s %*s %20s", state, inode) == 2 &&
+	       !strcmp(state, "0A"))
+		if (has_socket(pid, inode))
+			return true;
+	return false;
+}
+
+pid_t process__launcher(pid_t pid)
+{
+	const pid_t parent = (pid_t)file__process_status(pid, "\nPPid:");
+
+	return parent > 0 && !listens(parent, "tcp") && !listens(parent, "tcp6") ? parent : 0;
 }

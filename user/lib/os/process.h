@@ -79,4 +79,10 @@ int process__limit_memory(uint64_t bytes, bool hard);
 /* Returns whether the @status of waitpid() has a signal that a bug causes, such as SIGSEGV. */
 bool process__crashed(int status);
 
+/*
+ * Returns the parent of @pid if that may only be its launcher, which exits with it. Returns 0 if the parent
+ * has a listening TCP socket, and so is a server itself, or if there is none.
+ */
+pid_t process__launcher(pid_t pid);
+
 #endif

@@ -249,6 +249,8 @@ static void check_old_values(const struct final_reader *rd, struct response *res
 {
 	const struct load *l = rd->load;
 
+	if (l->base_unknown)
+		return response__error(resp, OUTCOME_FAIL, FINAL_OLD_VALUES_UNKNOWN);
 	if (!l->old_values || ledger__missing(l->ledger, &rd->values))
 		return;
 	if (rd->report->listed - rd->values.n < l->old_values)
@@ -280,16 +282,19 @@ static bool may_be_partial(const struct final_reader *rd)
 /*
  * The `list` of a custom system may return only the first page of the values, or an error that no pattern
  * matches. A read that finds a missing one shows that, unless it comes from a cache; so the list must fit too.
- * Otherwise the list may be an index that lags, which is a reason to wait.
+ * Otherwise the list may be an index that lags, which is a reason to wait. If the read fails too, so has an
+ * empty list, and its response @listed becomes that of the read.
  */
-static void check_pagination(struct final_reader *rd, struct store *s)
+static void check_pagination(struct final_reader *rd, struct store *s, struct response *listed)
 {
 	const struct load *l = rd->load;
 	struct request rq = {.action = ACTION_FIND, .object = OBJECT_SET};
+	const struct custom_exchange *read;
 	int64_t missing;
 
 	if (!l->cfg.custom || l->object != OBJECT_SET)
 		return;
+	read = custom__find(l->cfg.custom, "set", "read");
 	missing = ledger__missing(l->ledger, &rd->values);
 	/* Some may really be lost, so this tries the first, the middle and the last. */
 	for (int64_t k = 0; k < 3 && k < missing && !rd->values.hidden && !rd->values.may_lag;
@@ -300,6 +305,10 @@ static void check_pagination(struct final_reader *rd, struct store *s)
 		if (rq.value == NO_VALUE)
 			return;
 		resp = store__execute(s, &rq, clock__now() + IDLE_TIMEOUT_NS);
+		/* Without `none`, a read also fails if the value is missing. */
+		if (resp.outcome != OUTCOME_OK && !rd->values.n && may_be_partial(rd) && read &&
+		    read->patterns[CUSTOM_NONE])
+			*listed = resp;
 		if (resp.outcome != OUTCOME_OK)
 			return;
 		if (resp.found && !may_be_partial(rd))
@@ -330,7 +339,7 @@ static struct response read_store(struct final_reader *rd)
 	if (resp.outcome == OUTCOME_OK && !l->cfg.log && !is_empty)
 		resp = object__list(l, s, rd->deadline_ns, &rd->values);
 	if (resp.outcome == OUTCOME_OK && rd->attempt)
-		check_pagination(rd, s);
+		check_pagination(rd, s, &resp);
 	if (l->object == OBJECT_BANK && resp.found && resp.value < 0)
 		rd->negative_total = resp.value;
 	rd->checksum = resp.checksum;
@@ -966,12 +975,40 @@ static size_t fewest_listed(const struct final_reader *readers, size_t n)
 	return fewest;
 }
 
+/* A set starts at least this far above the values that it has, since more may be on their way from an earlier run. */
+#define RUN_VALUES 100000
+
+/* Reads through every instance, and returns whether one has responded. */
+static bool find_base(struct load *l, struct final_reader *readers, int64_t timeout_ns,
+		      const _Atomic int *stop)
+{
+	bool responded = false;
+
+	start_all(l, readers, 0, 0, timeout_ns, stop);
+	end_all(l, readers, stop);
+	for (size_t i = 0; i < l->n_instances; i++) {
+		const int64_t max = readers[i].report->max;
+
+		if (l->object == OBJECT_SET && max >= l->base && max < VALUE_MAX / 2)
+			l->base = (max / RUN_VALUES + 2) * RUN_VALUES;
+		responded |= readers[i].result == COMPLETE;
+	}
+	return responded;
+}
+
+/* Returns whether values of an earlier run could be taken for those of this one. */
+static bool may_have_old_values(const struct load *l)
+{
+	return load__has_state(l) && l->object == OBJECT_SET && !l->ops->marks && !l->cfg.in_lab &&
+	       (l->cfg.custom || !l->cfg.shared_run_id);
+}
+
 int load__initial_read(struct load *l, int64_t until_ns, const _Atomic int *stop, struct error *err)
 {
 	struct final_reader *readers;
 	const struct final_reader *unresponsive;
 	int64_t limit = l->cfg.w.timeout_ns < NS_PER_S ? l->cfg.w.timeout_ns : NS_PER_S;
-	bool awaits_setup = false;
+	bool awaits_setup = false, responded;
 	int r;
 
 	if (l->ops && !load__has_state(l) && !l->sessions && !l->cfg.log)
@@ -982,14 +1019,7 @@ int load__initial_read(struct load *l, int64_t until_ns, const _Atomic int *stop
 	readers = alloc_readers(count_readers(l));
 	do {
 		l->base = awaits_setup ? 0 : l->base;
-		start_all(l, readers, 0, 0, limit, stop);
-		end_all(l, readers, stop);
-		for (size_t i = 0; i < l->n_instances && l->object == OBJECT_SET; i++) {
-			int64_t max = readers[i].report->max;
-
-			if (max >= l->base && max < VALUE_MAX)
-				l->base = max + 1;
-		}
+		responded = find_base(l, readers, limit, stop);
 		unresponsive = first_unresponsive(readers, l->n_instances);
 		/* A client program may take long to start. */
 		if (limit < until_ns - clock__now())
@@ -1000,6 +1030,12 @@ int load__initial_read(struct load *l, int64_t until_ns, const _Atomic int *stop
 			       (r || l->base);
 	} while ((awaits_setup || (!r && unresponsive)) && clock__now() < until_ns &&
 		 !pause_until(clock__now() + RETRY_INTERVAL_NS, stop));
+	/* A slow list gets as much time as in the final reads. */
+	if (!r && !responded && unresponsive && may_have_old_values(l) && !(stop && *stop)) {
+		l->base_unknown = !l->cfg.custom || l->cfg.shared_run_id ||
+				  !find_base(l, readers, 2 * IDLE_TIMEOUT_NS, stop);
+		unresponsive = first_unresponsive(readers, l->n_instances);
+	}
 	l->common->next_value = l->base;
 	if (l->cfg.in_lab && l->base)
 		l->old_values = fewest_listed(readers, l->n_instances);

@@ -127,6 +127,7 @@ struct load {
 	size_t old_values;		/* how many of those must remain */
 	size_t old_duplicates;		/* how many of them were duplicated before the run */
 	_Atomic int64_t *first_offsets; /* see struct store_spec */
+	bool base_unknown;		/* no server has listed the values from before the run */
 	bool prepared;			/* every server has responded to the initial read */
 	/* its server did not respond before the start, or NULL */
 	const struct load_worker *unresponsive;
