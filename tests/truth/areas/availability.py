@@ -606,10 +606,10 @@ def missing_at_end(t):
 
 @fact
 def slowdown(t):
-    """Medians are taken over a second or 20 requests, so each end of a slowdown may be off by half of that."""
+    """Medians are taken over a second or 20 requests, so each end of a slowdown may be off by half of that. Retries take time too."""
     m = margin(t)
     good = [a for a in t.attempts if a.outcome == 'ok' and a.ended <= t.end]
-    slow = [a for a in good if a.ended - a.sent > 0.099 - 2 * t.slack and
+    slow = [a for a in good if (a.number or a.ended - a.sent > 0.099 - 2 * t.slack) and
             not any(start + m < a.ended < end + 5 - m for start, end in fault_windows(t))]
     if not slow:
         return NONE_OR_ZERO
@@ -1409,7 +1409,9 @@ def _(t):
     if not certain or not failures_are_unambiguous(t) or not counts_against_the_service(t):
         return ANY
     bad, more = certain.count(False), possible.count(False)
-    return between(bad / (len(certain) + len(possible)), (bad + more) / (len(certain) + more))
+    rate = between(bad / (len(certain) + len(possible)), (bad + more) / (len(certain) + more))
+    # A request that was already overdue when the fault began may have failed without it.
+    return one_of(rate, at_least(rate)) if more else rate
 
 
 CLIENTS = 'user/judge/analysis/workload/clients.c'

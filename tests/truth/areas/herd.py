@@ -8,7 +8,7 @@ from collections import Counter
 
 import chaos
 from compare import ANY, OTHERS, UNKNOWN, at_most, between, defect, finding, metric, metrics, near, one_of, prop
-from scenario import add_episode, add_fault, add_nodes, add_workload, family, isolate, uniform
+from scenario import add_episode, add_fault, add_nodes, add_workload, emptied, family, isolate, uniform
 from truth import active, fact, fault_windows, operations
 
 BIN = 0.1
@@ -352,6 +352,18 @@ def harmless_additions_neither_hide_nor_invent_a_herd(t, run):
             yield f"the {kind} is hidden by {added}: the kind is {herd['kind']}"
         if happened is False and kind in found:
             yield f'a {kind} is invented by {added}'
+
+
+@prop
+def a_server_that_gradually_becomes_slow_is_not_metastable(t, _):
+    """In the end each request takes longer than the timeout, with or without the retries."""
+    if t.real or t.s['family'] != 'overload' or t.s['seed'] % 16 != 4:
+        return
+    s = emptied(t.s, duration=22, queue={'workers': 16, 'seconds': 0.6, 'limit': 1000, 'ramp': [6, 10]})
+    add_workload(s, 'http', ['c1'], 'n1', clients=100, rate=20, timeout=0.5, retry={'policy': 'immediate', 'attempts': 3})
+    add_fault(s, 'pause', 5, 1, target='n1')
+    if chaos.run_virtual(s)[1].summary['herd']['metastable']:
+        yield 'the failure is called metastable'
 
 
 HERD = 'user/judge/analysis/herd/'

@@ -370,6 +370,8 @@ def a_paused_leader_excuses_no_refusal(t, _):
     add_episode(s, 'lead', ['n1'], epoch=1)
     add_fault(s, 'pause', 4, 8.5, target='n1')
     truth, own = chaos.run_virtual(s)
+    if all(a.outcome == 'ok' for a in truth.attempts if a.node == 'n1'):
+        return  # The refused writes would have outwaited the pause too.
     if (failed := own.summary['requests']['failed']) < (refused := sum(a.op == 'add' and 5 < a.sent < 11 for a in truth.attempts)):
         yield f'{failed} requests failed, but {refused} writes were refused while the leader was paused'
 

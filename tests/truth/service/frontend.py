@@ -3,7 +3,8 @@
 What happens to a request of either API before it is performed: errors, latency, hangs, and a queue.
 
 `scenario['queue']`, if it is set, is {workers, seconds, limit}: each request occupies a worker for that long, also if
-its client has given up. A request that finds `limit` others waiting is refused.
+its client has given up. A request that finds `limit` others waiting is refused. With `ramp`, which is [from, to], the
+service time grows to `seconds` in that time.
 
 Log:
     queue    length     the number of waiting requests has changed
@@ -58,12 +59,16 @@ class Frontend:
     def refuse(request, respond, status):
         respond(status if request['api'] == 'http' else 'fail')
 
+    def service_time(self):
+        start, end = self.queue.get('ramp', (-2, -1))
+        return self.queue['seconds'] * min(1, max(0.01, (self.env.now - start) / (end - start)))
+
     def enqueue(self, request, respond):
         if not self.queue:
             self.node.execute(request, respond)
         elif self.busy < self.queue['workers']:
             self.busy += 1
-            self.env.after(self.queue['seconds'], self.finish, request, respond)
+            self.env.after(self.service_time(), self.finish, request, respond)
         elif len(self.waiting) < self.queue['limit']:
             self.waiting.append((request, respond))
             self.env.log('queue', length=len(self.waiting))
@@ -73,7 +78,7 @@ class Frontend:
     def finish(self, request, respond):
         self.node.execute(request, respond)
         if self.waiting:
-            self.env.after(self.queue['seconds'], self.finish, *self.waiting.popleft())
+            self.env.after(self.service_time(), self.finish, *self.waiting.popleft())
             self.env.log('queue', length=len(self.waiting))
         else:
             self.busy -= 1

@@ -15,6 +15,8 @@
  *   - it would respond in time without that queue. Either its time to first byte is below the
  *     timeout, because the queue is in front of it, or its responses never paused for most of a
  *     timeout, except until a heal. They do when each request suddenly takes that long
+ *   - the service never served its usual load again after the heal. If it did, something other than
+ *     that load has started the outage, such as a service time that grows
  *
  * There is no metastable failure if goodput recovered, if the load fell, or if requests fail
  * without waiting in a queue. Everything else is unknown.
@@ -43,6 +45,8 @@
 	"the service did not recover, but so many attempts succeed that the others may be slow whatever the load"
 #define MAY_BE_SLOW \
 	"the service did not recover and works at its capacity, but it may be too slow for the timeout even without the additional attempts"
+#define RELAPSED \
+	"the service works at its capacity, but it had recovered and then failed again under its usual load, so it may have become slow"
 #define SENDS_ERRORS \
 	"the service did not recover, but its last responses were errors, which say nothing about its capacity"
 #define LAST_RESPONSES 10
@@ -193,6 +197,24 @@ static bool sends_errors(const struct history *h, const struct herd_metric *w,
 	return 2 * errors > seen;
 }
 
+/* Returns whether @s, which had @usual requests per second, has served that load of @w for a second after the heal. */
+static bool had_recovered(const struct history *h, const struct herd *x,
+			  const struct herd_metric *w, const struct herd_metric *s, double usual)
+{
+	const struct window after = {w->windows->recovery.start_ns, w->windows->end.start_ns};
+
+	for (int64_t t = after.start_ns; t + NS_PER_S <= after.end_ns; t += NS_PER_S) {
+		struct window second = {t, t + NS_PER_S};
+		const struct attempt_counts c = attempts__count(&x->workloads[w->workload].attempts,
+								&(struct windows){&second, 1});
+
+		if (c.sent >= w->served.baseline / 2 && c.failed <= 0.1 * c.sent &&
+		    service__rates(h, s->bins, second).requests < AMPLIFIED * usual)
+			return true;
+	}
+	return false;
+}
+
 /*
  * Sets the overload of workload @w if one of its services is at its capacity, and all work.
  * Otherwise it sets the reason why that is unknown.
@@ -225,6 +247,8 @@ static bool find_bottleneck(const struct history *h, const struct herd *x, struc
 			reason = SENDS_ERRORS;
 		else if (may_be_slow(h, x, s, w->windows, h->workloads[w->workload].timeout_ns))
 			reason = MAY_BE_SLOW;
+		else if (had_recovered(h, x, w, s, usual))
+			reason = RELAPSED;
 		else
 			found = (struct herd_overload){s->service, responses};
 	}
