@@ -60,6 +60,20 @@ YAML
 is "a kill explains no later exit, nor that of a server whose helper it ends" "master replaced server" "$(crashes later)" || diag "$(cat "$tmp/later.out")"
 like "a pause says that it leaves children running" 'freeze: a paused process has children' "$(cat "$tmp/later.out")"
 
+run launchers <<YAML
+  duration: 7s
+  lab:
+    nodes:
+      slow: {sh: true, run: "tail -f /dev/null; sleep 2; exit 137"}
+      orphan: {run: "timeout 600 flock -n $tmp/lock sh -c 'sleep 600'", ready: {command: "sh -c '! flock -n $tmp/lock true'", within: 60s}}
+  faults:
+    - {name: child, at: 1s, for: 500ms, to: slow, kill: tail}
+    - {name: parent, at: 1s, for: 500ms, to: orphan, kill: timeout}
+YAML
+is "a launcher may exit after the fault, or fail beside its orphan" "" "$(crashes launchers)" || diag "$(cat "$tmp/launchers.out")"
+is "the first is restarted, and the second is not" parent \
+	"$(jq -r 'select(.kind == "not_restarted").fault' "$tmp/launchers/events.jsonl")"
+
 # Each server prints a line as soon as the other has closed their FIFO.
 mkfifo "$tmp/fifo"
 cat >"$tmp/pair.py" <<PY

@@ -90,7 +90,7 @@ store view queue 'sleep 1000' 'push: {sh: true, command: "echo ${value} >> ${dir
     list: {sh: true, value: "^m?([0-9]+)$", ok: ^end,
       command: "cd ${dir}; if [ -s in -a ! -s out ]; then tee out < in; else ls; fi; echo end"}'
 store garbage set 'ln -f in out; sleep 1000' "${add/echo ok/'[ ${value} = 3 ] && echo NaN || echo ok'}, $list"
-for accounts in same:'130 70' differ:'60 140'; do
+for accounts in same:'130 70' differ:'60 140' error:'no leader'; do
 	start "bank-${accounts%:*}" <<END
   duration: 2s
   settle: 4s
@@ -212,6 +212,7 @@ holds rollback "the system gets time to react to the last heal" '.verdict == "fa
 holds garbage "output that matches no pattern may be wrong" '.requests.wrong == 1 and .bounds["requests.wrong"] == "at most"'
 holds bank-same "the order of balances does not matter" '.writes.diverged == false'
 holds bank-differ "an equal total does not hide other balances" '.verdict == "fail" and .writes.diverged'
+holds bank-error "an error message is no total of 0" '.verdict != "pass" and .requests.failed > 0 and .writes.diverged != true'
 holds slow "settle waits longer" '.verdict == "pass" and .writes.lost == 0'
 holds late "a loss late in the settle time is no pause between batches" '.verdict == "fail" and .writes.lost == 2'
 holds crash "a server that crashes while the run settles fails it" '.verdict == "fail" and .servers.crashed == 1'

@@ -80,7 +80,7 @@ struct lab_exit {
 	bool masked;	   /* it is the status 0 of a shell, which says nothing about its server */
 	bool before_ready; /* it exited while the lab was starting, as setup commands do */
 	const char *fault; /* the fault that terminated it, or NULL */
-	bool is_late; /* that disk fault has ended, and lab__fail_disk() with NULL restarts it now */
+	bool is_late;	   /* that fault has ended, so lab__restart_late() has to restart it */
 };
 
 /*
@@ -146,6 +146,8 @@ const char *lab__next_not_restarted(struct lab *lab, const char **ret_node, cons
  * the commands that have exited, except those that another active fault has terminated too.
  */
 int lab__restart(struct lab *lab, const char *node, const char *comm, struct error *err);
+/* Restarts the commands of @node whose exit `is_late`. Returns how many, or a negative errno. */
+int lab__restart_late(struct lab *lab, const char *node, struct error *err);
 /*
  * Advances the readiness check of a node that lab__restart() has started. Returns true until it has
  * succeeded or timed out. A TCP check may block for 60 ms.

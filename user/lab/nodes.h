@@ -29,11 +29,15 @@ struct lab_command {
 	struct lab_exit exit;	/* the last one */
 	const char *fault;	/* the fault that terminated it, until it is restarted */
 	const char *hit_name;	/* an active fault has signalled a process of it by this name */
-	const char *late_fault; /* it has outlived this disk fault, which may yet make it exit */
+	const char *late_fault; /* it has outlived this fault, which may yet make it exit */
 	int64_t late_until_ns;	/* CLOCK_MONOTONIC: until then */
 	const char
+		*awaits; /* it has launched a process of this name, which late_fault has killed */
+	const char
 		*rerun_by; /* this fault has run it again while a daemon of it was still running */
-	int status;	   /* exit status, as from waitpid */
+	const char *rerun_for; /* the name of the processes that this fault had killed */
+	int64_t rerun_ns;      /* CLOCK_MONOTONIC */
+	int status;	       /* exit status, as from waitpid */
 };
 
 /* An active fault that has terminated processes of a node. */

@@ -82,15 +82,18 @@ static const char *killed_by(const struct lab_command *c)
 	return find_termination(c, true);
 }
 
-/* Returns the disk fault that may have made @c exit with @status now, or NULL. */
-static const char *disk_fault_of(const struct lab_command *c, int status)
+/* Returns the disk fault, or the fault that has just ended, that may have made @c exit with @status now, or NULL. */
+static const char *indirect_cause(const struct lab_command *c, int status)
 {
 	const bool was_stopped =
 		c->met_action && !process__crashed(status) && (!status || WIFSIGNALED(status));
 
 	if (c->node->disk_fault)
 		return c->node->disk_fault;
-	return clock__now() < c->late_until_ns && !was_stopped ? c->late_fault : NULL;
+	return clock__now() < c->late_until_ns &&
+			       (c->awaits ? !process__crashed(status) : !was_stopped)
+		       ? c->late_fault
+		       : NULL;
 }
 
 /* Returns the fault that explains an exit of @c with @status now, or NULL. */
@@ -98,7 +101,27 @@ static const char *terminated_by(const struct lab_command *c, int status)
 {
 	/* A killed process may take long to exit. */
 	return find_termination(c, WIFSIGNALED(status) && WTERMSIG(status) == SIGKILL)
-		       ?: disk_fault_of(c, status);
+		       ?: indirect_cause(c, status);
+}
+
+static struct missing_server missing_server(const struct running_node *n, const char *comm,
+					    const char *fault)
+{
+	struct missing_server x = {.node = n, .fault = fault, .count = 1, .since_ns = clock__now()};
+
+	/* The kernel keeps 15 characters of a name. */
+	snprintf(x.comm, sizeof(x.comm), "%s", comm);
+	return x;
+}
+
+static void add_missing(struct lab *lab, struct missing_server x)
+{
+	for (struct missing_server *m = lab->missing; m < lab->missing + lab->n_missing; m++)
+		if (m->node == x.node && m->fault == x.fault && !strcmp(m->comm, x.comm)) {
+			m->count = MAX(m->count, x.count);
+			return;
+		}
+	*ARRAY_ADD(lab->missing, lab->n_missing) = x;
 }
 
 /*
@@ -137,6 +160,9 @@ static void record_exit(struct lab *lab, struct lab_command *c, int status)
 	struct running_node *n = c->node;
 	uint64_t one = 1;
 
+	/* The program that is run beside its own orphan exists for a moment, which is no restart. */
+	if (status && c->rerun_for && clock__now() < c->rerun_ns + LATE_EXIT_NS)
+		add_missing(lab, missing_server(n, c->rerun_for, c->rerun_by));
 	c->running = false;
 	c->status = status;
 	c->fault = terminated_by(c, status);
@@ -150,7 +176,7 @@ static void record_exit(struct lab *lab, struct lab_command *c, int status)
 				    .masked = !status && masks_status(c),
 				    .before_ready = !lab->ready,
 				    .fault = process__crashed(status)
-						     ? disk_fault_of(c, status)
+						     ? indirect_cause(c, status)
 						     : (c->fault ?: failed_rerun(lab, c)),
 				    .is_late = c->fault && !killed_by(c) && !n->disk_fault};
 	(void)!write(lab->event, &one, sizeof(one));
@@ -250,26 +276,6 @@ static size_t count_servers(const struct missing_server *x, const struct lab_pro
 	return found;
 }
 
-static struct missing_server missing_server(const struct running_node *n, const char *comm,
-					    const char *fault)
-{
-	struct missing_server x = {.node = n, .fault = fault, .count = 1, .since_ns = clock__now()};
-
-	/* The kernel keeps 15 characters of a name. */
-	snprintf(x.comm, sizeof(x.comm), "%s", comm);
-	return x;
-}
-
-static void add_missing(struct lab *lab, struct missing_server x)
-{
-	for (struct missing_server *m = lab->missing; m < lab->missing + lab->n_missing; m++)
-		if (m->node == x.node && m->fault == x.fault && !strcmp(m->comm, x.comm)) {
-			m->count = MAX(m->count, x.count);
-			return;
-		}
-	*ARRAY_ADD(lab->missing, lab->n_missing) = x;
-}
-
 /* Notes the servers of @n that nothing would bring back if the disk fault @fault ended them. */
 static void expose_servers(struct lab *lab, const struct running_node *n, const char *fault)
 {
@@ -329,9 +335,20 @@ void lab__poll(struct lab *lab)
 	check_exposed(lab);
 	expire_terminations(lab);
 	count = lab->n_missing ? procs__list(&lab->pidns, false, &v) : 0;
-	for (size_t i = lab->n_missing; i-- > 0;)
-		if (count_servers(&lab->missing[i], v, count) >= lab->missing[i].count)
-			lab->missing[i] = lab->missing[--lab->n_missing];
+	for (size_t i = lab->n_missing; i-- > 0;) {
+		const struct missing_server *x = &lab->missing[i];
+
+		if (count_servers(x, v, count) < x->count)
+			continue;
+		/* A launcher that has brought its server back is a supervisor. */
+		for (size_t k = 0; k < x->node->spec->n_run; k++) {
+			struct lab_command *c = &x->node->commands[k];
+
+			if (c->awaits && c->late_fault == x->fault)
+				c->awaits = c->late_fault = NULL;
+		}
+		lab->missing[i] = lab->missing[--lab->n_missing];
+	}
 }
 
 /* --- exits ------------------------------------------------------------------------------------ */
@@ -449,7 +466,7 @@ int servers__run_command(struct lab *lab, const struct spawn *s, struct lab_comm
 	c->id = id;
 	c->running = !r;
 	c->met_action = false;
-	c->hit_name = c->late_fault = c->rerun_by = NULL;
+	c->hit_name = c->late_fault = c->awaits = c->rerun_by = c->rerun_for = NULL;
 	return r;
 }
 
@@ -755,6 +772,7 @@ static int restart_terminated(struct lab *lab, struct running_node *n, const cha
 		c->met_action |= is_replaced && !c->running;
 		if (!c->running && !is_replaced && (c->fault || (c->met_action && is_empty))) {
 			const char *rerun_by = has_daemon(lab, c) ? c->fault : NULL;
+			const char *rerun_for = rerun_by ? c->hit_name : NULL;
 
 			/* If a command that starts afresh does not bring up its servers, they have failed. */
 			for (size_t i = lab->n_exposed; !rerun_by && i-- > 0;)
@@ -764,6 +782,8 @@ static int restart_terminated(struct lab *lab, struct running_node *n, const cha
 			if (r)
 				return r;
 			c->rerun_by = rerun_by;
+			c->rerun_for = rerun_for;
+			c->rerun_ns = clock__now();
 			started++;
 		}
 		c->fault = NULL;
@@ -830,6 +850,17 @@ static const struct lab_daemon *find_shared(const struct lab *lab, const struct 
 	return NULL;
 }
 
+/* A launcher may clean up, or be paused, before it follows the processes that @t has ended. */
+static void await_launchers(struct running_node *n, const struct termination *t)
+{
+	for (struct lab_command *c = n->commands; c < n->commands + n->spec->n_run; c++)
+		if (c->running && !strcmp(c->hit_name ?: "", t->comm)) {
+			c->awaits = t->comm;
+			c->late_fault = t->fault;
+			c->late_until_ns = clock__now() + LATE_EXIT_NS;
+		}
+}
+
 int lab__restart(struct lab *lab, const char *node, const char *comm, struct error *err)
 {
 	struct running_node *n = lab_nodes__find(lab->nodes, node);
@@ -846,8 +877,10 @@ int lab__restart(struct lab *lab, const char *node, const char *comm, struct err
 	r = wait_terminated(lab, n, t);
 	/* If an action has restarted the processes, a second instance would fail. */
 	is_replaced = comm && t->met_action && has_action_daemon(lab, n, comm);
-	if (t->n_pids && !has_own_command(lab, n, comm))
+	if (t->n_pids && !has_own_command(lab, n, comm)) {
 		add_missing(lab, missing_server(n, comm, t->fault));
+		await_launchers(n, t);
+	}
 	free(t->pids);
 	n->n_terminations--;
 	memmove(t, t + 1, (size_t)(n->terminations + n->n_terminations - t) * sizeof(*t));
@@ -908,6 +941,11 @@ static void expect_late_exits(struct lab *lab, struct running_node *n)
 		if (d->c.node == n && failed_in & disk_bit(n, d->origin))
 			allow_late_exit(&d->c);
 	}
+}
+
+int lab__restart_late(struct lab *lab, const char *node, struct error *err)
+{
+	return restart_terminated(lab, lab_nodes__find(lab->nodes, node), NULL, err);
 }
 
 int lab__fail_disk(struct lab *lab, const char *node, const char *fault, struct error *err)

@@ -83,11 +83,11 @@ static void record_server_exit(struct journal *j, const struct lab_exit *x)
 	journal__event(j, EVENT_SERVER_EXIT, journal__now(j), o);
 }
 
-/* The disk fault that has made the server exit is over, so nothing else would restart it. */
+/* The fault that has made the server exit is over, so nothing else would restart it. */
 static void restart_late(struct lab *lab, struct journal *j, const struct lab_exit *x)
 {
 	struct error err = {0};
-	const int started = lab__fail_disk(lab, x->node, NULL, &err);
+	const int started = lab__restart_late(lab, x->node, &err);
 
 	if (started < 0)
 		journal__impair_now(j, IMPAIRMENT_NOT_RESTARTED, x->fault, "%s: not restarted: %s",
@@ -95,9 +95,8 @@ static void restart_late(struct lab *lab, struct journal *j, const struct lab_ex
 	if (started <= 0)
 		return;
 	record_node(j, x->node, "started");
-	journal__log(j, journal__now(j),
-		     "%s: restarted, because it exited soon after %s had failed its sync calls",
-		     x->node, x->fault);
+	journal__log(j, journal__now(j), "%s: restarted, because it exited soon after %s", x->node,
+		     x->fault);
 }
 
 void lab_events__record_exits(struct lab *lab, struct journal *j, struct observer *observer)

@@ -346,7 +346,9 @@ def harmless_additions_neither_hide_nor_invent_a_herd(t, run):
     s, added = with_harmless_addition(t.s, random.Random(t.s['seed']))
     herd = chaos.run_virtual(s)[1].summary['herd']
     found = {e['kind'] for e in herd['evidence']}
-    is_open = all(w['mode'] == 'open' for w in t.workloads())
+    # If the retries only follow the fault, an added one may as well have met an outage of another origin.
+    is_open = all(w['mode'] == 'open' for w in t.workloads()) and any(
+        rate(t, w['name'], 'retried', 'fault') > rate(t, w['name'], 'offered', 'fault') / 2 for w in t.workloads())
     for kind, happened in zip(('retry storm', 'reconnect flood'), kinds(t)):
         if happened and kind not in found and (herd['kind'] == 'none' or is_open and kind == 'retry storm'):
             yield f"the {kind} is hidden by {added}: the kind is {herd['kind']}"

@@ -252,7 +252,8 @@ static void recovered(struct finding *f)
 	    f->a->writes.lost.end_ns > r->heal_ns &&
 	    (!f->a->requests.all.failed || f->a->writes.lost.end_ns > r->heal_ns + ns / 2))
 		return finding__add(
-			f, "Goodput, which excludes writes that the final reads lack, recovered %s after the heal",
+			f,
+			"Goodput, which excludes writes that the final reads lack, recovered %s after the heal",
 			finding__seconds(f, "recovery.time_s").v);
 	if (ns >= IMMEDIATE_NS && r->time.ns == r->stall_ns)
 		return finding__add(

@@ -11,6 +11,7 @@
 #include "systems/custom/exchange.h"
 #include "systems/system.h"
 
+#include <ctype.h>
 #include <math.h>
 #include <string.h>
 
@@ -78,6 +79,13 @@ static const struct custom_exchange *prepare(struct custom_store *s, const struc
 	return x;
 }
 
+static bool has_letter(const char *s)
+{
+	while (*s && !isalpha((unsigned char)*s))
+		s++;
+	return *s;
+}
+
 /* A sum of balances in floating point is off by less than this. */
 #define ROUNDING_ERROR 1e-6
 
@@ -134,6 +142,10 @@ static void custom_execute(void *store, const struct request *rq, struct respons
 		resp->value = resp->token = match.value;
 		resp->found = true;
 		resp->checksum = match.n_summed > 1 ? match.checksum ?: 1 : 0;
+	} else if (match.sums && !match.decided && has_letter(match.line)) {
+		/* It may be an error message, which proves nothing about the accounts. */
+		response__fail(resp, OUTCOME_UNKNOWN, CAUSE_WRONG_RESPONSE,
+			       "no balance, and no match of `none`: %.80s", match.line);
 	} else if (rq->action == ACTION_ACQUIRE) {
 		response__fail(resp, OUTCOME_UNKNOWN, CAUSE_WRONG_RESPONSE,
 			       "no fencing token: %.80s", match.line);
