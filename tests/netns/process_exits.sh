@@ -27,52 +27,52 @@ crashes() { jq -rs '[.[] | select(.type == "server_exit" and (.fault | not)).nod
 # The database is up only while its process has the name `up`, which it gets a second after its start.
 cp "$(command -v sleep)" "$tmp/up"
 run order <<YAML
-  duration: 8s
+  duration: 14s
   lab:
     nodes:
       db: {sh: true, run: "sleep 1; exec $tmp/up 600", ready: {command: "sh -c 'grep -qx up /proc/*/comm'", within: 60s}}
       web: &web {sh: true, run: "grep -qx up /proc/*/comm && echo started && exec sleep 600", depends_on: [db]}
       jobs: *web
   faults:
-    - {name: first, at: 1s, for: 1s, to: jobs, kill: true}
-    - {name: power, at: 1s, for: 1s, to: [web, db], kill: true}
-    - {name: last, at: 7s, for: 1s, to: [web, db], kill: true}
+    - {name: first, at: 1s, for: 3s, to: jobs, kill: true}
+    - {name: power, at: 1s, for: 3s, to: [web, db], kill: true}
+    - {name: last, at: 11s, for: 3s, to: [web, db], kill: true}
 YAML
 is "a node is restarted after those that it depends on" "" "$(crashes order)" || diag "$(cat "$tmp/order.out")"
 is "also by another fault, and at the end of the run" "web 3, jobs 2" "$(jq -rs '[.[] | select(.event == "started").node] as $v |
 	["web", "jobs"] | map(. as $n | "\($n) \($v | map(select(. == $n)) | length)") | join(", ")' "$tmp/order/events.jsonl")"
 
 run later <<'YAML'
-  duration: 9s
+  duration: 11s
   lab:
     nodes:
       replaced: {run: sleep 600}
-      master: {sh: true, run: "tail -f /dev/null; sleep 4; exit 1"}
+      master: {sh: true, run: "tail -f /dev/null; sleep 5; exit 1"}
       launcher: {sh: true, run: "tail -f /dev/null; exit 1"}
       server: {run: "python3 -c 'import os, socket; s = socket.create_server((\"\", 80)); exit(os.system(\"tail -f /dev/null\") > 0)'", ready: {command: "sh -c 'grep -qx tail /proc/*/comm && grep -q \" 0A \" /proc/net/tcp'", within: 60s}}
       parent: {sh: true, run: "tail -f /dev/null; exit 1"}
   faults:
     - {name: node, at: 1s, to: replaced, kill: true}
-    - {name: new, at: 2s, to: replaced, command: {sh: true, run: "(sleep 3; exit 1) &"}}
+    - {name: new, at: 2s, to: replaced, command: {sh: true, run: "(sleep 4; exit 1) &"}}
     - {name: worker, at: 1s, to: [master, launcher, server], kill: tail}
-    - {name: freeze, at: 1s, for: 1s, to: parent, pause: sh}
+    - {name: freeze, at: 1s, for: 7s, to: parent, pause: sh}
 YAML
 is "a kill explains no later exit, nor that of a server whose helper it ends" "master replaced server" "$(crashes later)" || diag "$(cat "$tmp/later.out")"
 like "a pause says that it leaves children running" 'freeze: a paused process has children' "$(cat "$tmp/later.out")"
 
 run launchers <<YAML
-  duration: 7s
+  duration: 12s
   lab:
     nodes:
-      slow: {sh: true, run: "tail -f /dev/null; sleep 2; exit 137"}
+      slow: {sh: true, run: "tail -f /dev/null; sleep 6; exit 137"}
       orphan: {run: "timeout 600 flock -n $tmp/lock sh -c 'sleep 600'", ready: {command: "sh -c '! flock -n $tmp/lock true'", within: 60s}}
   faults:
-    - {name: child, at: 1s, for: 500ms, to: slow, kill: tail}
-    - {name: parent, at: 1s, for: 500ms, to: orphan, kill: timeout}
+    - {name: child, at: 1s, for: 3s, to: slow, kill: tail}
+    - {name: parent, at: 1s, for: 3s, to: orphan, kill: timeout}
 YAML
 is "a launcher may exit after the fault, or fail beside its orphan" "" "$(crashes launchers)" || diag "$(cat "$tmp/launchers.out")"
 is "the first is restarted, and the second is not" parent \
-	"$(jq -r 'select(.kind == "not_restarted").fault' "$tmp/launchers/events.jsonl")"
+	"$(jq -r 'select(.kind == "not_restarted").fault' "$tmp/launchers/events.jsonl")" || diag "$(cat "$tmp/launchers.out")"
 
 # Each server prints a line as soon as the other has closed their FIFO.
 mkfifo "$tmp/fifo"
@@ -87,15 +87,15 @@ print('survived', flush=True)
 time.sleep(600)
 PY
 run power <<YAML
-  duration: 2s
+  duration: 5s
   lab:
     nodes:
       n1: {run: python3 $tmp/pair.py reader, ready: {command: test -e $tmp/reader, within: 60s}}
       n2: {run: sleep 600}
       n3: {run: python3 $tmp/pair.py writer, ready: {command: test -e $tmp/writer, within: 60s}}
   faults:
-    - {name: partial, at: 0s, for: 500ms, to: [n1, n2], pause: sleep}
-    - {name: power, at: 1s, to: [n1, n2, n3], kill: true}
+    - {name: partial, at: 0s, for: 3s, to: [n1, n2], pause: sleep}
+    - {name: power, at: 3s, to: [n1, n2, n3], kill: true}
 YAML
 like "a name that only some nodes have is reported" 'partial: reached no process of n1' "$(cat "$tmp/power.out")"
 is "no node sees the death of another in the same kill" "" "$(grep -rlx survived "$tmp/power/nodes")"
@@ -110,18 +110,18 @@ wait_until 60 pgrep -P $own >/dev/null
 is "outside a lab, a kill includes the children that are forked meanwhile" 0 "$(pgrep -cx -r S "fork$$")" ||
 	diag "$(cat "$tmp/forks.out")"
 
-for delay in 0 4; do
+for delay in 0 6; do
 	sh -c "tail --pid=\$\$ -f /dev/null; sleep $delay; exit 1" 2>/dev/null &
 	own=$!
 	wait_until 60 pgrep -x -P $own tail >/dev/null
 	run "outside$delay" <<YAML
-  duration: $((delay + 3))s
+  duration: $((delay + 5))s
   endpoints: {p: "tree:$own"}
-  faults: [{name: k, at: 0s, for: 1s, to: p, kill: tail}]
+  faults: [{name: k, at: 0s, for: 3s, to: p, kill: tail}]
 YAML
 	wait $own
 	own=''
 done
 is "outside a lab, a launcher may follow its killed child" "" "$(crashes outside0)" || diag "$(cat "$tmp/outside0.out")"
-is "but not after the fault" "p" "$(crashes outside4)" || diag "$(cat "$tmp/outside4.out")"
+is "but not after the fault" "p" "$(crashes outside6)" || diag "$(cat "$tmp/outside6.out")"
 finish

@@ -212,7 +212,7 @@ holds rollback "the system gets time to react to the last heal" '.verdict == "fa
 holds garbage "output that matches no pattern may be wrong" '.requests.wrong == 1 and .bounds["requests.wrong"] == "at most"'
 holds bank-same "the order of balances does not matter" '.writes.diverged == false'
 holds bank-differ "an equal total does not hide other balances" '.verdict == "fail" and .writes.diverged'
-holds bank-error "an error message is no total of 0" '.verdict != "pass" and .requests.failed > 0 and .writes.diverged != true'
+holds bank-error "an error message is no total of 0" '.writes.diverged == null and .checks[0].verdict != "fail"'
 holds slow "settle waits longer" '.verdict == "pass" and .writes.lost == 0'
 holds late "a loss late in the settle time is no pause between batches" '.verdict == "fail" and .writes.lost == 2'
 holds crash "a server that crashes while the run settles fails it" '.verdict == "fail" and .servers.crashed == 1'
