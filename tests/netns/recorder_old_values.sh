@@ -35,7 +35,7 @@ result() { jq -r '"\(.writes.lost) \(.writes.duplicated)"' "$tmp/$1/summary.json
 
 run slow true "test -e $tmp/slow.used || sleep 6; touch $tmp/slow.used" &
 run late "mkdir $tmp/late.once && seq 10 19 >>$tmp/late.set" true &
-run down "touch $tmp/down.used" "test -e $tmp/down.used || exit 1" &
+run down "touch $tmp/down.used" "test -e $tmp/down.used || sleep 60" &
 wait
 is "a slow list is awaited before the run" "0 0" "$(result slow)" || diag "$(cat "$tmp/slow.out")"
 is "values of an earlier run that arrive late are no duplicates" "0 0" "$(result late)" || diag "$(cat "$tmp/late.out")"

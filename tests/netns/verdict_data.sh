@@ -90,7 +90,7 @@ store view queue 'sleep 1000' 'push: {sh: true, command: "echo ${value} >> ${dir
     list: {sh: true, value: "^m?([0-9]+)$", ok: ^end,
       command: "cd ${dir}; if [ -s in -a ! -s out ]; then tee out < in; else ls; fi; echo end"}'
 store garbage set 'ln -f in out; sleep 1000' "${add/echo ok/'[ ${value} = 3 ] && echo NaN || echo ok'}, $list"
-for accounts in same:'130 70' differ:'60 140' error:'no leader'; do
+for accounts in same:'130 70' differ:'60 140' error:'Error without leader'; do
 	start "bank-${accounts%:*}" <<END
   duration: 2s
   settle: 4s

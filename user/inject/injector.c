@@ -309,7 +309,7 @@ int64_t injector__next_tick(const struct injector *inj, int64_t now)
 
 void injector__follow_changes(struct injector *inj)
 {
-	timeline__follow_processes(inj->timeline);
+	timeline__follow_pods(inj->timeline);
 	if (dnat__scan(inj->ctx.plan->selection, &inj->next_dnat_scan_ns))
 		inject_context__resync(&inj->ctx, true);
 }

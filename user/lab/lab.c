@@ -438,6 +438,12 @@ int lab__create(const struct experiment *e, const char *run_dir, lab_progress_fn
 	return 0;
 }
 
+void lab__destroy(struct lab *lab)
+{
+	if (lab)
+		teardown(lab, true);
+}
+
 /* --- readiness checks ------------------------------------------------------------------------- */
 
 #define ATTEMPT_INTERVAL_NS (20 * NS_PER_MS) /* from the end of one attempt to the next */
@@ -680,15 +686,12 @@ static void readiness_wait__reset(struct readiness_wait *w)
 	free(w->fds);
 }
 
-static int64_t ready_timeout(const struct running_node *n)
-{
-	return n->spec->ready.within_ns > 0 ? n->spec->ready.within_ns : READY_TIMEOUT_NS;
-}
-
 static void start_timeout(struct node_readiness *w)
 {
+	const int64_t within = w->attempt.node->spec->ready.within_ns;
+
 	w->next_ns = clock__now();
-	w->deadline_ns = w->next_ns + ready_timeout(w->attempt.node);
+	w->deadline_ns = w->next_ns + (within > 0 ? within : READY_TIMEOUT_NS);
 }
 
 static void readiness_wait__init(struct readiness_wait *w, struct lab *lab)
@@ -808,7 +811,8 @@ static int timeout_error(const struct node_readiness *w, struct error *err)
 		snprintf(what, sizeof(what), "%s", w->attempt.node->ready_url);
 	else
 		snprintf(what, sizeof(what), "`%s`", w->attempt.node->ready.text);
-	units__format_duration(ready_timeout(w->attempt.node), limit, sizeof(limit));
+	units__format_duration(ready->within_ns > 0 ? ready->within_ns : READY_TIMEOUT_NS, limit,
+			       sizeof(limit));
 	if (ready->kind == READY_COMMAND)
 		lab_log__tail(w->attempt.node->ready.log, 5, "\n  ", tail, sizeof(tail));
 	if (!*tail)
@@ -849,35 +853,6 @@ static int step(struct node_readiness *w, struct error *err)
 				      sizeof(w->failed_output));
 	}
 	return now >= w->deadline_ns ? timeout_error(w, err) : 0;
-}
-
-bool lab__is_starting(struct lab *lab, const char *node)
-{
-	struct running_node *n = lab_nodes__find(lab->nodes, node);
-	struct error ignored = {0};
-	struct node_readiness *w;
-
-	if (!n || !n->restarted_ns)
-		return false;
-	lab->rechecks = lab->rechecks ?: xcalloc(lab->e->n_nodes, sizeof(*lab->rechecks));
-	w = &lab->rechecks[n - lab->nodes->v];
-	if (!w->attempt.running)
-		attempt__init(&w->attempt, lab, n);
-	w->deadline_ns = n->restarted_ns + ready_timeout(n);
-	servers__collect_exits(lab);
-	if (!step(w, &ignored))
-		return true;
-	attempt__abort(&w->attempt);
-	n->restarted_ns = 0;
-	return false;
-}
-
-static void free_rechecks(struct lab *lab)
-{
-	for (size_t i = 0; lab->rechecks && i < lab->e->n_nodes; i++)
-		if (lab->rechecks[i].attempt.running)
-			attempt__abort(&lab->rechecks[i].attempt);
-	free(TAKE_PTR(lab->rechecks));
 }
 
 /* Start a node that is waiting, if all that it depends on are ready. */
@@ -967,12 +942,4 @@ int lab__wait_ready(struct lab *lab, const _Atomic int *stop,
 	lab->ready_ns = clock__boottime();
 	lab__poll(lab);
 	return 0;
-}
-
-void lab__destroy(struct lab *lab)
-{
-	if (!lab)
-		return;
-	free_rechecks(lab);
-	teardown(lab, true);
 }

@@ -81,6 +81,8 @@ struct lab_exit {
 	bool before_ready; /* it exited while the lab was starting, as setup commands do */
 	const char *fault; /* the fault that terminated it, or NULL */
 	bool is_late;	   /* that fault has ended, so lab__restart_late() has to restart it */
+	const char *
+		doubt; /* or that fault has only restarted it, in this way, which may be the cause */
 };
 
 /*
@@ -148,11 +150,6 @@ const char *lab__next_not_restarted(struct lab *lab, const char **ret_node, cons
 int lab__restart(struct lab *lab, const char *node, const char *comm, struct error *err);
 /* Restarts the commands of @node whose exit `is_late`. Returns how many, or a negative errno. */
 int lab__restart_late(struct lab *lab, const char *node, struct error *err);
-/*
- * Advances the readiness check of a node that lab__restart() has started. Returns true until it has
- * succeeded or timed out. A TCP check may block for 60 ms.
- */
-bool lab__is_starting(struct lab *lab, const char *node);
 
 /*
  * Advance the wall clock of the node's processes by @offset_ns, plus @drift times the time since

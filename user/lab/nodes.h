@@ -35,9 +35,10 @@ struct lab_command {
 		*awaits; /* it has launched a process of this name, which late_fault has killed */
 	const char
 		*rerun_by; /* this fault has run it again while a daemon of it was still running */
-	const char *rerun_for; /* the name of the processes that this fault had killed */
-	int64_t rerun_ns;      /* CLOCK_MONOTONIC */
-	int status;	       /* exit status, as from waitpid */
+	const char *restarted_by; /* the fault after which it was started, or NULL */
+	int64_t restarted_ns;	  /* CLOCK_MONOTONIC */
+	const char *doubt;	  /* as in struct lab_exit, if it fails soon after that */
+	int status;		  /* exit status, as from waitpid */
 };
 
 /* An active fault that has terminated processes of a node. */
@@ -67,7 +68,6 @@ struct running_node {
 	struct termination *terminations; /* the active ones, oldest first */
 	size_t n_terminations;
 	int64_t died_ns; /* CLOCK_BOOTTIME: when one of its servers last failed or was killed, or 0 */
-	int64_t restarted_ns;	      /* CLOCK_MONOTONIC; 0 if it has been ready since */
 	const char *disk_fault;	      /* the active fault that makes its disk fail, or NULL */
 	struct lab_command *commands; /* spec->n_run elements of lab_nodes.commands */
 	char *ready_url;

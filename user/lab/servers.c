@@ -99,29 +99,8 @@ static const char *indirect_cause(const struct lab_command *c, int status)
 /* Returns the fault that explains an exit of @c with @status now, or NULL. */
 static const char *terminated_by(const struct lab_command *c, int status)
 {
-	/* A killed process may take long to exit. */
-	return find_termination(c, WIFSIGNALED(status) && WTERMSIG(status) == SIGKILL)
-		       ?: indirect_cause(c, status);
-}
-
-static struct missing_server missing_server(const struct running_node *n, const char *comm,
-					    const char *fault)
-{
-	struct missing_server x = {.node = n, .fault = fault, .count = 1, .since_ns = clock__now()};
-
-	/* The kernel keeps 15 characters of a name. */
-	snprintf(x.comm, sizeof(x.comm), "%s", comm);
-	return x;
-}
-
-static void add_missing(struct lab *lab, struct missing_server x)
-{
-	for (struct missing_server *m = lab->missing; m < lab->missing + lab->n_missing; m++)
-		if (m->node == x.node && m->fault == x.fault && !strcmp(m->comm, x.comm)) {
-			m->count = MAX(m->count, x.count);
-			return;
-		}
-	*ARRAY_ADD(lab->missing, lab->n_missing) = x;
+	/* A killed process may take long to exit, and its launcher to pass that on. */
+	return find_termination(c, process__was_killed(status)) ?: indirect_cause(c, status);
 }
 
 /*
@@ -160,9 +139,6 @@ static void record_exit(struct lab *lab, struct lab_command *c, int status)
 	struct running_node *n = c->node;
 	uint64_t one = 1;
 
-	/* The program that is run beside its own orphan exists for a moment, which is no restart. */
-	if (status && c->rerun_for && clock__now() < c->rerun_ns + LATE_EXIT_NS)
-		add_missing(lab, missing_server(n, c->rerun_for, c->rerun_by));
 	c->running = false;
 	c->status = status;
 	c->fault = terminated_by(c, status);
@@ -179,6 +155,11 @@ static void record_exit(struct lab *lab, struct lab_command *c, int status)
 						     ? indirect_cause(c, status)
 						     : (c->fault ?: failed_rerun(lab, c)),
 				    .is_late = c->fault && !killed_by(c) && !n->disk_fault};
+	if (status && !c->exit.fault && !process__crashed(status) && c->doubt && c->restarted_by &&
+	    clock__now() < c->restarted_ns + LATE_EXIT_NS) {
+		c->exit.fault = c->restarted_by;
+		c->exit.doubt = c->doubt;
+	}
 	(void)!write(lab->event, &one, sizeof(one));
 	if (!status)
 		return;
@@ -274,6 +255,26 @@ static size_t count_servers(const struct missing_server *x, const struct lab_pro
 	for (size_t i = 0; i < count; i++)
 		found += !strcmp(v[i].comm, x->comm) && is_server_on(x->node, &v[i], v, count);
 	return found;
+}
+
+static struct missing_server missing_server(const struct running_node *n, const char *comm,
+					    const char *fault)
+{
+	struct missing_server x = {.node = n, .fault = fault, .count = 1, .since_ns = clock__now()};
+
+	/* The kernel keeps 15 characters of a name. */
+	snprintf(x.comm, sizeof(x.comm), "%s", comm);
+	return x;
+}
+
+static void add_missing(struct lab *lab, struct missing_server x)
+{
+	for (struct missing_server *m = lab->missing; m < lab->missing + lab->n_missing; m++)
+		if (m->node == x.node && m->fault == x.fault && !strcmp(m->comm, x.comm)) {
+			m->count = MAX(m->count, x.count);
+			return;
+		}
+	*ARRAY_ADD(lab->missing, lab->n_missing) = x;
 }
 
 /* Notes the servers of @n that nothing would bring back if the disk fault @fault ended them. */
@@ -466,7 +467,7 @@ int servers__run_command(struct lab *lab, const struct spawn *s, struct lab_comm
 	c->id = id;
 	c->running = !r;
 	c->met_action = false;
-	c->hit_name = c->late_fault = c->awaits = c->rerun_by = c->rerun_for = NULL;
+	c->hit_name = c->late_fault = c->awaits = c->rerun_by = c->doubt = NULL;
 	return r;
 }
 
@@ -750,6 +751,23 @@ static int wait_terminated(struct lab *lab, const struct running_node *n,
 	}
 }
 
+/* Returns whether a node that @n depends on is down, or may still be starting. */
+static bool lacks_dependency(const struct lab *lab, const struct running_node *n)
+{
+	for (size_t i = 0; i < n->spec->n_depends_on; i++) {
+		const struct running_node *d = &lab->nodes->v[n->spec->depends_on[i]];
+
+		if (d->n_terminations)
+			return true;
+		for (const struct lab_command *c = d->commands; c < d->commands + d->spec->n_run;
+		     c++)
+			if (c->awaits ||
+			    (c->restarted_ns && clock__now() < c->restarted_ns + LATE_EXIT_NS))
+				return true;
+	}
+	return false;
+}
+
 /*
  * Restart the commands that a fault has terminated, except those that were hit by the name
  * @replaced, which may be NULL. Returns how many, or a negative errno.
@@ -772,7 +790,6 @@ static int restart_terminated(struct lab *lab, struct running_node *n, const cha
 		c->met_action |= is_replaced && !c->running;
 		if (!c->running && !is_replaced && (c->fault || (c->met_action && is_empty))) {
 			const char *rerun_by = has_daemon(lab, c) ? c->fault : NULL;
-			const char *rerun_for = rerun_by ? c->hit_name : NULL;
 
 			/* If a command that starts afresh does not bring up its servers, they have failed. */
 			for (size_t i = lab->n_exposed; !rerun_by && i-- > 0;)
@@ -782,8 +799,13 @@ static int restart_terminated(struct lab *lab, struct running_node *n, const cha
 			if (r)
 				return r;
 			c->rerun_by = rerun_by;
-			c->rerun_for = rerun_for;
-			c->rerun_ns = clock__now();
+			c->restarted_by = c->fault;
+			c->restarted_ns = clock__now();
+			c->doubt =
+				rerun_by ? "beside a process that it had started before"
+				: lacks_dependency(lab, n)
+					? "while a node of its `depends_on` may not have been ready"
+					: NULL;
 			started++;
 		}
 		c->fault = NULL;
@@ -895,8 +917,6 @@ int lab__restart(struct lab *lab, const char *node, const char *comm, struct err
 			node, comm, shared->c.text);
 	}
 	r = restart_terminated(lab, n, is_replaced ? comm : NULL, err);
-	if (r > 0)
-		n->restarted_ns = clock__now();
 	return r < 0 ? r : 0;
 }
 

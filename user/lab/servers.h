@@ -24,7 +24,6 @@ struct lab {
 	size_t n_missing;
 	struct exposed_server *exposed;
 	size_t n_exposed;
-	struct node_readiness *rechecks; /* for each node, or NULL; see lab__is_starting() */
 	char *children; /* procs__list_children() when the daemons were last looked for */
 	lab_progress_fn *progress;
 	void *progress_arg;

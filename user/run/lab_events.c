@@ -115,6 +115,11 @@ void lab_events__record_exits(struct lab *lab, struct journal *j, struct observe
 		record_server_exit(j, &x);
 		journal__log(j, journal__now(j), "%s: `%s` ended: %s", x.node, x.command,
 			     exit_text);
+		if (x.doubt)
+			journal__impair_now(
+				j, IMPAIRMENT_NOT_RESTARTED, x.fault,
+				"%s: `%s` on %s failed soon after chaos had restarted it %s",
+				x.fault, x.command, x.node, x.doubt);
 		if (!observer)
 			continue;
 		if (!x.fault)

@@ -392,6 +392,7 @@ def a_harmless_background_fault_turns_no_run_into_a_pass(t, _):
     add_workload(s, 'http', ['c1'], 'n1', rate=60, clients=20, timeout=0.5)
     add_fault(s, 'pause', 5, 2, target='n1')
     add_episode(s, 'errors', ['n1'], 7, ratio=rng.choice([0.05, 0.1]))
+    add_episode(s, 'errors', ['n1'], 3.5, 3.5 + rng.choice([0, 0.03]))
     alone = chaos.run_virtual(s)[1].summary['verdict']
     add_fault(s, 'delay', at := rng.choice([0, 2]), s['duration'] - at, source='c1', target='n1', latency=0.001)
     if alone != 'pass' and chaos.run_virtual(s)[1].summary['verdict'] == 'pass':

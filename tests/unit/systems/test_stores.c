@@ -567,6 +567,27 @@ static void test_first_line_decides(void **state)
 	matcher__reset(&m);
 }
 
+static void test_error_messages(void **state)
+{
+	static const char *const errors[] = {"{\"results\":[],\"error\":\"stale read\"}",
+					     "{\n \"errors\": [\n  1\n ]\n}", "ERROR 2013 (HY000)",
+					     "java.io.IOException"};
+	static const char *const others[] = {"{\"rows\": []}", "{\"error\":null,\"rows\":[]}",
+					     "{\"errors\": [], \"has_error\": false}",
+					     "{\"error\": \"\"}"};
+	struct matcher m = make(NULL, NULL, NULL, NULL, P("v=([0-9]+)"));
+
+	(void)state;
+	for (size_t i = 0; i < 2 * ARRAY_SIZE(errors); i++) {
+		const char *text = (i % 2 ? errors : others)[i / 2];
+		struct match_result r = {0};
+
+		matcher__match_http(&m, 200, true, text, strlen(text), &r);
+		assert_int_equal(i % 2, r.mentions_error);
+	}
+	matcher__reset(&m);
+}
+
 static void test_balances_with_fractions(void **state)
 {
 	struct matcher m = make(NULL, NULL, NULL, NULL, P("([-+E0-9.]+)"));
@@ -757,6 +778,7 @@ int main(void)
 		cmocka_unit_test(test_balances_with_fractions),
 		cmocka_unit_test(test_http_status_is_not_body),
 		cmocka_unit_test(test_values_of_a_long_line),
+		cmocka_unit_test(test_error_messages),
 		cmocka_unit_test(test_hostile),
 	};
 

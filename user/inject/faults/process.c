@@ -28,9 +28,8 @@ struct process_fault_state {
 	struct ptrace_stop *
 		*stops; /* of the paused processes outside the lab, or of those of a kill */
 	size_t n_stops;
-	bool *unreverted;   /* by lab node: it has ended, but the restart waits for `depends_on` */
-	json_t *containers; /* the IDs of those of its pods that a pause has seen, as keys */
-	uint64_t syncs;	    /* calls that it failed or delayed in earlier occurrences */
+	json_t *containers;	 /* the IDs of those of its pods that a pause has seen, as keys */
+	uint64_t syncs;		 /* calls that it failed or delayed in earlier occurrences */
 	uint64_t syncs_at_start; /* count_syncs() at the start of this occurrence */
 };
 
@@ -593,8 +592,8 @@ static void revert_clock_or_disk(struct process_faults *pf, const struct fault *
 		report_unskewed(pf, f, node, was_read);
 }
 
-static void revert_on_node(struct process_faults *pf, const struct process_fault_state *fs,
-			   const char *node)
+static int revert_on_node(struct process_faults *pf, const struct process_fault_state *fs,
+			  const char *node)
 {
 	const struct fault *f = fs->f;
 	struct error err = {0};
@@ -602,33 +601,34 @@ static void revert_on_node(struct process_faults *pf, const struct process_fault
 
 	if (has_type(f, FAULT_CLOCK) || (has_type(f, FAULT_DISK) && !fails_disk(f))) {
 		revert_clock_or_disk(pf, f, node);
-		return;
+		return 0;
 	}
 	/* A server that came back only for the final reads could take over again, with old data. */
 	if (fault__is_permanent_kill(f))
-		return;
+		return 0;
 	if (is_persistent(f) && is_kept_by_another(pf, f, node))
-		return;
+		return 0;
 	if (has_type(f, FAULT_PAUSE))
-		return (void)lab__kill(pf->ctx->lab, node, f->process.name, SIGCONT);
+		return lab__kill(pf->ctx->lab, node, f->process.name, SIGCONT);
 	r = fails_disk(f) ? lab__fail_disk(pf->ctx->lab, node, NULL, &err)
 			  : lab__restart(pf->ctx->lab, node, f->process.name, &err);
 	if (r < 0) {
 		journal__impair_now(pf->ctx->journal, IMPAIRMENT_NOT_RESTARTED, f->name,
 				    "%s: not restarted: %s", f->name, err.msg);
-		return;
+		return 0;
 	}
 	/* Servers may survive a failing disk, in which case none was restarted. */
 	if (fails_disk(f) && !r)
-		return;
+		return 0;
 	journal__event(pf->ctx->journal, EVENT_NODE, journal__now(pf->ctx->journal),
 		       json_pack("{s:s,s:s}", "node", node, "event", "started"));
 	pf->ctx->hooks.node_restarted(pf->ctx->hooks.arg, node);
+	return 1;
 }
 
 /* The command of a server that has just been restarted may not have executed its program yet. */
-static void check_pauses(struct process_faults *pf, const struct process_fault_state *ended,
-			 const char *node)
+static int check_pauses(struct process_faults *pf, const struct process_fault_state *ended,
+			const char *node)
 {
 	for (const struct process_fault_state *o = pf->faults; o->f; o++)
 		if (o->active && has_type(o->f, FAULT_PAUSE) && o->f->process.name &&
@@ -638,69 +638,7 @@ static void check_pauses(struct process_faults *pf, const struct process_fault_s
 				pf->ctx->journal, IMPAIRMENT_MEMBER_MISSED, o->f->name,
 				"%s: %s has no process %s after fault %s, and one that starts later is not paused",
 				o->f->name, node, o->f->process.name, ended->f->name);
-}
-
-static bool restarts(const struct fault *f)
-{
-	return !is_persistent(f) && !has_type(f, FAULT_COMMAND) && !fault__is_permanent_kill(f);
-}
-
-/* Returns whether node @i is being restarted, or is about to be by a fault that ends with @fs. */
-static bool is_coming_back(const struct process_faults *pf, const struct process_fault_state *fs,
-			   size_t i)
-{
-	const char *node = pf->ctx->e->nodes[i].name;
-
-	for (const struct process_fault_state *o = pf->faults; o->f; o++)
-		if (restarts(o->f) &&
-		    (o->unreverted[i] || (o->active && o->during.end_ns <= fs->during.end_ns &&
-					  lab__is_target(pf->ctx->e, o->f, node))))
-			return true;
-	return lab__is_starting(pf->ctx->lab, node);
-}
-
-static bool must_wait(const struct process_faults *pf, const struct process_fault_state *fs,
-		      const struct lab_node *node)
-{
-	for (size_t i = 0; restarts(fs->f) && i < node->n_depends_on; i++)
-		if (is_coming_back(pf, fs, node->depends_on[i]))
-			return true;
-	return false;
-}
-
-/* Reverts @fs on the nodes that need not wait, or with @force on all. Returns whether any is left. */
-static bool revert_nodes(struct process_faults *pf, struct process_fault_state *fs, bool force)
-{
-	const struct experiment *e = pf->ctx->e;
-	bool any = false, left = false;
-
-	for (size_t i = 0; i < e->n_nodes; i++) {
-		if (fs->unreverted[i] && (force || !must_wait(pf, fs, &e->nodes[i]))) {
-			fs->unreverted[i] = false;
-			revert_on_node(pf, fs, e->nodes[i].name);
-			if (restarts(fs->f))
-				check_pauses(pf, fs, e->nodes[i].name);
-			any = true;
-		}
-		left |= fs->unreverted[i];
-	}
-	/*
-	 * Reapply the other active faults, because their processes may have been resumed or
-	 * restarted.
-	 */
-	for (const struct process_fault_state *o = pf->faults; any && o->f; o++)
-		if (o->active && is_persistent(o->f))
-			for_each_node(pf, o, apply_to_node);
-	return left;
-}
-
-bool process_faults__restart_dependents(struct process_faults *pf, bool force)
-{
-	bool left = false;
-
-	for (struct process_fault_state *fs = pf->faults; fs->f; fs++)
-		left |= revert_nodes(pf, fs, force);
-	return left;
+	return 0;
 }
 
 /*
@@ -730,14 +668,13 @@ static void hold(struct process_faults *pf, struct process_fault_state *fs,
 		stop_processes(pf, fs, outside);
 }
 
-/* Returns whether another fault than @fs has terminated processes of node @i. */
-static bool is_terminated(const struct process_faults *pf, const struct process_fault_state *fs,
-			  size_t i)
+/* Returns whether another fault has terminated the processes that @f names on @node. */
+static bool is_terminated(const struct process_faults *pf, const struct fault *f, const char *node)
 {
 	for (const struct process_fault_state *o = pf->faults; o->f; o++)
-		if (o != fs && !is_persistent(o->f) && !has_type(o->f, FAULT_COMMAND) &&
-		    (o->active || o->unreverted[i]) &&
-		    lab__is_target(pf->ctx->e, o->f, pf->ctx->e->nodes[i].name))
+		if (o->f != f && o->active && !is_persistent(o->f) &&
+		    !has_type(o->f, FAULT_COMMAND) && lab__is_target(pf->ctx->e, o->f, node) &&
+		    !strcmp(o->f->process.name ?: f->process.name, f->process.name))
 			return true;
 	return false;
 }
@@ -754,7 +691,7 @@ static int apply_to_lab(struct process_faults *pf, const struct process_fault_st
 				      ? apply_to_node(pf, fs, node->name)
 				      : -1;
 
-		if (!n && fs->f->process.name && !is_terminated(pf, fs, i))
+		if (!n && fs->f->process.name && !is_terminated(pf, fs->f, node->name))
 			*missed = node->name;
 		sum += MAX(n, 0);
 	}
@@ -771,8 +708,6 @@ unsigned int process_faults__begin(struct process_faults *pf, size_t fault, stru
 	int64_t scan_ns;
 	int n, r;
 
-	/* A restart that still waits is overtaken by this occurrence, which has to find the servers. */
-	revert_nodes(pf, fs, true);
 	fs->active = true;
 	fs->during = during;
 	if (has_type(f, FAULT_COMMAND))
@@ -844,7 +779,6 @@ unsigned int process_faults__begin(struct process_faults *pf, size_t fault, stru
 
 void process_faults__end(struct process_faults *pf, size_t fault)
 {
-	const struct experiment *e = pf->ctx->e;
 	struct process_fault_state *fs = &pf->faults[fault];
 
 	fs->active = false;
@@ -854,13 +788,17 @@ void process_faults__end(struct process_faults *pf, size_t fault)
 	}
 	end_stops(fs);
 	json_decref(TAKE_PTR(fs->containers));
-	for (size_t i = 0; i < e->n_nodes; i++)
-		fs->unreverted[i] = lab__is_target(e, fs->f, e->nodes[i].name);
-	if (revert_nodes(pf, fs, false))
-		journal__log(pf->ctx->journal, journal__now(pf->ctx->journal),
-			     "%s: a node with `depends_on` is restarted when those nodes are ready",
-			     fs->f->name);
+	for_each_node(pf, fs, revert_on_node);
 	fs->syncs += count_syncs(pf, fs->f) - fs->syncs_at_start;
+	if (!is_persistent(fs->f) && !fault__is_permanent_kill(fs->f))
+		for_each_node(pf, fs, check_pauses);
+	/*
+	 * Reapply the other active faults, because their processes may have been resumed or
+	 * restarted.
+	 */
+	for (const struct process_fault_state *o = pf->faults; o->f; o++)
+		if (o->active && is_persistent(o->f))
+			for_each_node(pf, o, apply_to_node);
 }
 
 struct process_faults *process_faults__new(const struct inject_context *ctx)
@@ -870,17 +808,13 @@ struct process_faults *process_faults__new(const struct inject_context *ctx)
 	pf->ctx = ctx;
 	pf->faults = xcalloc(ctx->e->n_faults + 1, sizeof(*pf->faults));
 	for (size_t i = 0; i < ctx->e->n_faults; i++)
-		pf->faults[i] = (struct process_fault_state){
-			&ctx->e->faults[i],
-			.unreverted = xcalloc(ctx->e->n_nodes + 1, sizeof(bool))};
+		pf->faults[i].f = &ctx->e->faults[i];
 	return pf;
 }
 
 void process_faults__free(struct process_faults *pf)
 {
 	json_decref(pf->pods_to_delete);
-	for (struct process_fault_state *fs = pf->faults; fs->f; fs++)
-		free(fs->unreverted);
 	free(pf->faults);
 	free(pf);
 }

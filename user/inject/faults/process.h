@@ -27,11 +27,6 @@ unsigned int process_faults__begin(struct process_faults *pf, size_t fault, stru
  * number of their processes.
  */
 unsigned int process_faults__follow_pods(struct process_faults *pf, size_t fault);
-/*
- * Restarts the lab nodes whose fault has ended, and whose `depends_on` have become ready since; with
- * @force, also the others. Returns whether any still waits.
- */
-bool process_faults__restart_dependents(struct process_faults *pf, bool force);
 /* Reverts the fault, and restarts the commands of lab nodes that it terminated. */
 void process_faults__end(struct process_faults *pf, size_t fault);
 

@@ -906,9 +906,8 @@ static void begin_process_fault(struct timeline *tl, struct fault_state *fs, int
 		record_hit(tl, fs, t_ns);
 }
 
-void timeline__follow_processes(struct timeline *tl)
+void timeline__follow_pods(struct timeline *tl)
 {
-	process_faults__restart_dependents(tl->processes, false);
 	for (struct fault_state *fs = tl->faults; fs->f; fs++) {
 		const unsigned int n = process_faults__follow_pods(tl->processes, fs->i);
 
@@ -966,6 +965,22 @@ static bool has_new_hits(const struct fault_state *fs)
 	return memcmp(before, now, sizeof(now)) != 0;
 }
 
+/* Restarting the servers takes time too, as on a host that is stalled. */
+static void end_process_fault(struct timeline *tl, const struct fault_state *fs)
+{
+	struct impairment event = {.kind = IMPAIRMENT_WINDOW_OVERRUN,
+				   .fault = fs->f->name,
+				   .from_ns = current_time(tl)};
+
+	process_faults__end(tl->processes, fs->i);
+	event.to_ns = current_time(tl);
+	if (fault__is_kill(fs->f) && !tl->disarmed &&
+	    event.to_ns - event.from_ns > 2 * TOLERANCE_MAX_NS)
+		journal__impair(tl->ctx->journal, &event,
+				"%s: chaos needed %.1f s to restart the servers", fs->f->name,
+				SECONDS(event.to_ns - event.from_ns));
+}
+
 /* Ends the fault. With only_if, its window may continue on another endpoint. */
 static void clear_fault(struct timeline *tl, struct fault_state *fs, int64_t t_ns)
 {
@@ -980,7 +995,7 @@ static void clear_fault(struct timeline *tl, struct fault_state *fs, int64_t t_n
 			     last_hit(tl, fs) < fs->windows->v[fs->next + 1].start_ns;
 	} else {
 		check_process_hit(tl, fs, t_ns);
-		process_faults__end(tl->processes, fs->i);
+		end_process_fault(tl, fs);
 	}
 	record_fault(tl, fs, "cleared", t_ns);
 	/* With several machines, no hits here say nothing: the packets may all pass the others. */
@@ -1379,8 +1394,4 @@ void timeline__finish(struct timeline *tl, int64_t now, int64_t end_ns)
 		if (fs->active)
 			end_window(tl, fs, end_ns);
 	}
-	/* The final reads need all servers. */
-	while (process_faults__restart_dependents(
-		tl->processes, journal__outcome(tl->ctx->journal) != RUN_COMPLETE))
-		usleep(10000);
 }

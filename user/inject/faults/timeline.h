@@ -97,8 +97,8 @@ const struct fault_state *timeline__faults(const struct timeline *tl);
 void timeline__read_counts(struct timeline *tl, size_t fault);
 /* The end of the lease, or INT64_MAX if the faults need none. */
 int64_t timeline__lease_end(const struct timeline *tl);
-/* Calls process_faults__follow_pods() and process_faults__restart_dependents(). */
-void timeline__follow_processes(struct timeline *tl);
+/* As process_faults__follow_pods(). */
+void timeline__follow_pods(struct timeline *tl);
 /* As process_faults__pods_to_delete(). */
 json_t *timeline__pods_to_delete(const struct timeline *tl);
 

@@ -261,7 +261,8 @@ static void record(struct server_exits *x, struct watched_server *w, int status)
 {
 	const int64_t t_ns = w->gone ? w->gone_ns : journal__now(x->journal);
 	const bool crashed = status >= 0 && process__crashed(status);
-	const bool is_own = w->fault_until_ns && (crashed || t_ns > w->fault_until_ns);
+	const bool is_own = w->fault_until_ns && !(status >= 0 && process__was_killed(status)) &&
+			    (crashed || t_ns > w->fault_until_ns);
 	json_t *o = json_pack("{s:s,s:s*}", "node", w->endpoint, "fault", is_own ? NULL : w->fault);
 
 	fields__string(o, "command", w->comm);

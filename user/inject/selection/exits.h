@@ -29,7 +29,8 @@ size_t server_exits__count(const struct server_exits *x);
 
 /*
  * The fault named @fault, a borrowed string, is about to kill process @pid, and ends at run time @end_ns.
- * Until then it also explains the exit of its launchers; see process__launcher().
+ * Until then it also explains the exit of its launchers; see process__launcher(). So it does later
+ * if they pass the SIGKILL on.
  */
 void server_exits__attribute(struct server_exits *x, pid_t pid, const char *fault, int64_t end_ns);
 

@@ -186,14 +186,16 @@ static bool has_new_failures(const struct history *h, const struct timing *t,
 	return requests__fail_more(after, before);
 }
 
-/* Returns whether @h would not pass for its errors, although its baseline had none. */
+/* Returns whether @h would not pass for its errors, although its baseline had at most stray ones. */
 static bool has_only_later_excess(const struct history *h, const struct timing *t,
 				  const struct outcomes *x, const struct recovery *recovery)
 {
 	_cleanup_(requests__free) struct requests r = {0};
 
 	requests__compute(h, t, x, recovery, &r);
-	return !r.baseline.failed && (r.excess.rate > 0 || r.excess.at_least);
+	return (double)r.baseline.failed <=
+		       fmax(2, TOLERATED_ERROR_RATE * (double)r.baseline.due) &&
+	       (r.excess.rate > 0 || r.excess.at_least);
 }
 
 /* The final faults began at @from_ns. With @is_background, the baseline of @v is under them. */

@@ -70,6 +70,10 @@ static void metastable(struct finding *f)
 		as_rate(finding__number(f, ".attempts_end_per_s")).v,
 		m->load.end / m->load.baseline, m->overload.service,
 		as_rate(m->overload.responses_per_s).v);
+	if (m->overload.has_own_queue)
+		finding__add(
+			f,
+			" (a server that has gradually become slower than the timeout looks the same; a run without retries tells them apart)");
 }
 
 static void synchrony(struct finding *f)

@@ -334,9 +334,36 @@ static void describe_last_fault(struct finding *f, int workload)
 		finding__add(f, " (no request has succeeded since fault %s)", name);
 }
 
+/* A shorter time without failures may be chance. */
+#define RESPITE_MIN_NS (3 * NS_PER_S)
+
+/* Returns the longest time from @from_ns on in which all requests of @workload succeeded, until one failed. */
+static struct window longest_respite(const struct analysis *a, int workload, int64_t from_ns)
+{
+	struct window longest = {0}, now = {0};
+
+	for (size_t i = 0; i < a->h->n_ops; i++) {
+		const struct history_op o = history__op(a->h, i);
+
+		if (o.workload != workload || o.scheduled_ns < from_ns)
+			continue;
+		if (a->outcomes.result[i] == REQUEST_SUCCEEDED)
+			now = (struct window){now.start_ns ?: o.return_ns, o.return_ns};
+		if (!request__has_failed(a->outcomes.result[i]))
+			continue;
+		/* A request that hangs has failed since it was due. */
+		now.end_ns = MIN(now.end_ns, o.scheduled_ns);
+		if (now.end_ns - now.start_ns > window__length(longest))
+			longest = now;
+		now = (struct window){0};
+	}
+	return longest;
+}
+
 static void never_recovered(struct finding *f)
 {
 	const struct timing *t = &f->a->timing;
+	struct window respite;
 	double before, after;
 	int64_t tail_ns;
 
@@ -347,6 +374,13 @@ static void never_recovered(struct finding *f)
 	finding__add(f, "Goodput");
 	if (f->h->n_workloads > 1)
 		finding__add(f, " of %s", f->h->workloads[f->a->recovery.workload].name);
+	respite =
+		longest_respite(f->a, f->a->recovery.workload, t->faults.v[t->faults.n - 1].end_ns);
+	if (window__length(respite) >= RESPITE_MIN_NS)
+		return finding__add(
+			f,
+			" had no lasting recovery after the heal: no request failed from %s to %s, but later ones did",
+			as_time(respite.start_ns).v, as_time(respite.end_ns).v);
 	finding__add(f, " %s",
 		     finding__has(f, "recovery.goodput_baseline_per_s") ||
 				     f->a->goodput.why_no_baseline

@@ -224,6 +224,12 @@ bool process__crashed(int status)
 	return sig == SIGSEGV || sig == SIGABRT || sig == SIGBUS || sig == SIGILL || sig == SIGFPE;
 }
 
+bool process__was_killed(int status)
+{
+	return WIFSIGNALED(status) ? WTERMSIG(status) == SIGKILL
+				   : WEXITSTATUS(status) == 128 + SIGKILL;
+}
+
 static bool has_socket(pid_t pid, const char *inode)
 {
 	/* A server opens its listening sockets before its many connections. */

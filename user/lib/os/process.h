@@ -78,6 +78,8 @@ int process__limit_memory(uint64_t bytes, bool hard);
 
 /* Returns whether the @status of waitpid() has a signal that a bug causes, such as SIGSEGV. */
 bool process__crashed(int status);
+/* Returns whether @status is that of SIGKILL, or that with which a launcher reports it: 137. */
+bool process__was_killed(int status);
 
 /*
  * Returns the parent of @pid if that may only be its launcher, which exits with it. Returns 0 if the parent

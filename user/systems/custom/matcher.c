@@ -177,6 +177,24 @@ static const char *line_end(const char *at, const char *end)
 	return nl ? nl : end;
 }
 
+static bool mentions_error(const char *line, size_t len)
+{
+	_cleanup_free_ char *text = xstrndup(line, len);
+
+	for (const char *at = text; (at = strcasestr(at, "error"));) {
+		const char *name_end = at + strcspn(at, "\":= ");
+
+		at = name_end + strspn(name_end, "\":= [{");
+		if (!memchr(name_end, ':', (size_t)(at - name_end)) ||
+		    (!strchr("]},0", *at) && strncmp(at, "null", 4) && strncmp(at, "false", 5)))
+			return true;
+		/* A list or an object may go on in the next line. */
+		if (!*at && strchr("[{", at[-1]))
+			return true;
+	}
+	return strcasestr(text, "exception");
+}
+
 static void extract_all(const struct matcher *matcher, const char *text, size_t len,
 			struct match_result *match)
 {
@@ -188,6 +206,8 @@ static void extract_all(const struct matcher *matcher, const char *text, size_t 
 		if (n)
 			save_line(at, n, match);
 		extract_values(matcher, at, n, match);
+		if (matcher->v[CUSTOM_VALUE] && !match->has_value && !match->mentions_error)
+			match->mentions_error = mentions_error(at, n);
 	}
 }
 

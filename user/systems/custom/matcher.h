@@ -22,6 +22,7 @@ struct match_result {
 	enum custom_pattern by; /* CUSTOM_NOT_LEADER ... CUSTOM_OK */
 	bool has_value;		/* a value was found */
 	bool bad_value;		/* a value was found, but it is not a valid number */
+	bool mentions_error;	/* a line without a value does, and not as in `"error": null` */
 	int64_t value;
 	struct values *all; /* collects all values; NULL = only the first one is needed */
 	bool sums;	    /* @value is the sum of all values, which may be negative */

@@ -11,7 +11,6 @@
 #include "systems/custom/exchange.h"
 #include "systems/system.h"
 
-#include <ctype.h>
 #include <math.h>
 #include <string.h>
 
@@ -79,11 +78,18 @@ static const struct custom_exchange *prepare(struct custom_store *s, const struc
 	return x;
 }
 
-static bool has_letter(const char *s)
+/* Returns whether a successful response without a value is an error message, and no proof of absence. */
+static bool is_error_text(const struct custom_exchange *x, const struct match_result *match)
 {
-	while (*s && !isalpha((unsigned char)*s))
-		s++;
-	return *s;
+	if (match->decided || match->has_value || match->bad_value || !x->patterns[CUSTOM_VALUE])
+		return false;
+	return x->patterns[CUSTOM_NONE] ? *match->line : match->mentions_error;
+}
+
+static void fail_as_error_text(const struct match_result *match, struct response *resp)
+{
+	response__fail(resp, OUTCOME_UNKNOWN, CAUSE_WRONG_RESPONSE,
+		       "the response has no value, and does not match `none`: %.80s", match->line);
 }
 
 /* A sum of balances in floating point is off by less than this. */
@@ -120,6 +126,8 @@ static void custom_execute(void *store, const struct request *rq, struct respons
 		if (rq->object == OBJECT_LOCK || rq->object == OBJECT_BANK ||
 		    rq->object == OBJECT_CAS || rq->object == OBJECT_COUNTER)
 			resp->cause = CAUSE_CONFLICT;
+	} else if (reads && is_error_text(x, &match)) {
+		fail_as_error_text(&match, resp);
 	} else if (rq->object == OBJECT_SET &&
 		   (none || x->no_value || match.has_value || !match.bad_value)) {
 		/* An optional group of `ok` that is empty names no other element. */
@@ -142,10 +150,6 @@ static void custom_execute(void *store, const struct request *rq, struct respons
 		resp->value = resp->token = match.value;
 		resp->found = true;
 		resp->checksum = match.n_summed > 1 ? match.checksum ?: 1 : 0;
-	} else if (match.sums && !match.decided && has_letter(match.line)) {
-		/* It may be an error message, which proves nothing about the accounts. */
-		response__fail(resp, OUTCOME_UNKNOWN, CAUSE_WRONG_RESPONSE,
-			       "no balance, and no match of `none`: %.80s", match.line);
 	} else if (rq->action == ACTION_ACQUIRE) {
 		response__fail(resp, OUTCOME_UNKNOWN, CAUSE_WRONG_RESPONSE,
 			       "no fencing token: %.80s", match.line);
@@ -189,8 +193,11 @@ static void custom_list(void *store, struct values *ret, struct response *resp)
 	if (s->store.spec.object == OBJECT_QUEUE && custom__drains(s->store.spec.custom))
 		return drain(s, ret, resp);
 	x = prepare(s, &rq, "list", resp);
-	if (x)
-		custom__exchange(s, x, &match, resp);
+	if (!x)
+		return;
+	custom__exchange(s, x, &match, resp);
+	if (resp->outcome == OUTCOME_OK && is_error_text(x, &match))
+		fail_as_error_text(&match, resp);
 }
 
 /* --- setup ------------------------------------------------------------------------------------ */

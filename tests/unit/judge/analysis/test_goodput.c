@@ -494,7 +494,7 @@ static void recovery(void **state)
 	w = ev__until(&e, 30000, "final");
 	assert_string_at(w, "recovery.time_s", "never");
 	assert_number(w, "recovery.goodput_after_per_s", 0);
-	assert_true(ev__has_finding(w, "Goodput did not recover"));
+	assert_true(ev__has_finding(w, "Goodput had no lasting recovery"));
 
 	/* the fault is not to blame */
 	ev__cut(&e);

@@ -61,6 +61,7 @@ struct herd_load {
 struct herd_overload {
 	const char *service;
 	double responses_per_s;
+	bool has_own_queue; /* its service time cannot be told from the wait in its queue */
 };
 
 /* The phases of the run, or of the time in which a workload runs. Each may be empty. */

@@ -15,8 +15,8 @@
  *   - it would respond in time without that queue. Either its time to first byte is below the
  *     timeout, because the queue is in front of it, or its responses never paused for most of a
  *     timeout, except until a heal. They do when each request suddenly takes that long
- *   - the service never served its usual load again after the heal. If it did, something other than
- *     that load has started the outage, such as a service time that grows
+ *   - the service never served its usual load again after the heal. If it did, something else may have
+ *     started the outage, such as a service time that grows
  *
  * There is no metastable failure if goodput recovered, if the load fell, or if requests fail
  * without waiting in a queue. Everything else is unknown.
@@ -46,7 +46,7 @@
 #define MAY_BE_SLOW \
 	"the service did not recover and works at its capacity, but it may be too slow for the timeout even without the additional attempts"
 #define RELAPSED \
-	"the service works at its capacity, but it had recovered and then failed again under its usual load, so it may have become slow"
+	"the service works at its capacity, but it had served its usual load after the heal, so it may also have become slow since"
 #define SENDS_ERRORS \
 	"the service did not recover, but its last responses were errors, which say nothing about its capacity"
 #define LAST_RESPONSES 10
@@ -136,13 +136,27 @@ static bool has_paused(const struct history *h, const struct herd *x, const stru
 	return false;
 }
 
+static bool responds_in_time(const struct history *h, const struct herd_metric *s,
+			     const struct herd_windows *w, int64_t timeout_ns)
+{
+	const int64_t first_byte_ns = service__rates(h, s->bins, w->end).first_byte_ns;
+
+	return timeout_ns > 0 && first_byte_ns != HISTORY_NONE && first_byte_ns < timeout_ns;
+}
+
+static struct herd_overload overload_of(const struct history *h, const struct herd_metric *s,
+					const struct herd_windows *w, double responses,
+					int64_t timeout_ns)
+{
+	return (struct herd_overload){s->service, responses,
+				      !responds_in_time(h, s, w, timeout_ns)};
+}
+
 /* Returns whether @s may need more than @timeout_ns even for a request that does not wait. */
 static bool may_be_slow(const struct history *h, const struct herd *x, const struct herd_metric *s,
 			const struct herd_windows *w, int64_t timeout_ns)
 {
-	const int64_t first_byte_ns = service__rates(h, s->bins, w->end).first_byte_ns;
-
-	if (timeout_ns > 0 && first_byte_ns != HISTORY_NONE && first_byte_ns < timeout_ns)
+	if (responds_in_time(h, s, w, timeout_ns))
 		return false;
 	/* Bins and the gaps between requests make the pause look shorter than the service time. */
 	return has_paused(h, x, s, (struct window){w->fault.start_ns, w->end.end_ns},
@@ -250,7 +264,8 @@ static bool find_bottleneck(const struct history *h, const struct herd *x, struc
 		else if (had_recovered(h, x, w, s, usual))
 			reason = RELAPSED;
 		else
-			found = (struct herd_overload){s->service, responses};
+			found = overload_of(h, s, w->windows, responses,
+					    h->workloads[w->workload].timeout_ns);
 	}
 	w->overload = found;
 	if (!found.service)
@@ -323,7 +338,7 @@ static void check_service(const struct history *h, const struct herd *x, struct 
 		if (may_be_slow(h, x, m, &x->run, 0))
 			return set_unknown(m, MAY_BE_SLOW);
 		m->metastable = 1;
-		m->overload = (struct herd_overload){m->service, responses};
+		m->overload = overload_of(h, m, &x->run, responses, 0);
 	} else {
 		set_unknown(m, NOT_OVERLOADED);
 	}

@@ -113,11 +113,13 @@ static bool check_workload(const struct history *h, const struct timing *timing,
 		x->kind_unknown = ALREADY_FAILING;
 		return false;
 	}
-	text__add(&t, "clients of %s sent %.1f attempts per operation %s ", herd_metric__name(h, m),
-		  attempts / ops,
-		  in == &e->active ? "during"
-		  : during	   ? "at the start of"
-				   : "after");
+	if (during)
+		text__add(&t, "clients of %s sent %.1f attempts per operation %s ",
+			  herd_metric__name(h, m), attempts / ops,
+			  in == &e->active ? "during" : "at the start of");
+	else
+		text__add(&t, "%.0f %% of the attempts of %s were retries after ",
+			  100 * c.retries / c.sent, herd_metric__name(h, m));
 	herd__name_episode(x, e, &t);
 	if (usual > 0)
 		text__add(&t, ": %s/s, %.1f times the %s/s before the fault", as_rate(per_s).v,
