@@ -81,8 +81,8 @@ struct lab_exit {
 	bool before_ready; /* it exited while the lab was starting, as setup commands do */
 	const char *fault; /* the fault that terminated it, or NULL */
 	bool is_late;	   /* that fault has ended, so lab__restart_late() has to restart it */
-	const char *
-		doubt; /* or that fault has only restarted it, in this way, which may be the cause */
+	/* If set, @fault has only restarted it, under this circumstance, which may be the cause. */
+	const char *doubt;
 };
 
 /*

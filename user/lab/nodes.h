@@ -31,8 +31,7 @@ struct lab_command {
 	const char *hit_name;	/* an active fault has signalled a process of it by this name */
 	const char *late_fault; /* it has outlived this fault, which may yet make it exit */
 	int64_t late_until_ns;	/* CLOCK_MONOTONIC: until then */
-	const char
-		*awaits; /* it has launched a process of this name, which late_fault has killed */
+	bool awaits;		/* it is the launcher of a process that @late_fault has killed */
 	const char
 		*rerun_by; /* this fault has run it again while a daemon of it was still running */
 	const char *restarted_by; /* the fault after which it was started, or NULL */

@@ -87,13 +87,11 @@ static const char *indirect_cause(const struct lab_command *c, int status)
 {
 	const bool was_stopped =
 		c->met_action && !process__crashed(status) && (!status || WIFSIGNALED(status));
+	const bool is_own = c->awaits ? process__crashed(status) : was_stopped;
 
 	if (c->node->disk_fault)
 		return c->node->disk_fault;
-	return clock__now() < c->late_until_ns &&
-			       (c->awaits ? !process__crashed(status) : !was_stopped)
-		       ? c->late_fault
-		       : NULL;
+	return clock__now() < c->late_until_ns && !is_own ? c->late_fault : NULL;
 }
 
 /* Returns the fault that explains an exit of @c with @status now, or NULL. */
@@ -345,8 +343,10 @@ void lab__poll(struct lab *lab)
 		for (size_t k = 0; k < x->node->spec->n_run; k++) {
 			struct lab_command *c = &x->node->commands[k];
 
-			if (c->awaits && c->late_fault == x->fault)
-				c->awaits = c->late_fault = NULL;
+			if (c->awaits && c->late_fault == x->fault) {
+				c->awaits = false;
+				c->late_fault = NULL;
+			}
 		}
 		lab->missing[i] = lab->missing[--lab->n_missing];
 	}
@@ -466,8 +466,8 @@ int servers__run_command(struct lab *lab, const struct spawn *s, struct lab_comm
 			lab->nodes->commands[i].id.mounts = 0;
 	c->id = id;
 	c->running = !r;
-	c->met_action = false;
-	c->hit_name = c->late_fault = c->awaits = c->rerun_by = c->doubt = NULL;
+	c->met_action = c->awaits = false;
+	c->hit_name = c->late_fault = c->rerun_by = c->doubt = NULL;
 	return r;
 }
 
@@ -877,7 +877,7 @@ static void await_launchers(struct running_node *n, const struct termination *t)
 {
 	for (struct lab_command *c = n->commands; c < n->commands + n->spec->n_run; c++)
 		if (c->running && !strcmp(c->hit_name ?: "", t->comm)) {
-			c->awaits = t->comm;
+			c->awaits = true;
 			c->late_fault = t->fault;
 			c->late_until_ns = clock__now() + LATE_EXIT_NS;
 		}

@@ -23,10 +23,9 @@ enum { RESCANS_MAX = 4 };
 struct process_fault_state {
 	const struct fault *f;
 	bool active;
-	bool failed;	      /* processes outside the lab could not be paused or killed */
-	struct window during; /* as planned, in run time */
-	struct ptrace_stop *
-		*stops; /* of the paused processes outside the lab, or of those of a kill */
+	bool failed;		    /* processes outside the lab could not be paused or killed */
+	struct window during;	    /* as planned, in run time */
+	struct ptrace_stop **stops; /* of a pause outside the lab, or of a kill */
 	size_t n_stops;
 	json_t *containers;	 /* the IDs of those of its pods that a pause has seen, as keys */
 	uint64_t syncs;		 /* calls that it failed or delayed in earlier occurrences */

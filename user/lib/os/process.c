@@ -266,9 +266,22 @@ static bool listens(pid_t pid, const char *table)
 	return false;
 }
 
+static bool have_same_name(pid_t a, pid_t b)
+{
+	_cleanup_free_ char *path_a = xasprintf("/proc/%d/comm", a);
+	_cleanup_free_ char *path_b = xasprintf("/proc/%d/comm", b);
+	_cleanup_free_ char *name_a = NULL, *name_b = NULL;
+	size_t n;
+
+	return !file__read_at(AT_FDCWD, path_a, 64, true, &name_a, &n) &&
+	       !file__read_at(AT_FDCWD, path_b, 64, true, &name_b, &n) && !strcmp(name_a, name_b);
+}
+
 pid_t process__launcher(pid_t pid)
 {
 	const pid_t parent = (pid_t)file__process_status(pid, "\nPPid:");
 
-	return parent > 0 && !listens(parent, "tcp") && !listens(parent, "tcp6") ? parent : 0;
+	if (parent <= 0 || have_same_name(pid, parent))
+		return 0;
+	return listens(parent, "tcp") || listens(parent, "tcp6") ? 0 : parent;
 }

@@ -83,7 +83,8 @@ bool process__was_killed(int status);
 
 /*
  * Returns the parent of @pid if that may only be its launcher, which exits with it. Returns 0 if the parent
- * has a listening TCP socket, and so is a server itself, or if there is none.
+ * is a server itself, because it has the same name or a listening TCP socket, or if there is none. To look
+ * for such a socket takes milliseconds.
  */
 pid_t process__launcher(pid_t pid);
 
