@@ -135,7 +135,7 @@ size_t lab__find(const struct lab *lab, const char *node, const char *comm, pid_
 /*
  * Like lab__kill(), for signals that terminate. The servers that it hits, and that exit before
  * lab__restart(), are attributed to @f, which must outlive the lab. If @f kills the whole node, or is
- * permanent, only the exits of the next 2 s are.
+ * permanent, only the exits of the next 2 s are, and that of a launcher while no such process is back.
  */
 int lab__terminate(struct lab *lab, const char *node, int sig, const struct fault *f);
 /*

@@ -153,7 +153,9 @@ static void record_exit(struct lab *lab, struct lab_command *c, int status)
 						     ? indirect_cause(c, status)
 						     : (c->fault ?: failed_rerun(lab, c)),
 				    .is_late = c->fault && !killed_by(c) && !n->disk_fault};
-	if (status && !c->exit.fault && !process__crashed(status) && c->doubt && c->restarted_by &&
+	/* An uncaught exception of C++ ends in abort(). */
+	if ((status || c->exit.masked) && !c->exit.fault && c->doubt && c->restarted_by &&
+	    (!process__crashed(status) || (WIFSIGNALED(status) && WTERMSIG(status) == SIGABRT)) &&
 	    clock__now() < c->restarted_ns + LATE_EXIT_NS) {
 		c->exit.fault = c->restarted_by;
 		c->exit.doubt = c->doubt;
@@ -314,6 +316,18 @@ static void check_exposed(struct lab *lab)
 	}
 }
 
+/* Returns whether a launcher has yet to notice that the processes of @t are gone, as one that polls. */
+static bool is_awaited(const struct lab *lab, const struct running_node *n,
+		       const struct termination *t)
+{
+	_cleanup_free_ pid_t *v = NULL;
+
+	for (const struct lab_command *c = n->commands; c < n->commands + n->spec->n_run; c++)
+		if (!t->is_past && t->comm && c->running && !strcmp(c->hit_name ?: "", t->comm))
+			return !procs__find(&lab->pidns, &n->id, t->comm, &v);
+	return false;
+}
+
 /* A stall of chaos must not make an exit seem later than it was. */
 static void expire_terminations(struct lab *lab)
 {
@@ -322,7 +336,8 @@ static void expire_terminations(struct lab *lab)
 	servers__collect_exits(lab);
 	for (struct running_node *n = lab->nodes->v; n < lab->nodes->v + lab->e->n_nodes; n++)
 		for (size_t i = 0; i < n->n_terminations; i++)
-			n->terminations[i].is_past = now > n->terminations[i].until_ns;
+			n->terminations[i].is_past |= now > n->terminations[i].until_ns &&
+						      !is_awaited(lab, n, &n->terminations[i]);
 }
 
 void lab__poll(struct lab *lab)

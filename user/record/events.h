@@ -124,7 +124,7 @@ extern const struct field_spec head_fields[HEAD_FIELDS + 1];
 #define FINAL_OLD_VALUES_DUPLICATED "values that it had before the run are now duplicated"
 /* The error of one whose values may be from this run or from an earlier one. */
 #define FINAL_OLD_VALUES_UNKNOWN \
-	"no server responded before the run, so values of earlier runs cannot be told from new ones"
+	"no server listed its values before the run, so old ones cannot be told from new ones"
 
 /* Return the type called @name, or EVENT_TYPES. */
 enum event_type event__find_type(const char *name);

@@ -571,10 +571,10 @@ static void test_error_messages(void **state)
 {
 	static const char *const errors[] = {"{\"results\":[],\"error\":\"stale read\"}",
 					     "{\n \"errors\": [\n  1\n ]\n}", "ERROR 2013 (HY000)",
-					     "java.io.IOException"};
+					     "java.io.IOException", "{\"error\": \"08006\"}"};
 	static const char *const others[] = {"{\"rows\": []}", "{\"error\":null,\"rows\":[]}",
 					     "{\"errors\": [], \"has_error\": false}",
-					     "{\"error\": \"\"}"};
+					     "{\"error\": \"\"}", "{\"exception\": null}"};
 	struct matcher m = make(NULL, NULL, NULL, NULL, P("v=([0-9]+)"));
 
 	(void)state;

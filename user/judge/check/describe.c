@@ -224,6 +224,17 @@ static bool unwritten(const struct description *t, const struct check_op *r)
 	return true;
 }
 
+/* Returns whether an operation may have set the value of the read @r between @o and it. */
+static bool may_be_set_between(const struct description *t, const struct check_op *o,
+			       const struct check_op *r)
+{
+	for (size_t i = 0; i < t->n; i++)
+		if (sets(&t->ops[i], r->value) && !op__before(&t->ops[i], o) &&
+		    !op__before(r, &t->ops[i]))
+			return true;
+	return false;
+}
+
 static bool stale(const struct description *t)
 {
 	const struct check_op *r = last_of(t, CHECK_READ), *other;
@@ -233,7 +244,7 @@ static bool stale(const struct description *t)
 	if (unwritten(t, r))
 		return true;
 	other = known_before(t, r);
-	if (!other)
+	if (!other || may_be_set_between(t, other, r))
 		return false;
 	read_returned(t, r);
 	if (other->kind == CHECK_READ)

@@ -337,25 +337,36 @@ static void describe_last_fault(struct finding *f, int workload)
 /* A shorter time without failures may be chance. */
 #define RESPITE_MIN_NS (3 * NS_PER_S)
 
-/* Returns the longest time from @from_ns on in which all requests of @workload succeeded, until one failed. */
+/*
+ * Returns the longest time from @from_ns on in which all requests of @workload succeeded, at nearly the rate
+ * of its baseline, until one failed.
+ */
 static struct window longest_respite(const struct analysis *a, int workload, int64_t from_ns)
 {
+	const int64_t baseline_ns =
+		a->timing.first_fault_ns - a->h->workloads[workload].active.start_ns;
 	struct window longest = {0}, now = {0};
+	double before = 0, n = 0;
 
 	for (size_t i = 0; i < a->h->n_ops; i++) {
 		const struct history_op o = history__op(a->h, i);
+		const bool ok = a->outcomes.result[i] == REQUEST_SUCCEEDED;
 
+		before += o.workload == workload && ok && o.return_ns < a->timing.first_fault_ns;
 		if (o.workload != workload || o.scheduled_ns < from_ns)
 			continue;
-		if (a->outcomes.result[i] == REQUEST_SUCCEEDED)
+		n += ok;
+		if (ok)
 			now = (struct window){now.start_ns ?: o.return_ns, o.return_ns};
 		if (!request__has_failed(a->outcomes.result[i]))
 			continue;
 		/* A request that hangs has failed since it was due. */
 		now.end_ns = MIN(now.end_ns, o.scheduled_ns);
-		if (now.end_ns - now.start_ns > window__length(longest))
+		if (now.end_ns - now.start_ns > window__length(longest) &&
+		    n * (double)baseline_ns >= 0.8 * before * (double)window__length(now))
 			longest = now;
 		now = (struct window){0};
+		n = 0;
 	}
 	return longest;
 }

@@ -232,14 +232,12 @@ bool process__was_killed(int status)
 
 static bool has_socket(pid_t pid, const char *inode)
 {
-	/* A server opens its listening sockets before its many connections. */
-	enum { FDS_MAX = 1024 };
 	_cleanup_free_ char *path = xasprintf("/proc/%d/fd", pid);
 	_cleanup_free_ char *wanted = xasprintf("socket:[%s]", inode);
 	_cleanup_closedir_ DIR *dir = opendir(path);
 	const struct dirent *d;
 
-	for (int i = 0; dir && i < FDS_MAX && (d = readdir(dir)); i++) {
+	while (dir && (d = readdir(dir))) {
 		char link[64] = "";
 
 		if (readlinkat(dirfd(dir), d->d_name, link, sizeof(link) - 1) > 0 &&

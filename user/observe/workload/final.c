@@ -73,7 +73,7 @@ enum result {
 struct read_report {
 	_Atomic int result;
 	_Atomic bool misconfigured;   /* the server cannot be prepared as the experiment says */
-	_Atomic bool refused;	      /* the server has responded with an error */
+	_Atomic bool is_absent;	      /* its error may mean that there is no set yet */
 	_Atomic bool hidden, may_lag; /* as in struct values */
 	_Atomic int64_t deadline_ns;  /* by which a driver must have returned, or INT64_MAX */
 	_Atomic int64_t max, missing;
@@ -389,7 +389,8 @@ static void read_instance(void *arg)
 	report->max = values__max(&rd->values);
 	report->digest = values__digest(&rd->values) ^ (uint64_t)rd->negative_total ^ rd->checksum;
 	report->missing = ok && rd->attempt ? count_missing(rd) : 0;
-	report->refused = !ok && !cause__is_no_response(resp.cause);
+	report->is_absent = !ok && rd->load->cfg.custom && resp.cause == CAUSE_ERROR_RESPONSE &&
+			    (!resp.status || resp.status == 404);
 	report->hidden = rd->values.hidden;
 	report->may_lag = rd->values.may_lag;
 	report->result = ok ? COMPLETE : resp.retry_elsewhere ? REJECTED : NO_RESPONSE;
@@ -420,7 +421,7 @@ static void start_reader(struct final_reader *rd)
 	struct error err = {0};
 
 	rd->report->result = NO_RESPONSE;
-	rd->report->refused = false;
+	rd->report->is_absent = false;
 	rd->report->max = -1;
 	/*
 	 * The setup of a described system has its own timeout, and popped values must not get lost.
@@ -994,8 +995,7 @@ static bool find_base(struct load *l, struct final_reader *readers, int64_t time
 
 		if (l->object == OBJECT_SET && max >= l->base && max < VALUE_MAX / 2)
 			l->base = (max / RUN_VALUES + 2) * RUN_VALUES;
-		/* A set that does not exist yet often gives an error, such as 404. */
-		responded |= readers[i].result == COMPLETE || readers[i].report->refused;
+		responded |= readers[i].result == COMPLETE || readers[i].report->is_absent;
 	}
 	return responded;
 }

@@ -177,22 +177,31 @@ static const char *line_end(const char *at, const char *end)
 	return nl ? nl : end;
 }
 
+/* Returns whether @text has @word, other than in the name of an empty field of JSON. */
+static bool mentions(const char *text, const char *word)
+{
+	static const char *const empty[] = {"null", "false", "0", "\"\"", "[]", "{}"};
+
+	for (const char *at = text; (at = strcasestr(at, word));) {
+		size_t i = 0;
+
+		at += strcspn(at, "\": ");
+		if (strncmp(at, "\":", 2) != 0)
+			return true;
+		at += 2 + strspn(at + 2, " ");
+		while (i < ARRAY_SIZE(empty) && strncmp(at, empty[i], strlen(empty[i])) != 0)
+			i++;
+		if (i == ARRAY_SIZE(empty))
+			return true;
+	}
+	return false;
+}
+
 static bool mentions_error(const char *line, size_t len)
 {
 	_cleanup_free_ char *text = xstrndup(line, len);
 
-	for (const char *at = text; (at = strcasestr(at, "error"));) {
-		const char *name_end = at + strcspn(at, "\":= ");
-
-		at = name_end + strspn(name_end, "\":= [{");
-		if (!memchr(name_end, ':', (size_t)(at - name_end)) ||
-		    (!strchr("]},0", *at) && strncmp(at, "null", 4) && strncmp(at, "false", 5)))
-			return true;
-		/* A list or an object may go on in the next line. */
-		if (!*at && strchr("[{", at[-1]))
-			return true;
-	}
-	return strcasestr(text, "exception");
+	return mentions(text, "error") || mentions(text, "exception");
 }
 
 static void extract_all(const struct matcher *matcher, const char *text, size_t len,

@@ -83,13 +83,16 @@ static bool is_error_text(const struct custom_exchange *x, const struct match_re
 {
 	if (match->decided || match->has_value || match->bad_value || !x->patterns[CUSTOM_VALUE])
 		return false;
-	return x->patterns[CUSTOM_NONE] ? *match->line : match->mentions_error;
+	/* An empty list is not the absence that `none` describes. */
+	if (x->patterns[CUSTOM_NONE] && !match->all && !match->sums)
+		return *match->line;
+	return match->mentions_error;
 }
 
 static void fail_as_error_text(const struct match_result *match, struct response *resp)
 {
 	response__fail(resp, OUTCOME_UNKNOWN, CAUSE_WRONG_RESPONSE,
-		       "the response has no value, and does not match `none`: %.80s", match->line);
+		       "no value, and no `none` that matches: %.80s", match->line);
 }
 
 /* A sum of balances in floating point is off by less than this. */
@@ -196,6 +199,8 @@ static void custom_list(void *store, struct values *ret, struct response *resp)
 	if (!x)
 		return;
 	custom__exchange(s, x, &match, resp);
+	if (resp->outcome != OUTCOME_OK && x->via == VIA_HTTP)
+		resp->status = match.status;
 	if (resp->outcome == OUTCOME_OK && is_error_text(x, &match))
 		fail_as_error_text(&match, resp);
 }

@@ -629,13 +629,39 @@ static bool is_isolated(const struct history *h, const struct outcomes *x, size_
 	return overtaken > SUCCESSES_PER_FAILURE * failed;
 }
 
+/* Returns the weight of the fastest of the last few successes before @o, operation @i, but at least 1. */
+static double recent_weight(const struct history *h, const struct outcomes *x, size_t i,
+			    const struct history_op *o)
+{
+	enum { SUCCESSES = 10, OPS_MAX = 200 };
+	double least = INFINITY;
+	int n = 0;
+
+	for (size_t k = i; k-- && i - k <= OPS_MAX && n < SUCCESSES && least > 1;) {
+		const struct history_op other = history__op(h, k);
+
+		if (request__series(&other) != request__series(o) ||
+		    x->result[k] != REQUEST_SUCCEEDED)
+			continue;
+		/* What a fault has held says nothing about the present. */
+		if (other.return_ns < o->scheduled_ns - 2 * NS_PER_S)
+			break;
+		least = fmin(least, outcomes__weight(x, &other));
+		n++;
+	}
+	return n == SUCCESSES ? fmax(1, least) : 1;
+}
+
 /* Returns for how many failures @o, operation @i, counts. */
 static double failure_weight(const struct history *h, const struct timing *t,
 			     const struct outcomes *x, size_t i, const struct history_op *o)
 {
-	const double weight =
-		round(outcomes__weight_until(x, o, timing__load_end(h, t, (size_t)o->workload)));
+	double weight = outcomes__weight_until(x, o, timing__load_end(h, t, (size_t)o->workload));
 
+	/* If the successes have become as slow, the failure has held back nothing. */
+	if (weight > 1 && h->workloads[o->workload].closed)
+		weight /= recent_weight(h, x, i, o);
+	weight = round(weight);
 	return weight <= 1 || (h->workloads[o->workload].closed && is_isolated(h, x, i, o))
 		       ? 1
 		       : weight;
