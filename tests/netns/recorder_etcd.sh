@@ -102,7 +102,7 @@ check "final reads agree" rec_send final '^final 0$'
 rec_down
 is "clean shutdown" 0 $?
 check "the history is consistent with final reads of several pages" check_set_history
-is "the first value is above those of an earlier run" $((n + 1)) "$(rec '[.[] | select(.type == "op").value] | min')"
+is "the first value is far above those of an earlier run" 200000 "$(rec '[.[] | select(.type == "op").value] | min')"
 
 # ---- two members hang, and the minority cannot acknowledge writes ----
 

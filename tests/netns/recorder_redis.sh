@@ -132,7 +132,7 @@ check "200 operations per second were offered ($per_s/s)" test "$per_s" -ge 198 
 is "the master accepted all its writes, the replica refused" "ok/n1 fail/n2" \
 	"$(rec '[.[] | select(.type == "op" and .op == "add" and .invoke_ns) | .outcome + "/" + .node] | unique | reverse | join(" ")')"
 like "with the server's message" '^READONLY' "$(rec '[.[] | select(.type == "op" and .outcome == "fail" and .invoke_ns).error][0]')"
-is "the first value is above those of an earlier run" 42 "$(rec '[.[] | select(.type == "op").value] | min')"
+is "the first value is far above those of an earlier run" 200000 "$(rec '[.[] | select(.type == "op").value] | min')"
 is "reads find what was acknowledged at the master" true \
 	"$(rec '[.[] | select(.type == "op" and .op == "read" and .node == "n1" and .invoke_ns).found] | length > 0 and all')"
 
