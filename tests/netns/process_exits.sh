@@ -39,18 +39,19 @@ like "a server that is restarted before its dependency has not crashed" '^unknow
 	"$(jq -r '"\(.verdict) \(.verdict_reasons[0])"' "$tmp/order/summary.json")" || diag "$(cat "$tmp/order.out")"
 
 run later <<'YAML'
-  duration: 11s
+  duration: 12s
   lab:
     nodes:
       replaced: {run: sleep 600}
-      master: {sh: true, run: "tail -f /dev/null; sleep 5; exit 1"}
+      master: {sh: true, run: "tail -f /dev/null; timeout 6 tail -f /dev/null; exit 1"}
+      polls: {sh: true, run: "tail -f /dev/null; sleep 5; exit 1"}
       launcher: {sh: true, run: "tail -f /dev/null; exit 1"}
       server: {run: "python3 -c 'import os, socket; s = socket.create_server((\"\", 80)); exit(os.system(\"tail -f /dev/null\") > 0)'", ready: {command: "sh -c 'grep -qx tail /proc/*/comm && grep -q \" 0A \" /proc/net/tcp'", within: 60s}}
       parent: {sh: true, run: "tail -f /dev/null; exit 1"}
   faults:
     - {name: node, at: 1s, to: replaced, kill: true}
     - {name: new, at: 2s, to: replaced, command: {sh: true, run: "(sleep 4; exit 1) &"}}
-    - {name: worker, at: 1s, to: [master, launcher, server], kill: tail}
+    - {name: worker, at: 1s, to: [master, polls, launcher, server], kill: tail}
     - {name: freeze, at: 1s, for: 7s, to: parent, pause: sh}
 YAML
 is "a kill explains no later exit, nor that of a server whose helper it ends" "master replaced server" "$(crashes later)" || diag "$(cat "$tmp/later.out")"
