@@ -94,7 +94,6 @@ is "reads are linearizable: each finds the acknowledged write" true \
 	"$(rec '[.[] | select(.type == "op" and .op == "read" and .outcome == "ok").found] | length > 20 and all')"
 
 # More keys than fit in one page. Keys left by an earlier run do not count for this one.
-n=$(rec '[.[] | select(.type == "final").values[]?[1]] | max')
 rec_up -w etcd,2379,127.0.0.1 -c 8 -r 700 -R 0
 is "clients start" 0 $?
 check "more than a thousand further writes succeed" wait_until 60 more_ok_than 1100
