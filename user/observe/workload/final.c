@@ -993,8 +993,8 @@ static bool find_base(struct load *l, struct final_reader *readers, int64_t time
 	for (size_t i = 0; i < l->n_instances; i++) {
 		const int64_t max = readers[i].report->max;
 
-		if (l->object == OBJECT_SET && max >= l->base && max < VALUE_MAX / 2)
-			l->base = (max / RUN_VALUES + 2) * RUN_VALUES;
+		if (l->object == OBJECT_SET && max >= 0 && max < VALUE_MAX / 2)
+			l->base = MAX(l->base, (max / RUN_VALUES + 2) * RUN_VALUES);
 		responded |= readers[i].result == COMPLETE || readers[i].report->is_absent;
 	}
 	return responded;
