@@ -665,6 +665,36 @@ static void a_hidden_end_proves_only_earlier_losses(void **state)
 	}
 }
 
+/* The final reads show only a first page. n2 lacks a later write, and in the second round n1 does too. */
+static void a_write_that_may_be_lost_is_not_stale(void **state)
+{
+	(void)state;
+	for (int lost = 0; lost <= 1; lost++) {
+		_cleanup_json_ json_t *s = NULL;
+		struct ev_record e;
+
+		start(&e);
+		ev__add(&e, "n1", 1, 1000, 1010, "ok");
+		ev__add(&e, "n1", 2, 10000, 10010, "ok");
+		samples(&e, "n1", 0, lost ? 10000 : 30000, 0);
+		for (int n = 2 - lost; n <= 2; n++)
+			for (long long t = 11000 * NS_PER_MS; t <= 30 * NS_PER_S; t += NS_PER_S)
+				ev__line(
+					&e,
+					"{\"t_ns\":%lld,\"type\":\"replica\",\"workload\":\"set\",\"node\":\"n%d\",\"has_until_ns\":10010000000,\"lacks\":2,\"lacks_from_ns\":10010000000,\"lacked_ns\":%lld}",
+					t, n, t);
+		ev__phase(&e, 30000, "final");
+		for (int n = 1; n <= 2; n++)
+			ev__line(
+				&e,
+				"{\"t_ns\":30500000000,\"type\":\"final\",\"workload\":\"set\",\"node\":\"n%d\",\"ok\":true,\"values\":[[1,1]],\"hidden\":\"one page\"}",
+				n);
+		s = ev__complete(&e, 31000);
+		assert_number(s, "reads.max_staleness_s", lost ? 0 : 19.99);
+		assert_string_equal(bound_of(s, "reads.max_staleness_s"), "at least");
+	}
+}
+
 /* Values 1 and 2 are stored twice, and the client library has resent 2 and 3. */
 static void a_resend_excuses_only_its_own_duplicate(void **state)
 {
@@ -702,6 +732,7 @@ int main(void)
 		cmocka_unit_test(the_last_of_contradicting_reads_proves_nothing),
 		cmocka_unit_test(without_a_response_only_the_leader_proves_a_loss),
 		cmocka_unit_test(a_hidden_end_proves_only_earlier_losses),
+		cmocka_unit_test(a_write_that_may_be_lost_is_not_stale),
 		cmocka_unit_test(a_resend_excuses_only_its_own_duplicate),
 		cmocka_unit_test(staleness_and_convergence),
 		cmocka_unit_test(stuck_until_the_end),

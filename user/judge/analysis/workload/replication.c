@@ -86,10 +86,38 @@ static void raise_to(int64_t *x, int64_t y)
 
 /* ---- the evidence ---- */
 
-static bool is_lost(const struct finals *x, int64_t value)
+/* What the replicas had at the end. */
+struct retained {
+	const struct finals *finals;
+	int64_t until_ns; /* the highest has_until_ns of their last samples */
+};
+
+static struct retained find_retained(const struct history *h, const struct writes *w, int workload)
 {
-	return value != HISTORY_NONE && x->responded && finals__prove_loss(x) &&
-	       !range_set__has(&x->any, value);
+	struct retained x = {&w->workloads[workload].finals, HISTORY_NONE};
+	_cleanup_free_ bool *seen = xcalloc(h->nodes.n + 1, sizeof(*seen));
+
+	for (size_t i = h->n_replica_samples; i-- > 0;) {
+		const struct history_replica_sample *s = &h->replica_samples[i];
+
+		if (s->workload != workload || seen[s->node])
+			continue;
+		seen[s->node] = true;
+		raise_to(&x.until_ns, s->has_until_ns);
+	}
+	return x;
+}
+
+/*
+ * Returns whether the write of @value, acknowledged at @acked_ns, does not count as staleness. If the
+ * final reads hide values, only the samples can show that it was not lost.
+ */
+static bool is_lost(const struct retained *x, int64_t value, int64_t acked_ns)
+{
+	if (value == HISTORY_NONE || !x->finals->responded ||
+	    range_set__has(&x->finals->any, value))
+		return false;
+	return x->finals->hidden ? acked_ns >= x->until_ns : finals__prove_loss(x->finals);
 }
 
 struct ack {
@@ -127,16 +155,16 @@ static struct ack *missing_acks(const struct history *h, int workload, size_t *r
 
 /* Returns when the oldest of @v that @f lacks was acknowledged. With @x, it must not be lost. */
 static int64_t oldest_missing(const struct history_final *f, const struct ack *v, size_t n,
-			      const struct finals *x)
+			      const struct retained *x)
 {
 	for (size_t i = 0; i < n; i++)
 		if (!ranges__find(f->ranges, f->n_ranges, v[i].value) &&
-		    !(x && is_lost(x, v[i].value)))
+		    !(x && is_lost(x, v[i].value, v[i].t_ns)))
 			return v[i].t_ns;
 	return HISTORY_NEVER;
 }
 
-static void add_final_reads(const struct history *h, int workload, const struct finals *x,
+static void add_final_reads(const struct history *h, int workload, const struct retained *x,
 			    struct observations *ret)
 {
 	size_t n;
@@ -170,7 +198,7 @@ static int64_t clock_skew(const struct history *h)
 	return 2 * error;
 }
 
-static struct observation observe_sample(const struct history *h, const struct finals *x,
+static struct observation observe_sample(const struct history *h, const struct retained *x,
 					 const struct history_replica_sample *s)
 {
 	const bool lacks = s->lacks_from_ns != HISTORY_NONE && s->lacked_ns != HISTORY_NONE;
@@ -179,8 +207,8 @@ static struct observation observe_sample(const struct history *h, const struct f
 	/* The times of relayed writes are those of another clock. */
 	const int64_t skew = relayed ? clock_skew(h) : 0;
 	const int64_t from_ns = lacks ? s->lacks_from_ns + skew : HISTORY_NEVER;
-	const bool lacks_later =
-		lacks && s->also_lacks_from_ns != HISTORY_NONE && !is_lost(x, s->also_lacks);
+	const bool lacks_later = lacks && s->also_lacks_from_ns != HISTORY_NONE &&
+				 !is_lost(x, s->also_lacks, s->also_lacks_from_ns);
 	const int64_t later_ns = lacks_later ? s->also_lacks_from_ns + skew : HISTORY_NEVER;
 
 	return (struct observation){
@@ -193,7 +221,8 @@ static struct observation observe_sample(const struct history *h, const struct f
 		.has_until_ns = covers_all ? s->has_until_ns - skew : HISTORY_NONE,
 		.lacked_ns = lacks ? s->lacked_ns : s->t_ns,
 		.lacks_from_ns = from_ns,
-		.stale_from_ns = lacks && !is_lost(x, s->lacks) ? from_ns : later_ns,
+		.stale_from_ns =
+			lacks && !is_lost(x, s->lacks, s->lacks_from_ns) ? from_ns : later_ns,
 		.relay_ns = relayed ? s->t_ns - s->known_until_ns + skew : 0,
 	};
 }
@@ -201,20 +230,22 @@ static struct observation observe_sample(const struct history *h, const struct f
 static void collect(const struct history *h, const struct writes *w, int workload,
 		    struct observations *ret)
 {
-	const struct finals *x = &w->workloads[workload].finals;
+	const struct retained x = find_retained(h, w, workload);
 
 	for (size_t i = 0; i < h->n_replica_samples; i++) {
 		const struct history_replica_sample *s = &h->replica_samples[i];
 
 		if (s->workload == workload)
-			*ARRAY_ADD(ret->v, ret->n) = observe_sample(h, x, s);
+			*ARRAY_ADD(ret->v, ret->n) = observe_sample(h, &x, s);
 	}
 	for (size_t i = 0; w->reads_stale && i < h->n_ops; i++) {
 		struct history_op o;
+		int64_t acked_ns;
 
 		if (!w->op_stale[i])
 			continue;
 		o = history__op(h, i);
+		acked_ns = o.invoke_ns - w->staleness_ns[i];
 		if (o.workload == workload)
 			*ARRAY_ADD(ret->v, ret->n) = (struct observation){
 				.node = o.node,
@@ -222,13 +253,12 @@ static void collect(const struct history *h, const struct writes *w, int workloa
 				.t_ns = o.invoke_ns,
 				.has_until_ns = HISTORY_NONE,
 				.lacked_ns = o.invoke_ns,
-				.lacks_from_ns = o.invoke_ns - w->staleness_ns[i],
-				.stale_from_ns = is_lost(x, o.value)
-							 ? HISTORY_NEVER
-							 : o.invoke_ns - w->staleness_ns[i],
+				.lacks_from_ns = acked_ns,
+				.stale_from_ns =
+					is_lost(&x, o.value, acked_ns) ? HISTORY_NEVER : acked_ns,
 			};
 	}
-	add_final_reads(h, workload, x, ret);
+	add_final_reads(h, workload, &x, ret);
 	stable_sort(ret->v, ret->n, sizeof(*ret->v), by_node_and_time);
 }
 
