@@ -110,14 +110,15 @@ static struct retained find_retained(const struct history *h, const struct write
 
 /*
  * Returns whether the write of @value, acknowledged at @acked_ns, does not count as staleness. If the
- * final reads hide values, only the samples can show that it was not lost.
+ * final reads leave its loss open, only the samples can show that it was not lost. They date an
+ * acknowledgement slightly later than its client does.
  */
 static bool is_lost(const struct retained *x, int64_t value, int64_t acked_ns)
 {
 	if (value == HISTORY_NONE || !x->finals->responded ||
 	    range_set__has(&x->finals->any, value))
 		return false;
-	return x->finals->hidden ? acked_ns >= x->until_ns : finals__prove_loss(x->finals);
+	return finals__prove_loss(x->finals) || acked_ns + SILENCE_NS >= x->until_ns;
 }
 
 struct ack {
