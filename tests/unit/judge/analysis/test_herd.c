@@ -688,6 +688,12 @@ static int slowed(int i)
 	return i >= 200 && i < 212 ? 0 : doubled(i);
 }
 
+/* The same, but a health check still gets its response at once. */
+static int slowed_and_probed(int i)
+{
+	return slowed(i) + (i == 206);
+}
+
 static int too_late(int i)
 {
 	return i < 100 ? 0 : 2;
@@ -714,6 +720,7 @@ static void a_metastable_failure(void **state)
 		{tripled, ",\"cause\":\"timeout\"", -1}, /* it is slow */
 		{slowed, ",\"cause\":\"timeout\"", -1},	 /* and has too few workers */
 		{slowed, NULL, -1},
+		{slowed_and_probed, ",\"cause\":\"timeout\"", -1},
 		{tripled, ",\"cause\":\"error_response\"", 0},
 		{doubled, NULL, 1},
 		{stopped, NULL, -1},
@@ -978,6 +985,35 @@ static void a_flood_may_follow_error_responses(void **state)
 	}
 }
 
+static int fails_in_fault(int i)
+{
+	return i < 100 || i >= 200;
+}
+
+static int one_per_bin(int i)
+{
+	return i >= 0;
+}
+
+/* The connections of n1 fail. The burst is that of n3, whose own connections fail only in the second round. */
+static void a_burst_of_another_client_is_no_flood(void **state)
+{
+	(void)state;
+	for (int failed = 0; failed < 2; failed++) {
+		_cleanup_json_ json_t *s = NULL;
+		struct ev_record e;
+
+		start_with_partition(&e, "");
+		bins(&e, (struct herd_series){"n1", "n2", 80, 100, 300, tripled,
+					      .first_bytes = fails_in_fault});
+		bins(&e,
+		     (struct herd_series){"n3", "n2", 80, 100, 300, burst_after_heal,
+					  .first_bytes = failed ? fails_in_fault : one_per_bin});
+		s = ev__until(&e, 30000, "end");
+		assert_int_equal(any_contains(at(s, "findings"), NULL, "Reconnect flood"), failed);
+	}
+}
+
 /* n3 takes its jobs from a queue on the server of the workload. */
 static void a_closed_loop_speeds_up_the_worker_of_its_queue(void **state)
 {
@@ -1020,6 +1056,7 @@ int main(void)
 		cmocka_unit_test(a_harmless_fault_changes_no_kind),
 		cmocka_unit_test(a_load_that_stays_is_no_flood),
 		cmocka_unit_test(a_flood_may_follow_error_responses),
+		cmocka_unit_test(a_burst_of_another_client_is_no_flood),
 		cmocka_unit_test(the_backlog_of_one_client_is_no_flood),
 		cmocka_unit_test(a_short_connect_timeout_is_no_retry),
 		cmocka_unit_test(a_connection_per_request_is_no_flood),

@@ -13,8 +13,8 @@
  *                     many connections that closed at once come back. Bursts that also occur
  *                     without a fault, such as those of a periodic job, do not count. Neither does
  *                     a rate that stays high while the requests succeed, nor the backlog of a
- *                     client that has waited for one request. A burst long after a heal may
- *                     have any cause, and makes the kind unknown
+ *                     client that has waited for one request. A burst long after a heal, or from
+ *                     nodes that did not fail, may have any cause, and makes the kind unknown
  *   connection storm  an accept queue became full during a surge of connections, while the server
  *                     was responding. The queue of a server that hangs fills at any rate
  */
@@ -432,6 +432,38 @@ static bool may_be_queued_work(const struct history *h, const struct herd *x,
 	       mean_in(&c->all, fault) < c->baseline / 2;
 }
 
+/* Returns whether the traffic of @client to the service @s shows any trace of @e. */
+static bool is_affected(const struct history *h, struct service_bins s, int client,
+			const struct episode *e)
+{
+	const int64_t bin_ns = h->bins[s.first].bin_ns;
+	const struct window w = {e->active.v[0].start_ns - bin_ns,
+				 e->active.v[e->active.n - 1].end_ns};
+	const struct service_rates before = service__client_rates(h, s, client, e->baseline);
+	const struct service_rates fault = service__client_rates(h, s, client, w);
+
+	return service__is_failing(&fault, &before) || fault.of[BINS_RETRANSMITS] ||
+	       fault.of[BINS_SYN_RETRANSMITS] || fault.of[BINS_CLOSED] > fault.of[BINS_SYN] ||
+	       2 * fault.responses < before.responses;
+}
+
+/* Returns whether @heal has no burst of the clients that @e has affected. */
+static bool is_from_others(const struct history *h, const struct connections *c,
+			   const struct episode *e, struct window heal)
+{
+	_cleanup_(bin_counts__free) struct bin_counts affected = bin_counts__like(&c->all);
+
+	for (int client = HISTORY_OTHER; client < (int)h->nodes.n; client++) {
+		if (!is_affected(h, c->m->bins, client, e))
+			continue;
+		for (size_t i = c->m->bins.first; i < c->m->bins.last; i++)
+			if (h->bins[i].client == client)
+				bins__add(&h->bins[i], BINS_SYN, affected.width_ns, affected.v,
+					  affected.n);
+	}
+	return peak_in(&affected, heal) < BURST_MIN;
+}
+
 /* A burst after the heal of an episode. */
 struct burst {
 	enum herd_sign sign; /* HERD_SIGNS if there is none */
@@ -488,6 +520,9 @@ static struct burst find_burst(const struct history *h, const struct timing *t, 
 	else if (!failed)
 		x->kind_unknown =
 			"a burst of connections followed a heal, but the traffic does not show whether their clients had got errors, as a workload had";
+	else if (c.m->service && is_from_others(h, &c, e, b.heal))
+		x->kind_unknown =
+			"a burst of connections followed a heal, but it came from other clients than those that were seen to fail";
 	else if (may_be_queued_work(h, x, &c, e, fault, b.heal))
 		x->kind_unknown =
 			"more connections followed a heal than had failed, so they may be the backlog of a single client, such as the relay of an outbox";

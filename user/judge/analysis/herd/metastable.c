@@ -52,6 +52,8 @@
 #define LAST_RESPONSES 10
 /* It stands in for the timeout of clients other than chaos's own. */
 #define ASSUMED_TIMEOUT_NS NS_PER_S
+/* Up to this part of the usual responses may be to health checks, which a slow service still passes. */
+#define TRICKLE 0.25
 #define BINS_MAX 1000000
 
 static void set_unknown(struct herd_metric *m, const char *reason)
@@ -107,7 +109,7 @@ static struct window after_heals(const struct herd *x, struct window pause, int6
 	return pause;
 }
 
-/* Returns whether the service of @s sent no response for @limit_ns within @w. */
+/* Returns whether the service of @s sent hardly any response for @limit_ns within @w. */
 static bool has_paused(const struct history *h, const struct herd *x, const struct herd_metric *s,
 		       struct window w, int64_t limit_ns)
 {
@@ -116,7 +118,10 @@ static bool has_paused(const struct history *h, const struct herd *x, const stru
 	const size_t n = (size_t)(w.end_ns / width_ns);
 	_cleanup_free_ int64_t *sent = xcalloc(n + 1, sizeof(*sent));
 	_cleanup_free_ int64_t *repeated = xcalloc(n + 1, sizeof(*repeated));
-	int64_t since_ns = w.start_ns;
+	const struct service_rates usual = service__rates(h, s->bins, x->run.baseline);
+	const double trickle_per_s =
+		TRICKLE * (usual.of[BINS_FIRST_BYTE_N] + usual.of[BINS_REPLY_DATA_PACKETS]);
+	int64_t since_ns = w.start_ns, sent_since = 0;
 
 	for (size_t i = s->bins.first; i < s->bins.last; i++) {
 		bins__add(&h->bins[i], BINS_FIRST_BYTE_N, width_ns, sent, n);
@@ -131,7 +136,11 @@ static bool has_paused(const struct history *h, const struct herd *x, const stru
 		if (window__length(pause) >= limit_ns &&
 		    window__length(after_heals(x, pause, width_ns)) >= limit_ns)
 			return true;
-		since_ns = pause.end_ns + width_ns;
+		sent_since += sent[i] - repeated[i];
+		if ((double)sent_since > trickle_per_s * (double)limit_ns / NS_PER_S) {
+			since_ns = pause.end_ns + width_ns;
+			sent_since = 0;
+		}
 	}
 	return false;
 }

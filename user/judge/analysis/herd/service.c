@@ -77,6 +77,18 @@ struct service_rates service__rates(const struct history *h, struct service_bins
 	return service__rates_in(h, s, &(struct windows){&w, 1});
 }
 
+struct service_rates service__client_rates(const struct history *h, struct service_bins s,
+					   int client, struct window w)
+{
+	struct service_rates r = {0};
+
+	for (size_t i = s.first; i < s.last; i++)
+		if (h->bins[i].client == client)
+			add_rates(&h->bins[i], &(struct windows){&w, 1}, &r);
+	estimate(&r);
+	return r;
+}
+
 /* Returns an array that is true at the clients of @s, with the index of service__reach(). */
 static bool *clients_of(const struct history *h, struct service_bins s)
 {
