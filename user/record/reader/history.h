@@ -815,8 +815,8 @@ static inline int64_t history__minus(int64_t a, int64_t b)
 	return (int64_t)((uint64_t)a - (uint64_t)b);
 }
 
-static inline struct history_op history__unpack(const struct history_ops *o,
-						const struct packed_op *p)
+static __always_inline struct history_op history__unpack(const struct history_ops *o,
+							 const struct packed_op *p)
 {
 	struct history_op op = o->templates[p->template];
 	int64_t duration = op.invoke_ns | p->duration_ns;
@@ -835,7 +835,7 @@ static inline struct history_op history__unpack(const struct history_ops *o,
 }
 
 /* Operation @i, 0 to n_ops - 1. */
-static inline struct history_op history__op(const struct history *h, size_t i)
+static __always_inline struct history_op history__op(const struct history *h, size_t i)
 {
 	size_t at = h->ops_in ? h->ops_in[i] : i;
 
@@ -848,7 +848,8 @@ static inline struct history_op history__op(const struct history *h, size_t i)
  * sent. An attempt without a response may take effect after its client gave up, and concurrently
  * with a later attempt.
  */
-static inline bool history__attempt(const struct history *h, size_t i, struct history_op *ret)
+static __always_inline bool history__attempt(const struct history *h, size_t i,
+					     struct history_op *ret)
 {
 	size_t at = h->attempts_in ? h->attempts_in[i] : i;
 
