@@ -7,6 +7,8 @@
 #define SETTLE_MAX_NS (30 * 1000000000LL)
 /* A state is final when it has not changed for this long. */
 #define SETTLE_QUIET_NS (3 * 1000000000LL)
+/* That time suffices for a server that shows a write within this. */
+#define SETTLE_PROMPT_NS (2 * 1000000000LL)
 /* How long a server that does not respond is tried at the end, at least. */
 #define SETTLE_UNRESPONSIVE_NS (10 * 1000000000LL)
 /* This many equal reads in a row show that all servers behind one address agree. */

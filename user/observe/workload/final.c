@@ -9,6 +9,7 @@
  *   - while all lack a write, until nothing has changed for 3 s, and for at most 30 s. If a server
  *     took longer than 2 s to show its own writes during the run, it gets 1.5 times that instead.
  *     The 3 s do not begin before the connections that are in TCP's backoff have retransmitted;
+ *   - while a set lacks its newest write, for at most 30 s, if no sample has found a write within 2 s;
  *   - while a queue lacks a message that the server may still hold for a connection that a client
  *     has abandoned, or a log lacks a write and may hide its end, for at most 30 s;
  *   - while a server does not respond, for as long as the longest fault, from 10 to 30 s;
@@ -37,6 +38,7 @@
 #include "observe/workload/consumer.h"
 #include "observe/workload/final.h"
 #include "observe/workload/objects.h"
+#include "observe/workload/replica.h"
 
 #include <fcntl.h>
 #include <inttypes.h>
@@ -376,6 +378,24 @@ static int64_t count_missing(const struct final_reader *rd)
 	       (lists_queue ? ledger__removed(l->ledger, &rd->values) : 0);
 }
 
+/* Returns whether the newest write to a set is missing, and nothing has shown how soon it should appear. */
+static bool may_appear_late(const struct final_reader *rd)
+{
+	const struct load *l = rd->load;
+	struct write_batch newest = {.value = NO_VALUE};
+
+	if (l->object != OBJECT_SET || l->common->shows_promptly ||
+	    !(replica__can_sample(l) || l->cfg.w.no_sampling))
+		return false;
+	for (size_t i = 0; i < l->n_instances; i++) {
+		const struct write_batch b = ledger__last(l->ledger, i);
+
+		if (b.value != NO_VALUE && b.last_ns > newest.last_ns)
+			newest = b;
+	}
+	return newest.value != NO_VALUE && !values__has(&rd->values, newest.value);
+}
+
 static void read_instance(void *arg)
 {
 	struct final_reader *rd = arg;
@@ -392,7 +412,7 @@ static void read_instance(void *arg)
 	report->is_absent = !ok && rd->load->cfg.custom && resp.cause == CAUSE_ERROR_RESPONSE &&
 			    (!resp.status || resp.status == 404);
 	report->hidden = rd->values.hidden;
-	report->may_lag = rd->values.may_lag;
+	report->may_lag = rd->values.may_lag || (report->missing && may_appear_late(rd));
 	report->result = ok ? COMPLETE : resp.retry_elsewhere ? REJECTED : NO_RESPONSE;
 }
 
@@ -713,8 +733,7 @@ static int64_t last_change(const struct settling *s)
 static int64_t quiet_time(const struct settling *s)
 {
 	/* Workers write this value, and a malicious server may have compromised one. */
-	return CLAMP(s->load->common->visibility_ns, SETTLE_QUIET_NS * 2 / 3, SETTLE_MAX_NS) * 3 /
-	       2;
+	return CLAMP(s->load->common->visibility_ns, SETTLE_PROMPT_NS, SETTLE_MAX_NS) * 3 / 2;
 }
 
 /* A queue also lacks the messages that other nodes have popped, which is not known here. */
@@ -750,7 +769,7 @@ static const char *waits_for(const struct settling *s, int64_t ns, int64_t settl
 	if (x->missing && ns < s->backoff_end_ns + SETTLE_QUIET_NS)
 		return "a connection is waiting to retransmit";
 	if (x->missing && x->held_back)
-		return "the server may still hold messages back";
+		return "the missing writes may still appear";
 	if ((x->unresponsive || !x->responded) && waited < s->load->cfg.unresponsive_ns)
 		return "a server does not respond";
 	/* A custom system does not say why it rejects them. The server may be loading the missing writes. */

@@ -31,6 +31,7 @@
 #include "lib/compare.h"
 #include "lib/memory.h"
 #include "record/fields.h"
+#include "systems/settle.h"
 #include "observe/workload/state.h"
 #include "observe/workload/replica.h"
 
@@ -185,6 +186,8 @@ static bool has_batch(struct replica_reader *r, size_t instance, uint64_t i, str
 	if (has_at(r, p, b.value)) {
 		if (b.in_order == b.value || b.in_order == NO_VALUE || has_at(r, p, b.in_order)) {
 			p->newest = b.value;
+			if (r->read_ns - b.last_ns < SETTLE_PROMPT_NS)
+				r->load->common->shows_promptly = true;
 			return true;
 		}
 		b.value = b.in_order;

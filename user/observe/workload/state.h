@@ -90,7 +90,8 @@ struct load_shared {
 	_Atomic int64_t last_acked; /* value that was acknowledged last; -1 = none yet */
 	/* the longest delay until an acknowledged write was visible on the same server */
 	_Atomic int64_t visibility_ns;
-	_Atomic bool balanced; /* a sample has shown that one address is several servers */
+	_Atomic bool shows_promptly; /* a replica has had a write within SETTLE_PROMPT_NS */
+	_Atomic bool balanced;	     /* a sample has shown that one address is several servers */
 	_Atomic int64_t unrecorded_reads; /* of replica.c, after the last sample of each instance */
 };
 
