@@ -154,6 +154,13 @@ for offset in -1800 1800; do
 	echo "{\"ok\": false, \"duration\": 0, \"start\": $(($(date +%s) + offset))}"
 done
 END
+cat >logger.sh <<'END'
+echo '{"ok": true, "duration": 0}'
+for _ in 1 2 3; do echo 'failed: {"ok": false, "duration": 0}' >&2; done
+END
+cat >quotes.sh <<'END'
+for _ in 1 2 3; do echo '{"ok": false, "duration": 0}'; echo 'failed: {"ok": false, "duration": 0}' >&2; done
+END
 cat >grpc.sh <<'END'
 echo 'level=error msg="GoError: refused" source=stacktrace'
 echo 'running (0m50.0s), 0/7 VUs, 1400 complete and 3 interrupted iterations'
@@ -164,6 +171,8 @@ sed '/name: ms/,$d' timing.yaml >late.yaml
 cat >>late.yaml <<'END'
       - {name: appends, timeout: 4m, command: sh late.sh, results: ops.jsonl}
       - {name: zone, timeout: 4m, command: sh zone.sh}
+      - {name: logger, timeout: 4m, command: sh logger.sh}
+      - {name: quotes, timeout: 4m, command: sh quotes.sh}
       - {name: grpc, timeout: 4m, command: sh grpc.sh, results: k6.json}
       - {name: space, timeout: 4m, sh: true, command: "echo '<testcase/>' >${results}"}
 END
@@ -173,6 +182,8 @@ mv "my run" run
 is "the lines of an earlier run are ignored" ok "$(operations appends)"
 is "a time in another zone is an error, unless the line was there before" zone \
 	"$(jq -r '[.verdict_reasons[] | capture("`(?<w>.*)` wrote 2 result lines that could not").w] | join(" ")' run/summary.json)"
+is "failures that are only in the log are an error" logger \
+	"$(jq -r '[.verdict_reasons[] | capture("`(?<w>.*)` wrote 3 result lines that could not").w] | join(" ")' run/summary.json)"
 is "a failed connect of k6 counts with \`results\` too" "ok 200; unknown refused" "$(operations grpc)"
 like "iterations that k6's log calls interrupted are reported" 'workload .grpc. gave up at least 3 of' "$(cat run/summary.json)"
 like "and so are those without a gRPC call" 'workload .grpc. may have had gRPC calls that timed out' "$(cat run/summary.json)"

@@ -56,6 +56,7 @@ struct command_run {
 	int64_t realtime_offset_ns; /* CLOCK_REALTIME minus CLOCK_MONOTONIC */
 	int64_t interrupted_ns;	    /* 0: it was not interrupted */
 	int64_t operations, malformed, first_ns, last_ns;
+	int64_t failures, quoted_failures; /* of the operations; in the lines that are none */
 	/* These count the lines without `start`, and those of them that came in batches. */
 	int64_t by_arrival, batched;
 	int64_t arrived_ns; /* when the latest of them was read, or 0 */
@@ -98,6 +99,7 @@ static void record_result(const struct result *x, void *arg)
 	s->first_ns = s->operations++ && s->first_ns < start ? s->first_ns : start;
 	s->last_ns = s->last_ns > end ? s->last_ns : end;
 	s->has_tests |= x->is_test;
+	s->failures += !!x->cause;
 	s->job->shared->successes += !x->cause;
 	s->job->shared->failures += !!x->cause;
 	fields__string(o, "workload", s->job->workload->name);
@@ -244,6 +246,8 @@ static void finish_stream(struct command_run *s, struct result_stream *in)
 	 */
 	if (!in->is_output || in->parser.has_results)
 		s->malformed += s->interrupted_ns ? malformed : in->parser.sink.malformed;
+	else
+		s->quoted_failures += in->parser.quoted_failures;
 	k6_run__add(&s->k6, &in->parser.sink, &in->parser.k6);
 	free(in->pending.v);
 }
@@ -351,6 +355,14 @@ static void read_files(struct command_run *s)
 		s->malformed += s->earlier;
 }
 
+/* A command may print its successes as results, and its failures only through a logger. */
+static int64_t count_malformed(const struct command_run *s)
+{
+	const int64_t only_logged = s->operations ? s->quoted_failures - s->failures : 0;
+
+	return s->malformed + (only_logged > 0 ? only_logged : 0);
+}
+
 /* Follows the command until it exits or must be killed. */
 static void follow(struct command_run *s, struct result_stream output[2],
 		   struct result_stream *file)
@@ -425,8 +437,8 @@ static void record_exit(const struct command_run *s, int64_t exited_ns, int stat
 		fields__int(o, "exceptions", s->k6.exceptions);
 	if (s->k6.unfinished)
 		fields__int(o, "unfinished", s->k6.unfinished);
-	if (s->malformed)
-		fields__int(o, "malformed", s->malformed);
+	if (count_malformed(s))
+		fields__int(o, "malformed", count_malformed(s));
 	journal__append(j, EVENT_COMMAND, exited_ns, o);
 }
 

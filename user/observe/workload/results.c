@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "observe/workload/results.h"
+#include "lib/cleanup.h"
 #include "lib/compare.h"
 #include "lib/json.h"
 
@@ -61,8 +62,8 @@ static bool parse_operation(struct result_parser *p, const json_t *o, int64_t no
 	return true;
 }
 
-/* Returns whether @line has the @quoted string before a colon, even if it is not valid JSON. */
-static bool has_key(const char *line, size_t n, const char *quoted)
+/* Returns the value of the @quoted key in @line, which need not be valid JSON, or NULL without the key. */
+static const char *find_key(const char *line, size_t n, const char *quoted)
 {
 	const char *end = line + n;
 
@@ -70,9 +71,31 @@ static bool has_key(const char *line, size_t n, const char *quoted)
 		for (s += strlen(quoted); s < end && *s == ' ';)
 			s++;
 		if (s < end && *s == ':')
-			return true;
+			return s + 1;
 	}
-	return false;
+	return NULL;
+}
+
+/* Returns whether @line, which is no result, has a failed one in it, as after the prefix of a logger. */
+static bool quotes_failure(const char *line, size_t n)
+{
+	const char *end = line + n, *ok = find_key(line, n, "\"ok\"");
+
+	while (ok && ok < end && *ok == ' ')
+		ok++;
+	return ok && ok < end && (*ok == 'f' || *ok == '0') && find_key(line, n, "\"duration\"");
+}
+
+/* Returns whether @o is a result but for `ok`, which a serializer may omit if it is false. */
+static bool lacks_only_ok(const json_t *o)
+{
+	static const char *const keys[] = {"duration", "start", "status", "error", "test", "cause"};
+	size_t known = 0;
+
+	for (size_t i = 0; i < ARRAY_SIZE(keys); i++)
+		known += !!json_object_get(o, keys[i]);
+	return json_object_get(o, "duration") && !json_object_get(o, "ok") &&
+	       (json_object_get(o, "start") || known == json_object_size(o));
 }
 
 bool results__parse_line(struct result_parser *p, const char *line, size_t n, int64_t now_ns)
@@ -85,8 +108,9 @@ bool results__parse_line(struct result_parser *p, const char *line, size_t n, in
 		k6_samples__parse(&p->k6, &p->sink, metric, json_object_get(o, "data"), now_ns);
 	} else if ((!metric || strcmp(type, "Metric") != 0) && !parse_operation(p, o, now_ns)) {
 		p->sink.malformed +=
-			o ? !!json_object_get(o, "ok")
-			  : has_key(line, n, "\"ok\"") || has_key(line, n, "\"metric\"");
+			o ? json_object_get(o, "ok") || lacks_only_ok(o)
+			  : find_key(line, n, "\"ok\"") || find_key(line, n, "\"metric\"");
+		p->quoted_failures += quotes_failure(line, n) || lacks_only_ok(o);
 		return false;
 	}
 	p->has_results = true;

@@ -11,15 +11,16 @@
 
 struct result_parser {
 	struct result_sink sink;
-	bool needs_start;  /* the lines are read long after they were written */
-	bool has_fraction; /* a `start` was more precise than a second */
-	bool has_results;  /* a line had one of the formats */
+	bool needs_start;	 /* the lines are read long after they were written */
+	bool has_fraction;	 /* a `start` was more precise than a second */
+	bool has_results;	 /* a line had one of the formats */
+	int64_t quoted_failures; /* other lines that seem to have a failed operation in them */
 	struct k6_samples k6;
 };
 
 /*
  * Parses the @n bytes of @line, which were read at @now_ns. Returns false if they have none of the
- * formats. Such a line counts as malformed if it has the key `ok`, or k6's key `metric`.
+ * formats. Such a line counts as malformed if it has the key `ok`, lacks only that, or has k6's key `metric`.
  */
 bool results__parse_line(struct result_parser *p, const char *line, size_t n, int64_t now_ns);
 
