@@ -96,7 +96,9 @@ invariant variable "command: 'echo is \${node}.', ok: '\${node}'"
 invariant crlf "command: 'printf \"n=1\\r\\nn=0\"', sh: true, value: '^n=(\\d+)\$', expect: 0"
 invariant fraction "command: echo lag 1.0s, ok: 0s"
 invariant sentence "command: echo it is paid., ok: paid"
+invariant false-key "command: 'echo {\\\"paid\\\":false} paid=False', sh: true, ok: paid"
 invariant hyphen "command: echo not-paid, ok: paid"
+invariant true-key "command: 'echo {\\\"paid\\\": true}', sh: true, ok: paid"
 invariant negated "command: echo It is NOT paid, ok: paid"
 invariant not-negated "command: echo not shipped but knot paid, ok: paid"
 invariant python-boolean "command: echo True, ok: true"
@@ -132,6 +134,9 @@ count="sh: true, command: 'echo >>$tmp/\${workload}.n; wc -l <$tmp/\${workload}.
 invariant once-wrong "$count, expect: '!= 1', when: always"
 invariant once-text "${count%\'} | sed -e s/^1\$/MISMATCH/ -e s/^[0-9][0-9]*/0/', ok: 0, when: always"
 invariant once-empty "${count%\'} | sed -e /^1\$/d -e s/^[0-9][0-9]*/0/', ok: 0, when: always"
+invariant empty-pipeline "command: 'false | cat', sh: true, ok: paid"
+invariant empty-word "command: 'true', ok: paid"
+invariant proxy-page "command: 'echo \"<h1>502 Bad Gateway</h1>\"', ok: paid"
 invariant curl-error "command: 'echo \"curl: (52) Empty reply from server\"', ok: 0"
 invariant always "$count, expect: '> 0', when: always"
 invariant settles "${count%\'} | sed s/^[0-9][0-9].*/9/', expect: '> 2'"
@@ -147,6 +152,11 @@ while read -r name expected; do
 	is "$name: $expected" "$expected" "$(jq -r --arg n "$name" '.invariants[] | select(.name == $n) | .verdict // "unknown"' run/summary.json)"
 done <<'END'
 plain fail
+false-key fail
+true-key pass
+empty-pipeline unknown
+empty-word fail
+proxy-page unknown
 negated fail
 not-negated pass
 python-boolean pass

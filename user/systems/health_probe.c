@@ -234,6 +234,25 @@ static bool lacks_value(const struct custom_exchange *x, const struct text *resp
 }
 
 /*
+ * Returns whether a command that has succeeded may have got no response from its server: a pipeline
+ * hides the status of curl, and without --fail, curl prints the error page of a proxy.
+ */
+static bool may_hide_failure(const struct custom_exchange *x, const struct text *response)
+{
+	static const char *const reasons[] = {"Bad Gateway", "Service Unavailable", "Gateway Time",
+					      "Service Temporarily Unavailable"};
+
+	if (!has_exit_status(x))
+		return false;
+	if (is_no_response(response))
+		return x->text && strchr(x->text, '|');
+	for (size_t i = 0; i < ARRAY_SIZE(reasons); i++)
+		if (strstr(response->v, reasons[i]))
+			return true;
+	return false;
+}
+
+/*
  * Returns whether an exchange that failed has shown an invariant to be false, as opposed to giving
  * no result. Without a pattern or a comparison, the status is the result. Then 1 means false, as in
  * test(1), and so does any HTTP status but those that reject the request.
@@ -244,7 +263,8 @@ static bool is_violation(const struct custom_exchange *x, const struct match_res
 	if (!match->complete)
 		return false;
 	if (x->patterns[CUSTOM_OK] || x->comparison)
-		return resp->cause == CAUSE_WRONG_RESPONSE && !lacks_value(x, match->response);
+		return resp->cause == CAUSE_WRONG_RESPONSE && !lacks_value(x, match->response) &&
+		       !may_hide_failure(x, match->response);
 	return x->via == VIA_HTTP ? !http_status__is_rejection(match->status) : match->status == 1;
 }
 
@@ -290,6 +310,9 @@ static void evaluate_exchange(struct health_probe *probe, struct sample *s)
 	else if (c->purpose != PURPOSE_HEALTH && resp.cause == CAUSE_WRONG_RESPONSE &&
 		 match.complete && lacks_value(c->exchange, &response))
 		resp.cause = cause_without_value(c, &response);
+	else if (c->purpose != PURPOSE_HEALTH && resp.cause == CAUSE_WRONG_RESPONSE &&
+		 match.complete && may_hide_failure(c->exchange, &response))
+		resp.cause = CAUSE_INVALID_VALUE;
 	else if ((c->purpose != PURPOSE_HEALTH && resp.cause == CAUSE_WRONG_RESPONSE) ||
 		 has_no_result(c->exchange, &match, &resp))
 		resp.cause = CAUSE_OTHER;

@@ -189,7 +189,9 @@ static bool is_word(const char *text)
 /* POSIX has no lookbehind, so this spells out the texts that do not end with the word "not". */
 #define UNLESS_NOT "(^|[^tT]|(^|[^oO])[tT]|(^|[^nN])[oO][tT]|[[:alnum:]][nN][oO][tT])"
 #define BEFORE_WORD "(^|[^[:alnum:]_. -]|" UNLESS_NOT " |(^|[^0-9])[.])"
-#define AFTER_WORD "($|[^[:alnum:]_.-]|[.]($|[^0-9]))"
+/* Likewise for those that do not go on as a key whose value is false. */
+#define UNLESS_FALSE "(\"($|[^:=])|\"?[:=] *($|[^ fF]|[fF]($|[^aA])))"
+#define AFTER_WORD "($|[^[:alnum:]_.\":=-]|[.]($|[^0-9])|" UNLESS_FALSE ")"
 
 /* Languages differ in how they print a boolean. */
 static const char *any_case(const char *word)
