@@ -436,6 +436,10 @@ static void recovery_unfinished(struct finding *f)
 			lasting->name);
 	else if (r->degraded)
 		finding__add(f, "After the last heal, %s, unlike before the faults", r->degraded);
+	else if (r->time.open && r->lacks_clients)
+		finding__add(
+			f,
+			"The service responded as fast as before the faults, but the clients were too few for the rate (see `max_clients`), so the recovery was not measured");
 	else if (r->time.open && r->trend)
 		finding__add(
 			f,

@@ -4,6 +4,8 @@
 
 #include "judge/verdict/phases.h"
 
+#include <sys/param.h>
+
 /* @per_s acknowledged writes from @from_ms to @to_ms, evenly. */
 static int64_t acks(struct ev_record *e, const char *node, int64_t value, int64_t from_ms,
 		    int64_t to_ms, int per_s)
@@ -53,6 +55,43 @@ static void a_guard_takes_no_think_time_for_a_gap(void **state)
 		assert_true(json_is_number(at(s, "availability.gap_s")));
 		assert_int_equal(json_number_value(at(s, "availability.gap_s")) > 1,
 				 latency_ms > 1000);
+	}
+}
+
+/*
+ * Ten clients get 12.5 writes per second, and give up one that has waited for 3 s. A write takes 1 s,
+ * or in the second round 1.5 s after the fault.
+ */
+static void too_few_clients_prove_no_lasting_outage(void **state)
+{
+	(void)state;
+	for (int later_ms = 1000; later_ms <= 1500; later_ms += 500) {
+		_cleanup_json_ json_t *s = NULL;
+		int64_t free_ms[10] = {0};
+		struct ev_record e;
+
+		ev__run(&e, (struct ev_run){.resources = ""});
+		ev__armed(&e, "cut", 4000);
+		ev__cleared(&e, "cut", 6000, 5);
+		for (long long due = 0, n = 0; due < 30000; due += 80) {
+			const long long sent = MAX(due, free_ms[n % 10]);
+			const bool dropped = sent > due + 3000;
+			const long long end =
+				dropped ? due + 3000 : sent + (sent < 6000 ? 1000 : later_ms);
+			char invoke[32] = "null";
+
+			if (!dropped) {
+				snprintf(invoke, sizeof(invoke), "%lld", sent * NS_PER_MS);
+				free_ms[n++ % 10] = end;
+			}
+			ev__line(
+				&e,
+				"{\"t_ns\":%lld,\"type\":\"op\",\"workload\":\"set\",\"client\":0,\"node\":\"n2\",\"op\":\"add\",\"value\":%lld,\"intended_ns\":%lld,\"invoke_ns\":%s,\"outcome\":%s}",
+				end * NS_PER_MS, due, due * NS_PER_MS, invoke,
+				dropped ? "\"fail\",\"cause\":\"not_sent\"" : "\"ok\"");
+		}
+		s = ev__until(&e, 35000, "final");
+		assert_int_equal(ev__has_finding(s, "the clients were too few"), later_ms == 1000);
 	}
 }
 
@@ -765,6 +804,7 @@ int main(void)
 		cmocka_unit_test(a_guard_takes_no_think_time_for_a_gap),
 		cmocka_unit_test(latencies_are_order_statistics),
 		cmocka_unit_test(a_phase_has_the_error_rate_of_its_own_requests),
+		cmocka_unit_test(too_few_clients_prove_no_lasting_outage),
 		cmocka_unit_test(slow_failures_stay_in_their_phase),
 		cmocka_unit_test(a_read_that_hangs_in_a_closed_loop_is_a_gap),
 		cmocka_unit_test(a_gap_among_reads_needs_all_of_them_to_fail),

@@ -148,6 +148,38 @@ static struct bounded_time review_trend(const struct history *h, const struct go
 	return time__between(0, ns);
 }
 
+bool open_loop__lacks_clients(const struct history *h, const struct goodput_bins *b, size_t i,
+			      struct window w)
+{
+	const struct request_series *s = &b->outcomes->series[i];
+	double usual_ns = 0, n_usual = 0, ns = 0, n = 0, not_sent = 0;
+
+	w.start_ns += window__length(w) / 2;
+	for (size_t k = 0; k < h->n_ops; k++) {
+		const struct history_op o = history__op(h, k);
+		const enum request_result result = b->outcomes->result[k];
+
+		if (request__series(&o) != i || result == REQUEST_REPLICA_REFUSED)
+			continue;
+		if (o.return_ns < s->baseline_end_ns && result == REQUEST_SUCCEEDED &&
+		    !outcomes__is_cold(b->outcomes, &o)) {
+			usual_ns += (double)(o.return_ns - o.invoke_ns);
+			n_usual++;
+		}
+		if (o.return_ns < w.start_ns || o.scheduled_ns >= w.end_ns)
+			continue;
+		if (result == REQUEST_NO_FREE_CLIENT) {
+			not_sent++;
+		} else if (result != REQUEST_SUCCEEDED || b->writes->op_lost[k]) {
+			return false;
+		} else {
+			ns += (double)(o.return_ns - o.invoke_ns);
+			n++;
+		}
+	}
+	return not_sent && n && n_usual && RECOVERED * ns / n <= usual_ns / n_usual + JITTER_NS;
+}
+
 struct bounded_time open_loop__review(const struct history *h, const struct goodput_bins *b,
 				      size_t i, struct window w, bool last, struct bounded_time x)
 {

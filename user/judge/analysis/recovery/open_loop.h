@@ -9,4 +9,11 @@
 struct bounded_time open_loop__review(const struct history *h, const struct goodput_bins *b,
 				      size_t i, struct window w, bool last, struct bounded_time x);
 
+/*
+ * Returns whether only the limit on clients keeps the goodput of series @i low in the second half of @w:
+ * requests were not sent, while all others succeeded as fast as before the faults.
+ */
+bool open_loop__lacks_clients(const struct history *h, const struct goodput_bins *b, size_t i,
+			      struct window w);
+
 #endif

@@ -207,6 +207,10 @@ static void analyze_heal(const struct history *h, const struct timing *t,
 			r->trend = true;
 			x = time__open(0);
 		}
+		if (x.ns == HISTORY_NEVER && !closed && open_loop__lacks_clients(h, b, i, seen)) {
+			r->lacks_clients = true;
+			x = time__open(0);
+		}
 		failing_ns = MAX(failing_ns, transient_failures(b, s, seen));
 		if (!ends && !recovery__is_complete(x))
 			end = RECOVERY_NEXT_FAULT;

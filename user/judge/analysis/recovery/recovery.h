@@ -57,6 +57,7 @@ struct recovery {
 	/* A series is censored (struct request_series); that has left its recovery undecided. */
 	bool censored_baseline, censored;
 	bool trend; /* a closed loop stayed slow, but had been slowing down before the faults */
+	bool lacks_clients; /* see open_loop__lacks_clients() */
 	/* A fault that lasted until the end of the run, with requests still failing, or NULL. */
 	const struct history_fault *unhealed;
 	int failing_after_kill; /* a series for which permanent_kill__ends_failing(), or -1 */
