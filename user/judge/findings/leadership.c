@@ -216,7 +216,8 @@ static void describe_after_start(struct finding *f, size_t i, const char *name)
 
 	finding__add(f, "%s after the %s", finding__seconds(f, member("failovers", i, name).v).v,
 		     v->partition ? "partition" : "fault");
-	if (f->a->timing.faults.n > 1 || f->a->timing.first_fault_ns != v->at_ns)
+	if (f->h->n_faults > 1 || f->a->timing.faults.n > 1 ||
+	    f->a->timing.first_fault_ns != v->at_ns)
 		finding__add(f, " at %s",
 			     as_time(finding__ns(f, member("failovers", i, "at_s").v)).v);
 	finding__add(f, " began");

@@ -1014,6 +1014,34 @@ static void a_burst_of_another_client_is_no_flood(void **state)
 	}
 }
 
+static int new_leader(int i)
+{
+	return i >= 100 && i < 200 ? 2 : 0;
+}
+
+static int three_outside_the_fault(int i)
+{
+	return new_leader(i) ? 0 : 3;
+}
+
+/* The old leader n1 goes on at its usual rate. So does the new one, which is served in the first round. */
+static void a_new_leader_is_no_retry_storm(void **state)
+{
+	(void)state;
+	for (int served = 1; served >= 0; served--) {
+		_cleanup_json_ json_t *s = NULL;
+		struct ev_record e;
+
+		start_with_partition(&e, "");
+		bins(&e, (struct herd_series){"n1", "n2", 80, 100, 300, three,
+					      .first_bytes = three_outside_the_fault});
+		bins(&e, (struct herd_series){"n3", "n2", 80, 100, 300, new_leader,
+					      .first_bytes = served ? new_leader : NULL});
+		s = ev__until(&e, 30000, "end");
+		assert_int_equal(any_contains(at(s, "findings"), NULL, "Retry storm"), !served);
+	}
+}
+
 /* n3 takes its jobs from a queue on the server of the workload. */
 static void a_closed_loop_speeds_up_the_worker_of_its_queue(void **state)
 {
@@ -1056,6 +1084,7 @@ int main(void)
 		cmocka_unit_test(a_harmless_fault_changes_no_kind),
 		cmocka_unit_test(a_load_that_stays_is_no_flood),
 		cmocka_unit_test(a_flood_may_follow_error_responses),
+		cmocka_unit_test(a_new_leader_is_no_retry_storm),
 		cmocka_unit_test(a_burst_of_another_client_is_no_flood),
 		cmocka_unit_test(the_backlog_of_one_client_is_no_flood),
 		cmocka_unit_test(a_short_connect_timeout_is_no_retry),

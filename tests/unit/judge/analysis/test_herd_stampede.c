@@ -610,6 +610,39 @@ static void a_failover_is_not_a_stampede(void **state)
 	}
 }
 
+static int health_check(int i)
+{
+	return i % 10 == 0;
+}
+
+static int healthy_outside_the_fault(int i)
+{
+	return health_check(i) && (i < 100 || i >= 200);
+}
+
+/* The node uses another service only for a health check, which fails in the second round. */
+static void calls_after_another_failure_prove_no_stampede(void **state)
+{
+	(void)state;
+	for (int fails = 0; fails < 2; fails++) {
+		_cleanup_json_ json_t *s = NULL;
+		struct ev_record e;
+
+		start_with_partition(&e, NULL);
+		bins(&e, (struct herd_series){"n1", "n2", 80, 100, 300, downstream, downstream,
+					      downstream, .packets = ten});
+		bins(&e, (struct herd_series){"n2", "n3", 5432, 100, 300, health_check,
+					      health_check, health_check, .packets = health_check,
+					      .first_bytes = fails ? healthy_outside_the_fault
+								   : health_check});
+		bins(&e, (struct herd_series){"n2", "n3", 5433, 100, 300, only_the_peak,
+					      only_the_peak, its_end, .packets = only_the_peak});
+		s = ev__until(&e, 30000, "end");
+		assert_true(any_contains(at(s, "herd.evidence"), "words", "5433 open at once") ==
+			    !fails);
+	}
+}
+
 static int repeatedly(int i)
 {
 	return i < 100 ? i % 50 == 0 : i < 200 && i % 20 == 0 ? 12 : 0;
@@ -827,6 +860,7 @@ int main(void)
 		cmocka_unit_test(a_refilling_pool_is_not_a_stampede),
 		cmocka_unit_test(a_plain_proxy_is_not_a_cache),
 		cmocka_unit_test(a_failover_is_not_a_stampede),
+		cmocka_unit_test(calls_after_another_failure_prove_no_stampede),
 		cmocka_unit_test(repeated_stampedes),
 		cmocka_unit_test(a_stampede_behind_persistent_connections),
 		cmocka_unit_test(a_page_may_have_many_fragments),

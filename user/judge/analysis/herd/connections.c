@@ -437,10 +437,12 @@ static bool is_affected(const struct history *h, struct service_bins s, int clie
 			const struct episode *e)
 {
 	const int64_t bin_ns = h->bins[s.first].bin_ns;
-	const struct window w = {e->active.v[0].start_ns - bin_ns,
-				 e->active.v[e->active.n - 1].end_ns};
-	const struct service_rates before = service__client_rates(h, s, client, e->baseline);
-	const struct service_rates fault = service__client_rates(h, s, client, w);
+	struct window baseline = e->baseline;
+	struct window w = {e->active.v[0].start_ns - bin_ns, e->active.v[e->active.n - 1].end_ns};
+	const struct service_rates before =
+		service__client_rates(h, s, client, &(struct windows){&baseline, 1});
+	const struct service_rates fault =
+		service__client_rates(h, s, client, &(struct windows){&w, 1});
 
 	return service__is_failing(&fault, &before) || fault.of[BINS_RETRANSMITS] ||
 	       fault.of[BINS_SYN_RETRANSMITS] || fault.of[BINS_CLOSED] > fault.of[BINS_SYN] ||

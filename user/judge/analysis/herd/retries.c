@@ -13,7 +13,7 @@
  *   - 1.5 times as many attempts as there were requests before the fault or at the end of the run,
  *     beyond what chaos's workloads sent
  *   - a steady baseline, in which the clients were not still starting
- *   - requests that failed: load that was served may come from cache misses or a failover
+ *   - from nodes whose requests failed: load that was served may come from cache misses or a failover
  *   - clients that did not merely speed up because their requests failed fast
  *   - more than one attempt for each request of the workloads, which cache misses or a failover
  *     would explain too; behind a cache or persistent connections, more than HERD_FAN_OUT_MAX
@@ -396,6 +396,25 @@ static double most_misses(const struct own_load *own, const struct service_rates
 	       (own->all + own->sampling + own->backlog);
 }
 
+/* Returns the connections per second that nodes added whose requests did not fail, as a new leader does. */
+static double added_by_served(const struct history *h, const struct herd_metric *m,
+			      const struct episode *e)
+{
+	struct window baseline = e->baseline;
+	double per_s = 0;
+
+	for (int client = HISTORY_OTHER; client < (int)h->nodes.n; client++) {
+		const struct service_rates fault =
+			service__client_rates(h, m->bins, client, &e->active);
+		const struct service_rates before =
+			service__client_rates(h, m->bins, client, &(struct windows){&baseline, 1});
+
+		if (!service__is_failing(&fault, &before))
+			per_s += fmax(0, fault.of[BINS_SYN] - before.requests);
+	}
+	return per_s;
+}
+
 /* Returns SIGN_RETRIES, SIGN_MORE_CONNECTIONS, or HERD_SIGNS if there is neither. */
 static enum herd_sign service_sign(const struct history *h, struct herd *x,
 				   const struct herd_metric *m, const struct episode *e)
@@ -441,7 +460,8 @@ static enum herd_sign service_sign(const struct history *h, struct herd *x,
 		x->kind_unknown = ALREADY_FAILING;
 	else if (!failing || may_have_sped_up(&before, &fault) ||
 		 syn < most_misses(&own, &before) ||
-		 syn < least + HERD_FAN_OUT_MAX * own.added_upstream)
+		 syn < least + HERD_FAN_OUT_MAX * own.added_upstream ||
+		 syn < least + added_by_served(h, m, e))
 		x->kind_unknown =
 			"a service got more connections during the fault, but its traffic does not show whether they were retries";
 	else

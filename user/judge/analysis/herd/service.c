@@ -78,13 +78,13 @@ struct service_rates service__rates(const struct history *h, struct service_bins
 }
 
 struct service_rates service__client_rates(const struct history *h, struct service_bins s,
-					   int client, struct window w)
+					   int client, const struct windows *in)
 {
 	struct service_rates r = {0};
 
 	for (size_t i = s.first; i < s.last; i++)
 		if (h->bins[i].client == client)
-			add_rates(&h->bins[i], &(struct windows){&w, 1}, &r);
+			add_rates(&h->bins[i], in, &r);
 	estimate(&r);
 	return r;
 }

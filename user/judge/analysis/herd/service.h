@@ -26,7 +26,7 @@ struct service_rates service__rates_in(const struct history *h, struct service_b
 				       const struct windows *in);
 /* Returns the rates of the traffic of @client alone, which is a node or HISTORY_OTHER. */
 struct service_rates service__client_rates(const struct history *h, struct service_bins s,
-					   int client, struct window w);
+					   int client, const struct windows *in);
 /* Returns the responses per second that the clients of @s got from all their services in @in. */
 double service__responses_to_clients(const struct history *h, struct service_bins s,
 				     const struct windows *in);
