@@ -688,6 +688,12 @@ static int slowed(int i)
 	return i >= 200 && i < 212 ? 0 : doubled(i);
 }
 
+/* The same from shortly before the heal. */
+static int slowed_earlier(int i)
+{
+	return slowed(i + 7 * (i >= 100));
+}
+
 /* The same, but a health check still gets its response at once. */
 static int slowed_and_probed(int i)
 {
@@ -720,6 +726,7 @@ static void a_metastable_failure(void **state)
 		{tripled, ",\"cause\":\"timeout\"", -1}, /* it is slow */
 		{slowed, ",\"cause\":\"timeout\"", -1},	 /* and has too few workers */
 		{slowed, NULL, -1},
+		{slowed_earlier, ",\"cause\":\"timeout\"", -1},
 		{slowed_and_probed, ",\"cause\":\"timeout\"", -1},
 		{tripled, ",\"cause\":\"error_response\"", 0},
 		{doubled, NULL, 1},

@@ -133,8 +133,9 @@ static bool has_paused(const struct history *h, const struct herd *x, const stru
 
 		if (sent[i] <= repeated[i])
 			continue;
+		/* A heal explains the pause only if it has ended it. */
 		if (window__length(pause) >= limit_ns &&
-		    window__length(after_heals(x, pause, width_ns)) >= limit_ns)
+		    window__length(after_heals(x, pause, width_ns)) >= limit_ns / 2)
 			return true;
 		sent_since += sent[i] - repeated[i];
 		if ((double)sent_since > trickle_per_s * (double)limit_ns / NS_PER_S) {
