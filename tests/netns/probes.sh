@@ -46,6 +46,7 @@ spec:
       - {name: absent, http: "http://nosuch.shop.svc/", endpoints: web, timeout: 30s}
       - {name: here, command: "test ${ip} = 127.0.0.1", timeout: 30s}
       - {name: large, command: "echo healthy; head -c 6000000 /dev/zero", sh: true, ok: healthy, timeout: 30s}
+      - {name: piped, command: "false | cat", sh: true, ok: healthy, timeout: 30s}
       - {name: later, command: "false", sh: true, at: 6s, for: 2s}
       - {name: hangs, command: sleep 70, timeout: 70s}
       - {name: stops, command: "mkdir ${dir}/once || sleep 70", sh: true, endpoints: app, timeout: 70s}
@@ -66,12 +67,15 @@ spec:
     - probes[absent].verdict == fail
     - probes[here].verdict == pass
     - probes[large].verdict == pass
+    - probes[piped].verdict == fail
     - probes[later].answers <= 2
     - probes[hangs].answers == 0
 END2
 "$CHAOS" run "$tmp/e.yaml" --out "$tmp/run" >"$tmp/out" 2>&1
 is "each probe has its verdict" pass "$(verdict_without_stalls "$tmp/run")" || diag "$(cat "$tmp/out")"
 check "a probe names the Service that does not exist" grep -q 'the Service nosuch.shop.svc does not resolve' "$tmp/run/events.jsonl"
+is "a pipeline without output gives no wrong response" '["other"]' \
+	"$(jq -cs 'map(select(.type == "probe" and .probe == "piped").cause) | unique' "$tmp/run/events.jsonl")"
 is "the run does not wait for a pending probe at its end" true "$(jq -s 'map(select(.type == "end"))[0].t_ns < 60e9' "$tmp/run/events.jsonl")"
 is "a probe that hangs until the end does not pass on its first result" "1 null" \
 	"$(jq -r '.probes[] | select(.name == "stops") | "\(.samples) \(.verdict)"' "$tmp/run/summary.json")"

@@ -310,9 +310,9 @@ static void evaluate_exchange(struct health_probe *probe, struct sample *s)
 	else if (c->purpose != PURPOSE_HEALTH && resp.cause == CAUSE_WRONG_RESPONSE &&
 		 match.complete && lacks_value(c->exchange, &response))
 		resp.cause = cause_without_value(c, &response);
-	else if (c->purpose != PURPOSE_HEALTH && resp.cause == CAUSE_WRONG_RESPONSE &&
-		 match.complete && may_hide_failure(c->exchange, &response))
-		resp.cause = CAUSE_INVALID_VALUE;
+	else if (resp.cause == CAUSE_WRONG_RESPONSE && match.complete &&
+		 may_hide_failure(c->exchange, &response))
+		resp.cause = c->purpose == PURPOSE_HEALTH ? CAUSE_OTHER : CAUSE_INVALID_VALUE;
 	else if ((c->purpose != PURPOSE_HEALTH && resp.cause == CAUSE_WRONG_RESPONSE) ||
 		 has_no_result(c->exchange, &match, &resp))
 		resp.cause = CAUSE_OTHER;
