@@ -9,12 +9,12 @@ command -v jq >/dev/null || skip_all "jq is not installed"
 tmp=$(mktemp -d) || exit 1
 trap 'rm -rf "$tmp"' EXIT
 
-# run NAME ADD SAMPLE: ADD stores a value in NAME.set or NAME.pending. The latter shows once the oldest write is 15 s old.
+# run NAME ADD SAMPLE: ADD may store a value in NAME.pending. The list has the first at once, and the others after 15 s.
 run()
 {
-	local flush="find $tmp -name $1.first -not -newermt \"15 seconds ago\" -exec cat $tmp/$1.pending \\;"
+	local flush="find $tmp -name $1.first -not -newermt \"15 seconds ago\" -exec sed 1d $tmp/$1.pending \\;"
 
-	touch "$tmp/$1.set" "$tmp/$1.pending"
+	touch "$tmp/$1.pending"
 	cat >"$tmp/$1.yaml" <<-YAML
 		apiVersion: netchaos.dev/v1alpha1
 		kind: Experiment
@@ -25,8 +25,8 @@ run()
 		      workload:
 		        set:
 		          add: {sh: true, command: 'test -e $tmp/$1.first || touch $tmp/$1.first; $2'}
-		          read: {sh: true, command: 'grep -cx \${value} $tmp/$1.set; true', ok: '^[1-9]', none: '^0$'}
-		          list: {sh: true, command: '$flush; cat $tmp/$1.set', value: '([0-9]+)'}
+		          read: {command: 'echo 0', ok: '^[1-9]', none: '^0$'}
+		          list: {sh: true, command: 'head -1 $tmp/$1.pending; $flush', value: '([0-9]+)'}
 		  observe:
 		    workloads: [{name: w, system: file, check: set, rate: 5/s, reads: 0, timeout: 30s, sample_replicas: $3}]
 	YAML
@@ -36,7 +36,7 @@ lost() { jq -r .writes.lost "$tmp/$1/summary.json"; }
 
 run sampled "echo \${value} >>$tmp/sampled.pending" true &
 run unsampled "echo \${value} >>$tmp/unsampled.pending" false &
-run dropped true true &
+run dropped "test -s $tmp/dropped.pending || echo \${value} >$tmp/dropped.pending" true &
 wait
 is "writes are awaited if no sample has found any" 0 "$(lost sampled)" || diag "$(cat "$tmp/sampled.out")"
 is "and if there are no samples" 0 "$(lost unsampled)" || diag "$(cat "$tmp/unsampled.out")"

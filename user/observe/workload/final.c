@@ -9,7 +9,8 @@
  *   - while all lack a write, until nothing has changed for 3 s, and for at most 30 s. If a server
  *     took longer than 2 s to show its own writes during the run, it gets 1.5 times that instead.
  *     The 3 s do not begin before the connections that are in TCP's backoff have retransmitted;
- *   - while a set lacks its newest write, for at most 30 s, if no sample has found a write within 2 s;
+ *   - while a set has older writes but not the newest, for at most 30 s, unless a sample has found
+ *     a write within 2 s;
  *   - while a queue lacks a message that the server may still hold for a connection that a client
  *     has abandoned, or a log lacks a write and may hide its end, for at most 30 s;
  *   - while a server does not respond, for as long as the longest fault, from 10 to 30 s;
@@ -378,13 +379,13 @@ static int64_t count_missing(const struct final_reader *rd)
 	       (lists_queue ? ledger__removed(l->ledger, &rd->values) : 0);
 }
 
-/* Returns whether the newest write to a set is missing, and nothing has shown how soon it should appear. */
+/* Returns whether a set has older writes but not the newest, and nothing has shown how soon they appear. */
 static bool may_appear_late(const struct final_reader *rd)
 {
 	const struct load *l = rd->load;
 	struct write_batch newest = {.value = NO_VALUE};
 
-	if (l->object != OBJECT_SET || l->common->shows_promptly ||
+	if (l->object != OBJECT_SET || !rd->values.n || l->common->shows_promptly ||
 	    !(replica__can_sample(l) || l->cfg.w.no_sampling))
 		return false;
 	for (size_t i = 0; i < l->n_instances; i++) {
