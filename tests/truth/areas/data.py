@@ -598,7 +598,7 @@ defect('data: the run does not wait for late writes', 'user/observe/workload/fin
 defect('data: staleness and convergence are not sampled', 'user/judge/analysis/workload/replication.c',
        'if (s->workload == workload)', 'if (false)', family='replication', caught_by='reads.max_staleness')
 defect('data: a lost write is stale until the end', 'user/judge/analysis/workload/replication.c',
-       'return value != HISTORY_NONE && x->responded &&', 'return false &&', family='anomalies', caught_by='reads.max_staleness')
+       'if (value == HISTORY_NONE || !x->finals->responded ||', 'if (true ||', family='anomalies', caught_by='reads.max_staleness')
 defect('data: only replicas that differ at the end have a time of convergence', 'user/judge/analysis/workload/replication.c',
        'if (!all.n || (!n && !x->is_replica[node]))', 'if (!x->differ || !x->is_replica[node])', family='replication',
        caught_by='availability.replicas_equal_s')

@@ -631,7 +631,7 @@ static void calls_after_another_failure_prove_no_stampede(void **state)
 		start_with_partition(&e, NULL);
 		bins(&e, (struct herd_series){"n1", "n2", 80, 100, 300, downstream, downstream,
 					      downstream, .packets = ten});
-		bins(&e, (struct herd_series){"n2", "n3", 5432, 100, 300, health_check,
+		bins(&e, (struct herd_series){"n2", "n1", 5432, 100, 300, health_check,
 					      health_check, health_check, .packets = health_check,
 					      .first_bytes = fails ? healthy_outside_the_fault
 								   : health_check});

@@ -224,7 +224,7 @@ static bool fails_before(const struct history *h, const struct herd_metric *m,
 /*
  * Returns whether the service of @up is used at @peak_ns while another, which had most requests, does
  * not respond. That one may be a replica, unless it has the port of Redis or memcached. Without @keys,
- * the failure of any other service that the node uses may be what it reports or works around.
+ * the failure of any other server that the node uses may be what it reports or works around.
  */
 static bool is_fallback(const struct history *h, const struct herd *x,
 			const struct history_bins *up, const struct history_bins *down,
@@ -243,7 +243,7 @@ static bool is_fallback(const struct history *h, const struct herd *x,
 		f = forwarding_in(h, &other, down, baseline);
 		if (other.port == REDIS_PORT || other.port == MEMCACHED_PORT)
 			continue;
-		if (keys <= 0 && f.sent && !bins__same_service(&other, up) &&
+		if (keys <= 0 && f.sent && other.server != up->server &&
 		    fails_before(h, m, baseline, peak_ns))
 			return true;
 		if (2 * f.sent > f.received &&
@@ -935,7 +935,7 @@ static void check_cache(const struct history *h, const struct timing *t, const s
 			    (has_extra_calls(h, t, x, edge, service, NS_PER_S) ||
 			     has_extra_calls(h, t, x, edge, service, BRIEF_NS)))
 				best->doubt =
-					"a server made many more calls per request during a fault, and the traffic does not show whether they were retries, or fetches of a cache";
+					"a server made a burst of calls during a fault, and the traffic does not show whether they were delayed, retries, or fetches of a cache";
 			continue;
 		}
 		if (!forwards_most(f) && !are_peers(h, edge->client, edge->server, service)) {
