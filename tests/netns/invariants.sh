@@ -96,7 +96,7 @@ invariant variable "command: 'echo is \${node}.', ok: '\${node}'"
 invariant crlf "command: 'printf \"n=1\\r\\nn=0\"', sh: true, value: '^n=(\\d+)\$', expect: 0"
 invariant fraction "command: echo lag 1.0s, ok: 0s"
 invariant sentence "command: echo it is paid., ok: paid"
-invariant false-key "command: 'echo {\\\"paid\\\":false} paid=False', sh: true, ok: paid"
+invariant false-key "command: 'echo {\\\"paid\\\":false} paid=False \\\"paid\\\" : \\\"false\\\"', sh: true, ok: paid"
 invariant hyphen "command: echo not-paid, ok: paid"
 invariant true-key "command: 'echo {\\\"paid\\\": true}', sh: true, ok: paid"
 invariant negated "command: echo It is NOT paid, ok: paid"
@@ -136,6 +136,10 @@ invariant once-text "${count%\'} | sed -e s/^1\$/MISMATCH/ -e s/^[0-9][0-9]*/0/'
 invariant once-empty "${count%\'} | sed -e /^1\$/d -e s/^[0-9][0-9]*/0/', ok: 0, when: always"
 invariant empty-pipeline "command: 'false | cat', sh: true, ok: paid"
 invariant empty-word "command: 'true', ok: paid"
+invariant silent-always "command: 'false | grep -q paid', sh: true, when: always"
+invariant silent-end "command: 'false | grep -q paid', sh: true"
+invariant http-code "command: 'echo 502 # %{http_code}', sh: true, ok: 200"
+invariant other-word "command: 'echo OK: failed jobs 0', ok: OK"
 invariant proxy-page "command: 'echo \"<h1>502 Bad Gateway</h1>\"', ok: paid"
 invariant curl-error "command: 'echo \"curl: (52) Empty reply from server\"', ok: 0"
 invariant always "$count, expect: '> 0', when: always"
@@ -155,7 +159,11 @@ plain fail
 false-key fail
 true-key pass
 empty-pipeline unknown
-empty-word fail
+empty-word unknown
+silent-always unknown
+silent-end fail
+http-code unknown
+other-word pass
 proxy-page unknown
 negated fail
 not-negated pass

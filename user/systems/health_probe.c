@@ -235,7 +235,7 @@ static bool lacks_value(const struct custom_exchange *x, const struct text *resp
 
 /*
  * Returns whether a command that has succeeded may have got no response from its server: a pipeline
- * hides the status of curl, and without --fail, curl prints the error page of a proxy.
+ * hides the status of curl, and without --fail, curl prints the error of a proxy, which may be empty.
  */
 static bool may_hide_failure(const struct custom_exchange *x, const struct text *response)
 {
@@ -245,7 +245,10 @@ static bool may_hide_failure(const struct custom_exchange *x, const struct text 
 	if (!has_exit_status(x))
 		return false;
 	if (is_no_response(response))
-		return x->text && strchr(x->text, '|');
+		return true;
+	if (x->text && strstr(x->text, "%{http_code}") &&
+	    (*response->v == '5' || *response->v == '0'))
+		return true;
 	for (size_t i = 0; i < ARRAY_SIZE(reasons); i++)
 		if (strstr(response->v, reasons[i]))
 			return true;
@@ -278,6 +281,13 @@ static bool has_no_result(const struct custom_exchange *x, const struct match_re
 	return has_exit_status(x) && match->status && !is_violation(x, match, resp);
 }
 
+/* Returns whether the status is that of `curl | grep -q`, which is the same without a response. */
+static bool is_silent_pipeline(const struct custom_exchange *x, const struct match_result *match)
+{
+	return has_exit_status(x) && match->complete && match->status == 1 && x->text &&
+	       strchr(x->text, '|') && is_no_response(match->response);
+}
+
 static void evaluate_exchange(struct health_probe *probe, struct sample *s)
 {
 	const struct probe_config *c = probe->role.config;
@@ -305,7 +315,11 @@ static void evaluate_exchange(struct health_probe *probe, struct sample *s)
 				"the response has both true and false; name the field too, as in `ok: '\"paid\": *true'`");
 		return;
 	}
-	if (c->purpose != PURPOSE_HEALTH && is_violation(c->exchange, &match, &resp))
+	/* The others are not evaluated during faults. */
+	if ((c->purpose == PURPOSE_HEALTH || c->purpose == PURPOSE_ALWAYS) &&
+	    is_violation(c->exchange, &match, &resp) && is_silent_pipeline(c->exchange, &match))
+		resp.cause = c->purpose == PURPOSE_HEALTH ? CAUSE_OTHER : CAUSE_INVALID_VALUE;
+	else if (c->purpose != PURPOSE_HEALTH && is_violation(c->exchange, &match, &resp))
 		resp.cause = CAUSE_WRONG_RESPONSE;
 	else if (c->purpose != PURPOSE_HEALTH && resp.cause == CAUSE_WRONG_RESPONSE &&
 		 match.complete && lacks_value(c->exchange, &response))

@@ -183,15 +183,17 @@ static bool is_word(const char *text)
 
 	while (word_part(s) || *s == '_' || *s == '-')
 		s += word_part(s) ?: 1;
-	return !*s && word_part(text) && !strchr("_-", s[-1]) && s - text < PATTERN_MAX / 2;
+	return !*s && word_part(text) && !strchr("_-", s[-1]) && s - text < PATTERN_MAX / 4;
 }
 
 /* POSIX has no lookbehind, so this spells out the texts that do not end with the word "not". */
 #define UNLESS_NOT "(^|[^tT]|(^|[^oO])[tT]|(^|[^nN])[oO][tT]|[[:alnum:]][nN][oO][tT])"
 #define BEFORE_WORD "(^|[^[:alnum:]_. -]|" UNLESS_NOT " |(^|[^0-9])[.])"
-/* Likewise for those that do not go on as a key whose value is false. */
-#define UNLESS_FALSE "(\"($|[^:=])|\"?[:=] *($|[^ fF]|[fF]($|[^aA])))"
-#define AFTER_WORD "($|[^[:alnum:]_.\":=-]|[.]($|[^0-9])|" UNLESS_FALSE ")"
+/* Likewise for those that do not go on as a key whose value is false, with or without quotes. */
+#define NOT_ALSE "($|[^aA]|.($|[^lL])|..($|[^sS]))"
+#define NOT_FALSE " *($|[^ \"'fF]|[\"']($|[^fF])|[\"']?[fF]" NOT_ALSE ")"
+#define AFTER_WORD \
+	"($|[^[:alnum:]_. \"':=-]|[.]($|[^0-9])|[ \"'] *($|[^ :=])|[\"']? *[:=]" NOT_FALSE ")"
 
 /* Languages differ in how they print a boolean. */
 static const char *any_case(const char *word)
