@@ -1805,7 +1805,7 @@ const struct metric metric_table[] = {
 	{LOAD("recovery_pbr"), .unit = UNIT_RATIO, .field = OF_LOAD(recovery_pbr),
 	 .help = "Peak to baseline ratio after the faults.", .neutral_up_to = 2, .worse = WORSE_HIGHER},
 	{LOAD("settled_s"), .unit = UNIT_SECONDS, .field = OF_LOAD(settled_ns),
-	 .help = "Time from the end of the faults until the attempt rate returned to its baseline.",
+	 .help = "Time from the end of the faults until this rate returned to its baseline.",
 	 .worse = WORSE_HIGHER},
 	{LOAD("attempts_per_request"), .old_name = "attempts_per_intent", .unit = UNIT_RATIO,
 	 OF_WORKLOAD(attempts_per_op), COUNTS_RETRIES,
