@@ -31,16 +31,28 @@ static void allow_for_stall(const struct analysis *a, struct bounded_time *x)
 	x->at_most |= a->clients.stalled && time__is_finite(*x) && !x->at_least;
 }
 
+/* Each operation that waits for a program records only its own part of the restart @i. */
+static struct window whole_restart(const struct history *h, size_t i)
+{
+	struct window w = h->restarts[i].during;
+
+	for (size_t k = i; k-- > 0 && h->restarts[k].during.end_ns >= w.start_ns - IDLE_NS;)
+		if (h->restarts[k].workload == h->restarts[i].workload)
+			w.start_ns = MIN(w.start_ns, h->restarts[k].during.start_ns);
+	return w;
+}
+
 /* If @x, which counts from a heal, ends as a client has restarted, the service may have been back all the while. */
 static void allow_for_restarts(const struct analysis *a, struct bounded_time *x)
 {
 	for (size_t i = 0; i < a->h->n_restarts && time__is_finite(*x) && !x->at_least; i++) {
-		const struct window w = a->h->restarts[i].during;
+		struct window w = a->h->restarts[i].during;
 		const int64_t heal_ns = a->recovery.heal_ns;
 
 		if (heal_ns == HISTORY_NONE || w.end_ns - heal_ns < x->ns - IDLE_NS ||
 		    w.start_ns - heal_ns > x->ns)
 			continue;
+		w = whole_restart(a->h, i);
 		x->under_ns = MAX(x->under_ns, MIN(x->ns, heal_ns + x->ns - w.start_ns));
 		x->at_most |= time__is_coarse(time__low(*x), x->ns);
 	}

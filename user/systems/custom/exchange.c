@@ -122,8 +122,8 @@ static void set_no_match_error(const struct match_result *match, struct response
 #define START_EXTENSION_NS (5 * NS_PER_S)
 
 /*
- * The longest that a program of this worker took to start before the run. A restart that is not yet
- * much slower than that says nothing about the server.
+ * The longest that a program of this worker took to start before the run. A restart competes with
+ * the load for CPU time, so up to twice that long it says nothing about the server.
  */
 static int64_t usual_start_ns;
 
@@ -318,8 +318,7 @@ static bool ensure_connected(struct custom_store *s, struct response *resp)
 		custom__close_stream(s);
 	if (resp->outcome == OUTCOME_OK && r == -ETIMEDOUT && s->started_ns)
 		response__fail(resp, OUTCOME_FAIL,
-			       s->store.deadline_ns - s->started_ns <
-					       usual_start_ns + usual_start_ns / 4
+			       s->store.deadline_ns - s->started_ns < 2 * usual_start_ns
 				       ? CAUSE_STALLED
 				       : CAUSE_TIMEOUT,
 			       "the `session` program was not ready within the timeout");

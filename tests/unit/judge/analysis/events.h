@@ -315,4 +315,9 @@ static inline void finished_record__reset(struct finished_record *m)
 }
 #define _cleanup_finished_ _cleanup_(finished_record__reset)
 
+static inline const char *bound_of(const json_t *s, const char *path)
+{
+	return json_string_value(json_object_get(json_object_get(s, "bounds"), path)) ?: "";
+}
+
 #endif

@@ -95,6 +95,40 @@ static void too_few_clients_prove_no_lasting_outage(void **state)
 	}
 }
 
+/* The only client waits for its program from 11 s until 23 s, 3 s after the heal. Its timeout is 1 s. */
+static void a_restart_of_the_client_proves_no_outage(void **state)
+{
+	_cleanup_json_ json_t *s = NULL;
+	struct ev_record e;
+
+	(void)state;
+	ev__cut(&e);
+	acks(&e, "n2", 0, 0, 10000, 20);
+	for (long long due = 10000; due < 23000; due += 50) {
+		const bool taken = due % 1000 == 0;
+		char invoke[32] = "null";
+
+		if (taken)
+			snprintf(invoke, sizeof(invoke), "%lld", due * NS_PER_MS);
+		if (taken && due > 10000)
+			ev__line(
+				&e,
+				"{\"t_ns\":%lld,\"type\":\"stall\",\"workload\":\"set\",\"from_ns\":%s,\"restart\":true}",
+				(due + 1000) * NS_PER_MS, invoke);
+		ev__line(
+			&e,
+			"{\"t_ns\":%lld,\"type\":\"op\",\"workload\":\"set\",\"client\":0,\"node\":\"n2\",\"op\":\"add\",\"value\":%lld,\"intended_ns\":%lld,\"invoke_ns\":%s,\"outcome\":\"fail\",\"cause\":\"%s\"}",
+			(due + 1000) * NS_PER_MS, due, due * NS_PER_MS, invoke,
+			due == 10000 ? "timeout"
+			: taken	     ? "stalled"
+				     : "not_sent");
+	}
+	acks(&e, "n2", 30000, 23000, 40000, 20);
+	s = ev__until(&e, 40000, "final");
+	assert_string_equal(bound_of(s, "recovery.time_s"), "at most");
+	assert_string_equal(bound_of(s, "availability.outage_s"), "at most");
+}
+
 /* One client of a closed loop, whose responses take @ms[0] for 4 s, @ms[1], and @ms[2] from @from_ms. */
 static bool closed_loop_recovers(const int ms[3], int from_ms)
 {
@@ -805,6 +839,7 @@ int main(void)
 		cmocka_unit_test(latencies_are_order_statistics),
 		cmocka_unit_test(a_phase_has_the_error_rate_of_its_own_requests),
 		cmocka_unit_test(too_few_clients_prove_no_lasting_outage),
+		cmocka_unit_test(a_restart_of_the_client_proves_no_outage),
 		cmocka_unit_test(slow_failures_stay_in_their_phase),
 		cmocka_unit_test(a_read_that_hangs_in_a_closed_loop_is_a_gap),
 		cmocka_unit_test(a_gap_among_reads_needs_all_of_them_to_fail),

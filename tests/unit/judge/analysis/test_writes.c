@@ -12,11 +12,6 @@ static void start(struct ev_record *e)
 }
 
 /* Returns "at least", "at most", or "" for a value that is no bound. */
-static const char *bound_of(const json_t *s, const char *path)
-{
-	return json_string_value(json_object_get(json_object_get(s, "bounds"), path)) ?: "";
-}
-
 static void settled(struct ev_record *e, bool changing, bool partial)
 {
 	ev__line(

@@ -83,7 +83,8 @@ struct site {
 	int64_t refused_reads;
 	bool is_read_replica;	 /* finals__is_read_replica(), if it has refused a read */
 	int64_t last_failure_ns; /* when a request that was sent last failed */
-	size_t lookahead;	 /* the operation at which accepts_next() has stopped */
+	int64_t last_stall_ns; /* when one last ended that its client had taken, but could not send */
+	size_t lookahead;      /* the operation at which accepts_next() has stopped */
 };
 
 struct writer {
@@ -429,7 +430,8 @@ static void find_replicas(struct classifier *c)
 
 	c->baseline_end_ns = first_disruption(c->h, c->t);
 	for (size_t i = 0; i < n_sites; i++)
-		c->sites[i].refusing_ns = c->sites[i].last_failure_ns = HISTORY_NONE;
+		c->sites[i].refusing_ns = c->sites[i].last_failure_ns = c->sites[i].last_stall_ns =
+			HISTORY_NONE;
 	for (size_t i = 0; i < c->h->n_ops; i++) {
 		const struct history_op o = history__op(c->h, i);
 		struct site *s = site_of(c, &o);
@@ -618,11 +620,16 @@ static enum request_result classify(struct classifier *c, const struct history_o
 		note_write(&c->writers[o->workload], o);
 	if (request__is_served(o))
 		return REQUEST_SUCCEEDED;
+	if (o->cause == CAUSE_STALLED && o->invoke_ns != HISTORY_NONE)
+		s->last_stall_ns = o->return_ns;
 	if (o->cause == CAUSE_STALLED)
 		return REQUEST_STALLED;
+	/* A request that was not sent shares the fate of those that it waited for. */
+	if (o->invoke_ns == HISTORY_NONE && s->last_failure_ns >= o->scheduled_ns)
+		return REQUEST_FAILED;
 	if (o->invoke_ns == HISTORY_NONE)
-		return s->last_failure_ns >= o->scheduled_ns ? REQUEST_FAILED
-							     : REQUEST_NO_FREE_CLIENT;
+		return s->last_stall_ns >= o->scheduled_ns ? REQUEST_STALLED
+							   : REQUEST_NO_FREE_CLIENT;
 	named = c->h->workloads[o->workload].names_refusals && o->cause == CAUSE_READ_ONLY;
 	if (named || is_refused_by_replica(c, o)) {
 		if (is_write(c, o))

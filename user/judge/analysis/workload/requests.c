@@ -160,8 +160,9 @@ static void count_all(const struct history *h, const struct timing *t, const str
 			request__has_failed(x->result[i]) && h->workloads[o.workload].command.junit;
 		r->failed_by[o.status] += request__has_failed(x->result[i]);
 		r->wrong_body += request__has_failed(x->result[i]) && has_wrong_body(&o);
-		r->at_limit[o.workload] +=
-			o.cause == CAUSE_NOT_SENT && !h->workloads[o.workload].command.exists;
+		r->at_limit[o.workload] += o.cause == CAUSE_NOT_SENT &&
+					   x->result[i] != REQUEST_STALLED &&
+					   !h->workloads[o.workload].command.exists;
 	}
 }
 
