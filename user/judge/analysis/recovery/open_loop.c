@@ -152,7 +152,7 @@ bool open_loop__lacks_clients(const struct history *h, const struct goodput_bins
 			      struct window w)
 {
 	const struct request_series *s = &b->outcomes->series[i];
-	double usual_ns = 0, n_usual = 0, ns = 0, n = 0, not_sent = 0;
+	double usual_ns = 0, n_usual = 0, ns = 0, n = 0, not_sent = 0, failed = 0;
 
 	w.start_ns += window__length(w) / 2;
 	for (size_t k = 0; k < h->n_ops; k++) {
@@ -171,13 +171,14 @@ bool open_loop__lacks_clients(const struct history *h, const struct goodput_bins
 		if (result == REQUEST_NO_FREE_CLIENT) {
 			not_sent++;
 		} else if (result != REQUEST_SUCCEEDED || b->writes->op_lost[k]) {
-			return false;
+			failed++;
 		} else {
 			ns += (double)(o.return_ns - o.invoke_ns);
 			n++;
 		}
 	}
-	return not_sent && n && n_usual && RECOVERED * ns / n <= usual_ns / n_usual + JITTER_NS;
+	return not_sent && n && n_usual && n >= RECOVERED * (n + failed) &&
+	       RECOVERED * ns / n <= usual_ns / n_usual + JITTER_NS;
 }
 
 struct bounded_time open_loop__review(const struct history *h, const struct goodput_bins *b,

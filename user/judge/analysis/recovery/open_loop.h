@@ -11,7 +11,7 @@ struct bounded_time open_loop__review(const struct history *h, const struct good
 
 /*
  * Returns whether only the limit on clients keeps the goodput of series @i low in the second half of @w:
- * requests were not sent, while all others succeeded as fast as before the faults.
+ * requests were not sent, while nine in ten of the others succeeded, as fast as before the faults.
  */
 bool open_loop__lacks_clients(const struct history *h, const struct goodput_bins *b, size_t i,
 			      struct window w);

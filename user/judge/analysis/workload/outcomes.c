@@ -82,7 +82,9 @@ struct site {
 	int64_t replica_reads;	/* served between two refused writes */
 	int64_t refused_reads;
 	bool is_read_replica;	 /* finals__is_read_replica(), if it has refused a read */
-	int64_t last_failure_ns; /* when a request that was sent last failed */
+	int64_t last_failure_ns; /* when a request last failed that had held up its client */
+	int64_t failures;	 /* since the last request that was served */
+	int64_t served_in_ns;	 /* the service time of the last request that was served, or 0 */
 	int64_t last_stall_ns; /* when one last ended that its client had taken, but could not send */
 	size_t lookahead;      /* the operation at which accepts_next() has stopped */
 };
@@ -618,8 +620,11 @@ static enum request_result classify(struct classifier *c, const struct history_o
 	if (is_write(c, o) && request__is_served(o) &&
 	    (o->outcome == OP_OK || !is_replica_at(s, o->return_ns)))
 		note_write(&c->writers[o->workload], o);
-	if (request__is_served(o))
+	if (request__is_served(o)) {
+		s->served_in_ns = history_op__service_time(o);
+		s->failures = 0;
 		return REQUEST_SUCCEEDED;
+	}
 	if (o->cause == CAUSE_STALLED && o->invoke_ns != HISTORY_NONE)
 		s->last_stall_ns = o->return_ns;
 	if (o->cause == CAUSE_STALLED)
@@ -637,7 +642,10 @@ static enum request_result classify(struct classifier *c, const struct history_o
 		if (named ? refusals__is_declined(c->refusals, o) : has_primary(c, o))
 			return REQUEST_REPLICA_REFUSED;
 	}
-	s->last_failure_ns = o->return_ns;
+	/* A single error that took no longer than a success is not why others had to wait. */
+	if (s->failures++ || cause__is_no_response(o->cause) ||
+	    o->return_ns - o->invoke_ns > 2 * s->served_in_ns)
+		s->last_failure_ns = o->return_ns;
 	return REQUEST_FAILED;
 }
 
