@@ -34,10 +34,12 @@ static unsigned int key_of(const struct load_client *c, uint64_t i, bool read)
 static int64_t new_value(struct load_client *c)
 {
 	const struct load *l = c->load;
+	/* An application may take 0 for no value, or omit it from its JSON. */
+	const int first = l->cfg.custom && !l->base;
 
 	if (!l->cfg.shared_run_id)
-		return l->common->next_value++;
-	return (int64_t)((l->pacing.first + c->values++) * l->cfg.w.max_clients) + c->index;
+		return first + l->common->next_value++;
+	return first + (int64_t)((l->pacing.first + c->values++) * l->cfg.w.max_clients) + c->index;
 }
 
 /* A transfer is small, so that few are refused because an account is empty. */
