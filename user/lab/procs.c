@@ -82,8 +82,12 @@ static void visit(int proc, pid_t pid, const struct pidns *ns, const struct netn
 	fn(pid, pidfd, &id, arg);
 }
 
-/* A sandbox such as bubblewrap gives a server a @nested PID namespace. */
-static int scan(const struct pidns *ns, bool nested, procs_fn *fn, void *arg)
+/*
+ * A sandbox such as bubblewrap gives a server a @nested PID namespace. @netns, unless it is NULL, skips
+ * the processes of other nodes and labs, whose ancestors take long to read.
+ */
+static int scan(const struct pidns *ns, bool nested, const struct netns_id *netns, procs_fn *fn,
+		void *arg)
 {
 	_cleanup_closedir_ DIR *dir = opendir("/proc");
 	const struct dirent *d;
@@ -92,16 +96,20 @@ static int scan(const struct pidns *ns, bool nested, procs_fn *fn, void *arg)
 	if (!dir)
 		return -errno;
 	nested = nested && ns_of(dirfd(dir), getpid(), "pid", &own);
-	while ((d = readdir(dir)))
-		if (isdigit((unsigned char)d->d_name[0]))
-			visit(dirfd(dir), (pid_t)strtol(d->d_name, NULL, 10), ns,
-			      nested ? &own : NULL, fn, arg);
+	while ((d = readdir(dir))) {
+		const pid_t pid = (pid_t)strtol(d->d_name, NULL, 10);
+		struct netns_id id;
+
+		if (pid > 0 &&
+		    (!netns || (ns_of(dirfd(dir), pid, "net", &id) && netns_id__equal(&id, netns))))
+			visit(dirfd(dir), pid, ns, nested ? &own : NULL, fn, arg);
+	}
 	return 0;
 }
 
 int procs__each(const struct pidns *ns, procs_fn *fn, void *arg)
 {
-	return scan(ns, false, fn, arg);
+	return scan(ns, false, NULL, fn, arg);
 }
 
 struct process_search {
@@ -151,7 +159,7 @@ size_t procs__list(const struct pidns *ns, bool nested, struct lab_process **ret
 {
 	struct process_search s = {0};
 
-	scan(ns, nested, add_process, &s);
+	scan(ns, nested, NULL, add_process, &s);
 	*ret = s.v;
 	return s.n;
 }
@@ -233,7 +241,7 @@ static int signal_all(const struct pidns *ns, const struct netns_id *netns, cons
 	/* A process may have forked after /proc was read. If it has also exited, the first round finds nothing. */
 	for (int i = 0; !r && i < rounds && (i < 2 || k.n_new); i++) {
 		k.n_new = 0;
-		r = scan(ns, true, kill_one, &k);
+		r = scan(ns, true, netns, kill_one, &k);
 	}
 	free(k.seen);
 	if (r)
@@ -280,7 +288,7 @@ size_t procs__find(const struct pidns *ns, const struct netns_id *netns, const c
 {
 	struct kill_state k = {.netns = netns, .comm = comm};
 
-	scan(ns, true, kill_one, &k);
+	scan(ns, true, netns, kill_one, &k);
 	*ret = k.seen;
 	return k.n_seen;
 }

@@ -695,14 +695,18 @@ char *lab__find_unskewed(const struct lab *lab, const char *node, const char **r
 	return NULL;
 }
 
+static pid_t launcher_of(const struct lab *lab, pid_t pid)
+{
+	return file__process_status(pid, "\nPPid:") == lab->pidns.init ? 0 : process__launcher(pid);
+}
+
 /* Marks the servers that are processes of @t, or their launchers. The exit of any other is its own. */
 static void mark_hit(struct lab *lab, const struct termination *t)
 {
 	struct lab_command *c;
 
 	for (size_t k = 0; k < t->n_pids; k++)
-		for (pid_t pid = t->pids[k]; pid && pid != lab->pidns.init;
-		     pid = process__launcher(pid))
+		for (pid_t pid = t->pids[k]; pid; pid = launcher_of(lab, pid))
 			for (size_t i = 0; (c = server_at(lab, i)); i++)
 				if (c->running && c->id.pid == pid)
 					c->hit_name = t->comm;

@@ -230,10 +230,11 @@ bool process__was_killed(int status)
 				   : WEXITSTATUS(status) == 128 + SIGKILL;
 }
 
+/* Returns whether @pid has the socket @inode, or any if that is NULL. */
 static bool has_socket(pid_t pid, const char *inode)
 {
 	_cleanup_free_ char *path = xasprintf("/proc/%d/fd", pid);
-	_cleanup_free_ char *wanted = xasprintf("socket:[%s]", inode);
+	_cleanup_free_ char *wanted = xasprintf("socket:[%s%s", inode ?: "", inode ? "]" : "");
 	_cleanup_closedir_ DIR *dir = opendir(path);
 	const struct dirent *d;
 
@@ -241,7 +242,7 @@ static bool has_socket(pid_t pid, const char *inode)
 		char link[64] = "";
 
 		if (readlinkat(dirfd(dir), d->d_name, link, sizeof(link) - 1) > 0 &&
-		    !strcmp(link, wanted))
+		    !strncmp(link, wanted, strlen(wanted)))
 			return true;
 	}
 	return false;
@@ -281,5 +282,8 @@ pid_t process__launcher(pid_t pid)
 
 	if (parent <= 0 || have_same_name(pid, parent))
 		return 0;
+	/* Reading a table of sockets takes milliseconds, and a shell has none. */
+	if (!has_socket(parent, NULL))
+		return parent;
 	return listens(parent, "tcp") || listens(parent, "tcp6") ? 0 : parent;
 }
