@@ -95,7 +95,8 @@ static bool lacks_only_ok(const json_t *o)
 	for (size_t i = 0; i < ARRAY_SIZE(keys); i++)
 		known += !!json_object_get(o, keys[i]);
 	return json_object_get(o, "duration") && !json_object_get(o, "ok") &&
-	       (known == json_object_size(o) || (known > 2 && json_object_get(o, "start")));
+	       (known == json_object_size(o) || *json__text(o, "error", "") ||
+		json__number(o, "status", 0) >= 400);
 }
 
 bool results__parse_line(struct result_parser *p, const char *line, size_t n, int64_t now_ns)
