@@ -9,6 +9,7 @@ deterministic.
   make_soak.py DIR 300000 --check cas     also: register, counter, queue
   make_soak.py DIR 300000 --lose 7        the write of value 7 is acknowledged, and missing in the end
   make_soak.py DIR 300000 --check cas --stale 9000   the next read after operation 9,000 returns an early value
+  make_soak.py DIR 300000 --ranges 1000   the final read also has 1,000 separate values that nobody wrote
   make_soak.py DIR 300000 --retry         operations without a response are retried
 """
 import argparse
@@ -29,6 +30,7 @@ def main():
     p.add_argument('operations', type=int)
     p.add_argument('--check', choices=['set', 'register', 'cas', 'counter', 'queue'], default='set')
     p.add_argument('--lose', type=int)
+    p.add_argument('--ranges', type=int, default=0)
     p.add_argument('--stale', type=int)
     p.add_argument('--retry', action='store_true')
     a = p.parse_args()
@@ -124,7 +126,8 @@ def main():
                 if gone > first:
                     ranges.append([first, gone - 1])
                 first = gone + 1
-            put(end + S, 'final', workload='w', node='db', ok=True, attempt=0, values=ranges)
+            put(end + S, 'final', workload='w', node='db', ok=True, attempt=0,
+                values=ranges + [[v, v] for v in range(10**9, 10**9 + 2 * a.ranges, 2)])
         else:
             stored = {'counter': [count], 'queue': queued}.get(a.check, stored)
             put(end + S, 'final', workload='w', node='db', ok=True, attempt=0, values=[[v, v] for v in stored])

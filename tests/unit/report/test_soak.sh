@@ -39,6 +39,14 @@ peak 100000 --lose 77 >/dev/null
 is "one lost write among 100,000 is found" "fail 1 1" \
 	"$(value '"\(.verdict) \(.writes.lost) \(.checks[0].violations)"')"
 
+# If writes fail in turn, the final read has a range for each of the others.
+few=$(peak 20000)
+many=$(peak 20000 --ranges 300000)
+each=$(((many - few) / 300000))
+diag "$each bytes for each range of a final read"
+check "a JSON tree of the ranges, with 200 bytes each, is not built" test "$each" -le 150
+is "all ranges are read" 300000 "$(value .writes.unexpected)"
+
 few=$(peak 20000 --check register --retry)
 many=$(peak 300000 --check register --retry)
 each=$(((many - few) / 280000))

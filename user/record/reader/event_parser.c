@@ -201,6 +201,52 @@ static bool parse_flat(struct event_parser *ep, struct event_value head[HEAD_FIE
 	return true;
 }
 
+/* Parses a number of a range, and the character @next after it. Returns the position after that, or NULL. */
+static const char *parse_bound(const char *p, char next, int64_t *ret)
+{
+	const size_t n = strspn(p, "0123456789");
+
+	if (!n || n > 15 || (n > 1 && *p == '0') || p[n] != next)
+		return NULL;
+	*ret = strtoll(p, NULL, 10);
+	return p + n + 1;
+}
+
+/*
+ * A final read after an hour may have a million ranges, which take 200 bytes each in a JSON tree. This
+ * parses them into ep->ranges, and returns the tree of the rest; or NULL if the line is any other.
+ */
+static json_t *parse_final_read(struct event_parser *ep)
+{
+	static const char type[] = ",\"type\":\"final\",", key[] = ",\"values\":[";
+	const char *start = strchr(ep->text, ','), *p;
+	_cleanup_free_ struct history_range *v = NULL;
+	_cleanup_free_ char *rest = NULL;
+	json_t *root;
+	size_t n = 0;
+
+	start = start && !strncmp(start, type, strlen(type)) ? strstr(start, key) : NULL;
+	if (!start || strlen(ep->text) != ep->len)
+		return NULL;
+	start += strlen(key);
+	p = start - 1;
+	do {
+		struct history_range *x = ARRAY_ADD(v, n);
+
+		p = p[1] == '[' ? parse_bound(p + 2, ',', &x->first) : NULL;
+		p = p ? parse_bound(p, ']', &x->last) : NULL;
+		if (!p || x->first > x->last || (n > 1 && x->first <= x[-1].last + 1))
+			return NULL;
+	} while (*p == ',');
+	rest = xasprintf("%.*s%s", (int)(start - ep->text), ep->text, p);
+	root = *p == ']' ? json_loads(rest, JSON_REJECT_DUPLICATES, NULL) : NULL;
+	if (root) {
+		ep->ranges = TAKE_PTR(v);
+		ep->n_ranges = n;
+	}
+	return root;
+}
+
 /* ---- lines ---- */
 
 static void parse_tree(struct event_parser *ep)
@@ -243,6 +289,7 @@ static bool parse_line(struct event_parser *ep, bool terminated)
 	json_error_t je;
 
 	ep->type = EVENT_TYPES;
+	free(TAKE_PTR(ep->ranges));
 	if (parse_flat(ep, head)) {
 		if (!ep->flat) {
 			json_decref(ep->root);
@@ -253,7 +300,8 @@ static bool parse_line(struct event_parser *ep, bool terminated)
 		return true;
 	}
 	json_decref(ep->root);
-	ep->root = json_loadb(ep->text, ep->len, JSON_REJECT_DUPLICATES, &je);
+	ep->root =
+		parse_final_read(ep) ?: json_loadb(ep->text, ep->len, JSON_REJECT_DUPLICATES, &je);
 	ep->flat = false;
 	if (ep->root) {
 		parse_tree(ep);
@@ -318,8 +366,8 @@ void event_parser__rewind(struct event_parser *ep)
 
 json_t *event__fields(const struct event_parser *ep)
 {
-	json_auto_t *all =
-		ep->flat ? json_loadb(ep->text, ep->len, 0, NULL) : json_incref(ep->root);
+	json_auto_t *all = ep->flat || ep->ranges ? json_loadb(ep->text, ep->len, 0, NULL)
+						  : json_incref(ep->root);
 	json_t *o = json_object(), *v;
 	const char *key;
 
@@ -466,6 +514,7 @@ void event_parser__init(struct event_parser *ep, const char *name, json_t *strin
 void event_parser__reset(struct event_parser *ep)
 {
 	json_decref(ep->root);
+	free(ep->ranges);
 	free(ep->buf);
 	free(ep->copy);
 	json_decref(ep->nodes.index);

@@ -41,6 +41,9 @@ struct event_parser {
 	bool flat;
 	struct event_value values[EVENT_FIELDS_MAX]; /* in the order of its fields */
 	const struct field_spec *hint;
+	/* The `values` of a final read, unless they are in @root. The caller may take them. */
+	struct history_range *ranges;
+	size_t n_ranges;
 
 	char *buf, *copy;
 	size_t buf_size, copy_size;

@@ -960,7 +960,9 @@ static void parse_final(struct event_parser *ep, struct history *h, const json_t
 	f->popped = event__bool(ep, o, "popped");
 	f->host = event_host(ep, h);
 	f->from_ns = event__int(ep, o, "from_ns");
-	f->ranges = parse_ranges(event__json(ep, o, "values"), &f->n_ranges);
+	f->n_ranges = ep->n_ranges;
+	f->ranges =
+		TAKE_PTR(ep->ranges) ?: parse_ranges(event__json(ep, o, "values"), &f->n_ranges);
 	f->duplicates = parse_ranges(event__json(ep, o, "duplicates"), &f->n_duplicates);
 	sequence = event__json(ep, o, "sequence");
 	for (size_t i = 0; i < json_array_size(sequence); i++)
