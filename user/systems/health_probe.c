@@ -15,6 +15,7 @@
 #include "lib/memory.h"
 
 #include <ctype.h>
+#include <fnmatch.h>
 #include <math.h>
 #include <string.h>
 
@@ -246,7 +247,7 @@ static bool may_hide_failure(const struct custom_exchange *x, const struct text 
 		return false;
 	if (is_no_response(response))
 		return true;
-	if (x->text && strstr(x->text, "%{http_code}") &&
+	if (x->text && strstr(x->text, "%{http_code}") && strspn(response->v, "0123456789") == 3 &&
 	    (*response->v == '5' || *response->v == '0'))
 		return true;
 	for (size_t i = 0; i < ARRAY_SIZE(reasons); i++)
@@ -285,7 +286,7 @@ static bool has_no_result(const struct custom_exchange *x, const struct match_re
 static bool is_silent_pipeline(const struct custom_exchange *x, const struct match_result *match)
 {
 	return has_exit_status(x) && match->complete && match->status == 1 && x->text &&
-	       strchr(x->text, '|') && is_no_response(match->response);
+	       !fnmatch("*[!|]|[!|]*", x->text, 0) && is_no_response(match->response);
 }
 
 static void evaluate_exchange(struct health_probe *probe, struct sample *s)

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "observe/workload/results.h"
-#include "lib/cleanup.h"
 #include "lib/compare.h"
 #include "lib/json.h"
 
@@ -86,17 +85,13 @@ static bool quotes_failure(const char *line, size_t n)
 	return ok && ok < end && (*ok == 'f' || *ok == '0') && find_key(line, n, "\"duration\"");
 }
 
-/* Returns whether @o is a result but for `ok`, which a serializer may omit if it is false. */
+/* Returns whether @o may be a result but for `ok`, which a serializer may omit if it is false. */
 static bool lacks_only_ok(const json_t *o)
 {
-	static const char *const keys[] = {"duration", "start", "status", "error", "test", "cause"};
-	size_t known = 0;
+	const bool is_log = json_object_get(o, "level") || json_object_get(o, "msg") ||
+			    json_object_get(o, "event");
 
-	for (size_t i = 0; i < ARRAY_SIZE(keys); i++)
-		known += !!json_object_get(o, keys[i]);
-	return json_object_get(o, "duration") && !json_object_get(o, "ok") &&
-	       (known == json_object_size(o) || *json__text(o, "error", "") ||
-		json__number(o, "status", 0) >= 400);
+	return json_object_get(o, "duration") && !json_object_get(o, "ok") && !is_log;
 }
 
 bool results__parse_line(struct result_parser *p, const char *line, size_t n, int64_t now_ns)
@@ -111,7 +106,7 @@ bool results__parse_line(struct result_parser *p, const char *line, size_t n, in
 		p->sink.malformed +=
 			o ? json_object_get(o, "ok") || lacks_only_ok(o)
 			  : find_key(line, n, "\"ok\"") || find_key(line, n, "\"metric\"");
-		p->quoted_failures += quotes_failure(line, n) || lacks_only_ok(o);
+		p->quoted_failures += quotes_failure(line, n);
 		return false;
 	}
 	p->has_results = true;

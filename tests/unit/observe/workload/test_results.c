@@ -111,7 +111,7 @@ static void malformed_lines_are_counted(void **state)
 		{"{\"duration\": 1, \"status\": 503}", 1},
 		{"{\"duration\": 1, \"start\": 7, \"status\": 503, \"user\": 3}", 1},
 		{"{\"duration\": 1, \"error\": \"refused\", \"url\": \"/\"}", 1},
-		{"{\"duration\": 1, \"start\": 7, \"requests\": 3}", 0},
+		{"{\"duration\": 1, \"start\": 7, \"event\": \"finished\"}", 0},
 		{"{\"level\": \"info\", \"duration\": 1}", 0},
 		{"{\"level\": \"info\", \"status\": \"ok\"}", 0},
 		{"{\"metric\": \"cpu\", \"value\": 1}", 0},
