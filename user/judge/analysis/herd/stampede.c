@@ -211,7 +211,6 @@ static double responses_in(const struct history *h, const struct herd_metric *m,
 		.of[BINS_REPLY_DATA_PACKETS];
 }
 
-/* Returns whether the service of @m was failing or slow just before @t_ns. */
 static bool fails_before(const struct history *h, const struct herd_metric *m,
 			 struct window baseline, int64_t t_ns)
 {
@@ -219,19 +218,17 @@ static bool fails_before(const struct history *h, const struct herd_metric *m,
 	const struct service_rates now =
 		service__rates(h, m->bins, (struct window){t_ns - NS_PER_S, t_ns + HERD_BIN_NS});
 
-	return service__is_failing(&now, &usual) ||
-	       (usual.first_byte_ns != HISTORY_NONE &&
-		now.first_byte_ns > 2 * usual.first_byte_ns + HERD_BIN_NS);
+	return service__is_failing(&now, &usual);
 }
 
 /*
  * Returns whether the service of @up is used at @peak_ns while another, which had most requests, does
- * not respond. That one may be a replica, unless it has the port of Redis or memcached. The failure
- * of any other server that the node uses, however rarely, may be what it reports or works around.
+ * not respond. That one may be a replica, unless it has the port of Redis or memcached. Without @keys,
+ * the failure of any other server that the node uses may be what it reports or works around.
  */
 static bool is_fallback(const struct history *h, const struct herd *x,
 			const struct history_bins *up, const struct history_bins *down,
-			int64_t peak_ns)
+			int64_t peak_ns, int64_t keys)
 {
 	const struct window baseline = x->run.baseline;
 
@@ -246,7 +243,8 @@ static bool is_fallback(const struct history *h, const struct herd *x,
 		f = forwarding_in(h, &other, down, baseline);
 		if (other.port == REDIS_PORT || other.port == MEMCACHED_PORT)
 			continue;
-		if (f.sent && other.server != up->server && fails_before(h, m, baseline, peak_ns))
+		if (keys <= 0 && f.sent && other.server != up->server &&
+		    other.server != up->client && fails_before(h, m, baseline, peak_ns))
 			return true;
 		if (2 * f.sent > f.received &&
 		    2 * fmin(responses_in(h, m, peak_ns - NS_PER_S, peak_ns),
@@ -837,7 +835,7 @@ static void evaluate(const struct history *h, const struct timing *t, const stru
 				"a service got many connections at once both before and after the first fault, and without `${key}` the requests do not show whether they were for one object";
 		return;
 	}
-	if (is_fallback(h, x, edge, service, peak.start_ns)) {
+	if (is_fallback(h, x, edge, service, peak.start_ns, keys)) {
 		best->doubt =
 			"a service was used while another was failing, and the traffic does not show whether that was a failover or the loss of a cache";
 		return;
