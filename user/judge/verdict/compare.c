@@ -806,10 +806,10 @@ static bool follows_load(const struct compare_row *row, const struct compare_sid
 		       0.5;
 }
 
-/* Bytes also follow the size of the responses and the number of ACKs, so more need not be worse. */
-static bool counts_bytes(const struct compare_row *row)
+/* The ACKs for slow responses raise the bytes for a moment, although no more requests are sent. */
+static bool is_settling_of_bytes(const struct compare_row *row)
 {
-	return strstr(row->path, "herd.metrics[bytes");
+	return strstr(row->path, "herd.metrics[bytes") && strstr(row->path, ".settled_s");
 }
 
 static struct comparison compare_row(const struct compare_row *row,
@@ -841,7 +841,7 @@ static struct comparison compare_row(const struct compare_row *row,
 		compare_closest(row, before, a, after, b, &c);
 	}
 	if (is_directed(&c) && (fmax(fabs(c.before), fabs(c.after)) < row->metric->neutral_up_to ||
-				counts_bytes(row) || follows_load(row, before, after, &c)))
+				is_settling_of_bytes(row) || follows_load(row, before, after, &c)))
 		c.call = "changed";
 	check_evidence(row, before, after, &c);
 	return c;
