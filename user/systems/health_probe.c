@@ -289,6 +289,20 @@ static bool is_silent_pipeline(const struct custom_exchange *x, const struct mat
 	       !fnmatch("*[!|]|[!|]*", x->text, 0) && is_no_response(match->response);
 }
 
+/* Returns whether a command that has failed may have got a wrong response as well as none. */
+static bool is_ambiguous(const struct probe_config *c, const struct match_result *match,
+			 const struct response *resp)
+{
+	const bool is_health = c->purpose == PURPOSE_HEALTH;
+
+	/* The other invariants are not evaluated during faults. */
+	if (is_violation(c->exchange, match, resp) && is_silent_pipeline(c->exchange, match))
+		return is_health || c->purpose == PURPOSE_ALWAYS;
+	return resp->cause == CAUSE_WRONG_RESPONSE && match->complete &&
+	       (is_health || !lacks_value(c->exchange, match->response)) &&
+	       may_hide_failure(c->exchange, match->response);
+}
+
 static void evaluate_exchange(struct health_probe *probe, struct sample *s)
 {
 	const struct probe_config *c = probe->role.config;
@@ -316,18 +330,13 @@ static void evaluate_exchange(struct health_probe *probe, struct sample *s)
 				"the response has both true and false; name the field too, as in `ok: '\"paid\": *true'`");
 		return;
 	}
-	/* The others are not evaluated during faults. */
-	if ((c->purpose == PURPOSE_HEALTH || c->purpose == PURPOSE_ALWAYS) &&
-	    is_violation(c->exchange, &match, &resp) && is_silent_pipeline(c->exchange, &match))
+	if (is_ambiguous(c, &match, &resp))
 		resp.cause = c->purpose == PURPOSE_HEALTH ? CAUSE_OTHER : CAUSE_INVALID_VALUE;
 	else if (c->purpose != PURPOSE_HEALTH && is_violation(c->exchange, &match, &resp))
 		resp.cause = CAUSE_WRONG_RESPONSE;
 	else if (c->purpose != PURPOSE_HEALTH && resp.cause == CAUSE_WRONG_RESPONSE &&
 		 match.complete && lacks_value(c->exchange, &response))
 		resp.cause = cause_without_value(c, &response);
-	else if (resp.cause == CAUSE_WRONG_RESPONSE && match.complete &&
-		 may_hide_failure(c->exchange, &response))
-		resp.cause = c->purpose == PURPOSE_HEALTH ? CAUSE_OTHER : CAUSE_INVALID_VALUE;
 	else if ((c->purpose != PURPOSE_HEALTH && resp.cause == CAUSE_WRONG_RESPONSE) ||
 		 has_no_result(c->exchange, &match, &resp))
 		resp.cause = CAUSE_OTHER;
