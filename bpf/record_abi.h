@@ -63,7 +63,7 @@ struct chaos_bin {
 	__u32 rtt_n;
 	__u32 data_packets; /* TCP packets with payload; a GSO packet counts once */
 	__u32 reply_data_packets;
-	__u32 pad;
+	__u32 syn_ipv6; /* the part of @syn */
 };
 _Static_assert(sizeof(struct chaos_bin) == 120, "ABI");
 

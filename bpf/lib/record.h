@@ -74,6 +74,8 @@ static __always_inline void record__syn(const struct packet *pkt, struct chaos_b
 	}
 	bpf_map_update_elem(&conns, &key, &new, BPF_ANY);
 	record__add(bin->syn, 1);
+	if (pkt->version == 6)
+		record__add(bin->syn_ipv6, 1);
 	if (rec)
 		*(volatile __u64 *)&rec->last_syn_ns = now_ns;
 }

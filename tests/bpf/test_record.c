@@ -50,7 +50,7 @@ static struct chaos_bin bin_of(struct fixture *b, uint32_t client, uint32_t serv
 
 		for (int k = 0; k < 5; k++)
 			to[k] += from[k];
-		for (int k = 0; k < 19; k++)
+		for (int k = 0; k < 20; k++)
 			(&sum.packets)[k] += (&v.bin[i].packets)[k];
 	}
 	return sum;
@@ -97,6 +97,7 @@ static void test_connection(void **state)
 	bin = bin_of(&b, HERE, THERE, IPPROTO_TCP, PORT);
 	assert_int_equal(bin.syn, 1);
 	assert_int_equal(bin.syn_retransmits, 1);
+	assert_int_equal(bin.syn_ipv6, 0);
 	assert_int_equal(bin.synack, 2);
 	assert_int_equal(bin.connect_n, 1);
 	assert_int_equal(bin.first_byte_n, 1);
@@ -222,6 +223,7 @@ static void test_ipv6(void **state)
 	fixture__run_times(&b, CHAOS_EGRESS, &f, 2);
 	bin = bin_of(&b, HERE, THERE, IPPROTO_TCP, PORT);
 	assert_int_equal(bin.syn, 1);
+	assert_int_equal(bin.syn_ipv6, 1);
 	assert_int_equal(bin.syn_retransmits, 1);
 	assert_int_equal(bin.bytes, 2 * f.len);
 }

@@ -605,6 +605,7 @@ static const struct field_spec bins[] = {
 	{"back_data_packets", BINS, SINCE(2), MERGE(AT_SERVER), .help = "The server's TCP packets with payload."},
 	{"syn", BINS, MERGE(AT_CLIENT), .help = "The SYNs with a new tuple and sequence number."},
 	{"syn_again", BINS, MERGE(AT_CLIENT), .help = "The retransmitted SYNs."},
+	{"syn_ipv6", BINS, SINCE(2), MERGE(AT_CLIENT), .help = "The part of `syn` that used IPv6."},
 	{"synack", BINS, MERGE(AT_SERVER), .help = "The SYN-ACKs."},
 	{"rst", BINS, MERGE(AT_CLIENT), .help = "The client's RSTs."},
 	{"back_rst", BINS, MERGE(AT_SERVER), .help = "The server's RSTs."},

@@ -619,7 +619,7 @@ static void narrow_to_worst(struct link_episode *x)
 struct link_calls {
 	double seconds, requests;
 	double sampling; /* the reads with which chaos has measured staleness */
-	double connections;
+	double connections, over_ipv6;
 	double segments, responses; /* those with payload of each side, without retransmissions */
 	double payload;		    /* the bytes of the caller, by estimate */
 	double idle_seconds, idle_connections; /* while no request was in flight */
@@ -648,6 +648,7 @@ static void add_bins(const struct history_bins *b, struct window w, const struct
 		if (start + b->bin_ns / 2 < w.start_ns || start + b->bin_ns / 2 >= w.end_ns)
 			continue;
 		c->connections += bin_of(b, BINS_SYN, i);
+		c->over_ipv6 += bin_of(b, BINS_SYN_IPV6, i);
 		c->segments += b->proto != IPPROTO_TCP ? bin_of(b, BINS_PACKETS, i)
 						       : bin_of(b, BINS_DATA_PACKETS, i) -
 								 bin_of(b, BINS_RETRANSMITS, i);
@@ -697,6 +698,8 @@ static struct link_calls count_calls(const struct link_episode *x, const struct 
 	for (size_t i = 0; i < h->n_bins; i++)
 		if (same_link(h, &h->bins[i], x->h, link))
 			add_bins(&h->bins[i], w, &busy, &c);
+	/* A call that fails may try both IP versions (RFC 8305). */
+	c.connections = fmax(c.over_ipv6, c.connections - c.over_ipv6);
 	return c;
 }
 

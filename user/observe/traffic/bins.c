@@ -25,6 +25,7 @@ static const struct bin_column columns[] = {
 	COLUMN_AS("back_bytes", reply_bytes),
 	COLUMN(syn),
 	COLUMN_AS("syn_again", syn_retransmits),
+	COLUMN(syn_ipv6),
 	COLUMN(synack),
 	COLUMN(rst),
 	COLUMN_AS("back_rst", reply_rst),

@@ -470,6 +470,7 @@ struct history_traffic {
 	X(REPLY_BYTES, "back_bytes")             \
 	X(SYN, "syn")                            \
 	X(SYN_RETRANSMITS, "syn_again")          \
+	X(SYN_IPV6, "syn_ipv6")                  \
 	X(SYNACK, "synack")                      \
 	X(RST, "rst")                            \
 	X(REPLY_RST, "back_rst")                 \

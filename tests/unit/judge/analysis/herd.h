@@ -82,6 +82,7 @@ struct herd_series {
 		(*packets)(int i), (*data)(int i), (*responses)(int i), (*rst)(int i);
 	/* Connections with a first byte; NULL: all, if there is @first_us. */
 	int (*first_bytes)(int i);
+	int (*syn_ipv6)(int i);
 };
 
 static inline void array(struct ev_record *e, const char *name, int n, int (*of)(int i))
@@ -101,6 +102,7 @@ static inline void bins(struct ev_record *e, struct herd_series s)
 		"\"proto\":\"tcp\",\"port\":%d,\"start_ns\":0,\"bin_ns\":%lld,\"n\":%d",
 		s.client, s.server, s.port, (long long)s.bin_ms * 1000000, s.n);
 	array(e, "syn", s.n, s.syn);
+	array(e, "syn_ipv6", s.n, s.syn_ipv6);
 	array(e, "opened", s.n, s.opened);
 	array(e, "closed", s.n, s.closed);
 	array(e, "bytes", s.n, s.bytes);

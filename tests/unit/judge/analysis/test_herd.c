@@ -1049,6 +1049,28 @@ static void a_new_leader_is_no_retry_storm(void **state)
 	}
 }
 
+static int six_in_the_fault(int i)
+{
+	return new_leader(i) ? 6 : 3;
+}
+
+/* Each call uses IPv6, and also IPv4 during the fault. In the second round, all use IPv6. */
+static void a_fallback_to_ipv4_is_no_retry(void **state)
+{
+	(void)state;
+	for (int dual = 1; dual >= 0; dual--) {
+		_cleanup_json_ json_t *s = NULL;
+		struct ev_record e;
+
+		start_with_partition(&e, "");
+		bins(&e, (struct herd_series){"n1", "n2", 80, 100, 300, six_in_the_fault,
+					      .first_bytes = three_outside_the_fault,
+					      .syn_ipv6 = dual ? three : six_in_the_fault});
+		s = ev__until(&e, 30000, "end");
+		assert_int_equal(any_contains(at(s, "findings"), NULL, "Retry storm"), !dual);
+	}
+}
+
 /* n3 takes its jobs from a queue on the server of the workload. */
 static void a_closed_loop_speeds_up_the_worker_of_its_queue(void **state)
 {
@@ -1092,6 +1114,7 @@ int main(void)
 		cmocka_unit_test(a_load_that_stays_is_no_flood),
 		cmocka_unit_test(a_flood_may_follow_error_responses),
 		cmocka_unit_test(a_new_leader_is_no_retry_storm),
+		cmocka_unit_test(a_fallback_to_ipv4_is_no_retry),
 		cmocka_unit_test(a_burst_of_another_client_is_no_flood),
 		cmocka_unit_test(the_backlog_of_one_client_is_no_flood),
 		cmocka_unit_test(a_short_connect_timeout_is_no_retry),

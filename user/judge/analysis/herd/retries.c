@@ -14,6 +14,7 @@
  *     beyond what chaos's workloads sent
  *   - a steady baseline, in which the clients were not still starting
  *   - from nodes whose requests failed: load that was served may come from cache misses or a failover
+ *   - without a second connection over the other IP version, which belongs to the same attempt (RFC 8305)
  *   - clients that did not merely speed up because their requests failed fast
  *   - more than one attempt for each request of the workloads, which cache misses or a failover
  *     would explain too; behind a cache or persistent connections, more than HERD_FAN_OUT_MAX
@@ -415,6 +416,21 @@ static double added_by_served(const struct history *h, const struct herd_metric 
 	return per_s;
 }
 
+/* Returns the connections per second that may only have tried the other IP version. */
+static double dual_stack_fallbacks(const struct history *h, const struct herd_metric *m,
+				   const struct episode *e)
+{
+	double per_s = 0;
+
+	for (int client = HISTORY_OTHER; client < (int)h->nodes.n; client++) {
+		const struct service_rates r =
+			service__client_rates(h, m->bins, client, &e->active);
+
+		per_s += CLAMP(r.of[BINS_SYN] - r.of[BINS_SYN_IPV6], 0, r.of[BINS_SYN_IPV6]);
+	}
+	return per_s;
+}
+
 /* Returns SIGN_RETRIES, SIGN_MORE_CONNECTIONS, or HERD_SIGNS if there is neither. */
 static enum herd_sign service_sign(const struct history *h, struct herd *x,
 				   const struct herd_metric *m, const struct episode *e)
@@ -422,7 +438,7 @@ static enum herd_sign service_sign(const struct history *h, struct herd *x,
 	const struct service_rates fault = service__rates_in(h, m->bins, &e->active);
 	const double s = (double)windows__length(&e->active) / NS_PER_S, syn = fault.of[BINS_SYN];
 	struct service_rates before;
-	double expected, least, rest;
+	double expected, least, rest, attempts;
 	struct own_load own;
 	bool failing;
 
@@ -454,14 +470,15 @@ static enum herd_sign service_sign(const struct history *h, struct herd *x,
 				"a service got more requests during the fault, but its traffic does not show whether they were retries";
 		return HERD_SIGNS;
 	}
+	attempts = syn - dual_stack_fallbacks(h, m, e);
 	if (!has_steady_baseline(h, e, m))
 		x->kind_unknown = HERD_NO_BASELINE;
 	else if (began_in_outage(h, x, m, e))
 		x->kind_unknown = ALREADY_FAILING;
 	else if (!failing || may_have_sped_up(&before, &fault) ||
-		 syn < most_misses(&own, &before) ||
-		 syn < least + HERD_FAN_OUT_MAX * own.added_upstream ||
-		 syn < least + added_by_served(h, m, e))
+		 attempts < most_misses(&own, &before) ||
+		 attempts < least + HERD_FAN_OUT_MAX * own.added_upstream ||
+		 attempts < least + added_by_served(h, m, e))
 		x->kind_unknown =
 			"a service got more connections during the fault, but its traffic does not show whether they were retries";
 	else
