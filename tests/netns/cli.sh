@@ -372,6 +372,9 @@ sed 's/when: "[^"]*"/when: "writes.lost > 1000"/' "$tmp/nosuch.yaml" >"$tmp/late
 echo '  observe: {workloads: [{name: set, system: redis, check: set, endpoints: [n1], clients: 1, rate: 1/s}]}' >>"$tmp/late.yaml"
 like "a guard on a value that needs the final reads" ':17:19: warning: .* from the final reads: the guard never triggers' \
 	"$("$CHAOS" check "$tmp/late.yaml" 2>&1)"
+sed -i 's/writes.lost/checks[set].lost/; s/check: set/check: queue/' "$tmp/late.yaml"
+like "a guard on the lost messages of a queue" ':17:19: warning: .* the guard never triggers' \
+	"$("$CHAOS" check "$tmp/late.yaml" 2>&1)"
 sed 's/when: "[^"]*"/when: "invariants[paid].violations > 0"/' "$tmp/nosuch.yaml" >"$tmp/late.yaml"
 echo '  invariants: [{name: paid, command: "true"}]' >>"$tmp/late.yaml"
 like "a guard on an invariant that is evaluated at the end" ':17:19: warning: invariant .paid. .* the guard never triggers' \

@@ -806,10 +806,12 @@ static bool follows_load(const struct compare_row *row, const struct compare_sid
 		       0.5;
 }
 
-/* The ACKs for slow responses raise the bytes for a moment, although no more requests are sent. */
-static bool is_settling_of_bytes(const struct compare_row *row)
+static bool has_neutral_index(const struct compare_row *row)
 {
-	return strstr(row->path, "herd.metrics[bytes") && strstr(row->path, ".settled_s");
+	const char *index = strchr(row->path, '['), *neutral = row->metric->neutral_index;
+
+	return neutral && index && strcspn(index + 1, "@]") == strlen(neutral) &&
+	       !strncmp(index + 1, neutral, strlen(neutral));
 }
 
 static struct comparison compare_row(const struct compare_row *row,
@@ -841,7 +843,7 @@ static struct comparison compare_row(const struct compare_row *row,
 		compare_closest(row, before, a, after, b, &c);
 	}
 	if (is_directed(&c) && (fmax(fabs(c.before), fabs(c.after)) < row->metric->neutral_up_to ||
-				is_settling_of_bytes(row) || follows_load(row, before, after, &c)))
+				has_neutral_index(row) || follows_load(row, before, after, &c)))
 		c.call = "changed";
 	check_evidence(row, before, after, &c);
 	return c;

@@ -253,6 +253,9 @@ const struct evidence need_final_state = {
 	.final = true,
 };
 
+/* Without final reads, the lost messages are a bound, which is exact if all were popped. */
+const struct evidence need_end_of_queue = {.name = "the end of the run", .final = true};
+
 static bool has_several_finals(const struct metric_at *at)
 {
 	const struct writes *w = &at->a->writes;

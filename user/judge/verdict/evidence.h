@@ -49,7 +49,8 @@ extern const struct evidence need_workloads, need_checked_workloads, need_sets, 
 	need_queue, need_invariants, need_commands, need_own_exit, need_counters, need_recovery,
 	need_replica_samples, need_last_heal, need_exit_status, need_herd_workload, need_herd_load;
 
-extern const struct evidence need_consumers, need_consumer_start, need_ordered_consumers;
+extern const struct evidence need_consumers, need_consumer_start, need_ordered_consumers,
+	need_end_of_queue;
 
 /* Returns the first of the at most @n conditions in @needs that does not hold at @at, or NULL. */
 const struct evidence *evidence__missing(const struct evidence *const *needs, size_t n,

@@ -1244,7 +1244,7 @@ const struct metric metric_table[] = {
 	 .list = &checks,
 	 .get = lost_messages,
 	 .help = "Acknowledged messages of a queue that no client popped, and that are on no replica at the end; a bound if pops got no response.",
-	 .needs = {&need_workloads, &need_queue},
+	 .needs = {&need_workloads, &need_queue, &need_end_of_queue},
 	 .if_absent = "there was no final read",
 	 .worse = WORSE_HIGHER,
 	 .why_no_phase = WHOLE_FINAL,
@@ -1806,6 +1806,8 @@ const struct metric metric_table[] = {
 	 .help = "Peak to baseline ratio after the faults.", .neutral_up_to = 2, .worse = WORSE_HIGHER},
 	{LOAD("settled_s"), .unit = UNIT_SECONDS, .field = OF_LOAD(settled_ns),
 	 .help = "Time from the end of the faults until this rate returned to its baseline.",
+	 /* The ACKs for slow responses raise the bytes for a moment, although no more requests are sent. */
+	 .neutral_index = "bytes",
 	 .worse = WORSE_HIGHER},
 	{LOAD("attempts_per_request"), .old_name = "attempts_per_intent", .unit = UNIT_RATIO,
 	 OF_WORKLOAD(attempts_per_op), COUNTS_RETRIES,

@@ -209,6 +209,7 @@ struct metric {
 	 * only explains others, as a rate of traffic, which also rises if a service gets faster.
 	 */
 	double neutral_up_to;
+	const char *neutral_index; /* with this index, of any owner, no change is better or worse */
 	enum metric_samples samples;
 
 	enum metric_scope scope;

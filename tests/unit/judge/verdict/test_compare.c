@@ -800,6 +800,27 @@ static void a_faster_service_is_no_regression(void **state)
 	assert_number(c, "regressions", 0);
 }
 
+static void later_settling_of_bytes_is_no_regression(void **state)
+{
+	_cleanup_(cleanup_runs) struct compared_runs before = {0}, after = {0};
+	_cleanup_json_ json_t *c = NULL;
+
+	(void)state;
+	for (int run = 0; run < 8; run++) {
+		struct compared_runs *r = run % 2 ? &after : &before;
+		const double s = run % 2 ? 5 : 1;
+
+		add(r, 1, 0);
+		json_object_set_new(json_object_get(r->s[r->n - 1], "herd"), "metrics",
+				    json_pack("[{s:s,s:s,s:f},{s:s,s:s,s:f}]", "metric", "bytes",
+					      "service", "n1:80", "settled_s", s, "metric", "syn",
+					      "service", "n1:80", "settled_s", s));
+	}
+	c = compare(&before, &after);
+	assert_outcome(c, "herd.metrics[bytes@n1:80].settled_s", "changed", NULL);
+	assert_outcome(c, "herd.metrics[syn@n1:80].settled_s", "regression", NULL);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -820,6 +841,7 @@ int main(void)
 		cmocka_unit_test(a_worse_run_hides_no_regression),
 		cmocka_unit_test(several_runs),
 		cmocka_unit_test(changed_expectations),
+		cmocka_unit_test(later_settling_of_bytes_is_no_regression),
 		cmocka_unit_test(bounds_never_and_unknown_runs),
 		cmocka_unit_test(false_positives_are_rare),
 		cmocka_unit_test(a_wide_spread_hides_no_loss),
