@@ -867,6 +867,7 @@ static void a_late_write_needs_no_overlap(void **state)
 		bool forwards, at_least, lost;
 	} cases[] = {
 		{19990, 20005, true, true, true}, /* it cannot have forwarded what the successor lacks */
+		{22000, 22005, true, false, true}, /* a follower's write was lost for another reason */
 		{19990, 20005, false, true},
 		{13000, 20005, false, false},
 		{19990, 20005, true, false},

@@ -648,10 +648,17 @@ static bool may_have_resumed_as_leader(const struct split_builder *g, const stru
 	return paused && roles__last_claimed(h, g->resource, old->node, o->return_ns);
 }
 
+static bool had_stepped_down(const struct split_builder *g, int node, const struct history_op *o)
+{
+	return !roles__last_claimed(g->h, g->resource, node, o->invoke_ns - HEAL_GRACE_NS) &&
+	       !roles__last_claimed(g->h, g->resource, node, o->return_ns);
+}
+
 /*
  * Returns whether an old leader acknowledged a write that reached it after its successor had acknowledged
  * one, and cannot have forwarded it. No correct handover does that, however short it is. One that was
- * lost was hardly forwarded. A leader that resumes may have carried it out, unless a check has
+ * lost was hardly forwarded, unless the node had long been a follower.
+ * A leader that resumes may have carried it out, unless a check has
  * found it, and the system is built in, so that its followers are known to forward.
  */
 static bool has_late_write(const struct split_builder *g)
@@ -686,7 +693,7 @@ static bool has_late_write(const struct split_builder *g)
 			continue;
 		/* Any node of an HTTP service may be right to serve it. */
 		may_forward |= forwarded[o.workload] && o.kind == OP_REQUEST;
-		if (!may_forward || g->w->op_lost[i] ||
+		if (!may_forward || (g->w->op_lost[i] && !had_stepped_down(g, claim->node, &o)) ||
 		    ((o.kind == OP_REQUEST || is_custom) &&
 		     may_have_resumed_as_leader(g, claim, &o)))
 			return true;
