@@ -156,7 +156,10 @@ done
 END
 cat >logger.sh <<'END'
 echo '{"ok": true, "duration": 0}'
-for _ in 1 2 3; do echo 'failed: {"ok": false, "duration": 0}' >&2; done
+exec >&2
+echo 'failed: {"ok": false, "duration": 0}'
+echo "failed: {'ok': False, 'duration': 0}"
+printf '%s\n' '{"level": "error", "msg": "{\"ok\": false, \"duration\": 0}"}'
 END
 cat >quotes.sh <<'END'
 for _ in 1 2 3; do echo '{"ok": false, "duration": 0}'; echo 'failed: {"ok": false, "duration": 0}' >&2; done

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "observe/workload/results.h"
+#include "lib/cleanup.h"
 #include "lib/compare.h"
 #include "lib/json.h"
 
@@ -75,14 +76,26 @@ static const char *find_key(const char *line, size_t n, const char *quoted)
 	return NULL;
 }
 
-/* Returns whether @line, which is no result, has a failed one in it, as after the prefix of a logger. */
+/*
+ * Returns whether @line, which is no result, has a failed one in it: after the prefix of a logger, in a
+ * JSON string, or as a dictionary of Python.
+ */
 static bool quotes_failure(const char *line, size_t n)
 {
-	const char *end = line + n, *ok = find_key(line, n, "\"ok\"");
+	static const char *const keys[][2] = {
+		{"\"ok\"", "\"duration\""}, {"\"ok\\\"", "\"duration\\\""}, {"'ok'", "'duration'"}};
+	const char *end = line + n;
 
-	while (ok && ok < end && *ok == ' ')
-		ok++;
-	return ok && ok < end && (*ok == 'f' || *ok == '0') && find_key(line, n, "\"duration\"");
+	for (size_t i = 0; i < ARRAY_SIZE(keys); i++) {
+		const char *ok = find_key(line, n, keys[i][0]);
+
+		while (ok && ok < end && *ok == ' ')
+			ok++;
+		if (ok && ok < end && (*ok == 'f' || *ok == 'F' || *ok == '0') &&
+		    find_key(line, n, keys[i][1]))
+			return true;
+	}
+	return false;
 }
 
 /* Returns whether @o may be a result but for `ok`, which a serializer may omit if it is false. */
