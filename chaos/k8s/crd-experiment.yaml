@@ -1126,7 +1126,7 @@ spec:
                                 description: "Sets ${key} to ${value}."
                             required: [read, write]
                             type: object
-                            description: Operations of check register.
+                            description: "Operations of check register. If none has ${key}, there is a single register."
                           cas:
                             properties:
                               read:
@@ -1386,7 +1386,7 @@ spec:
                                 description: "Sets ${key} to ${value} if it does not exist."
                             required: [read, cas]
                             type: object
-                            description: Operations of check cas.
+                            description: "Operations of check cas. If none has ${key}, there is a single register."
                           counter:
                             properties:
                               read:

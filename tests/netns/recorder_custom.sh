@@ -52,9 +52,40 @@ kind: Experiment
 spec:
   duration: 1s
   lab: {nodes: {n1: {}}}
-  systems: [{name: kept, workload: {register: {read: {command: echo 7.00, value: '^(.+)$'}, write: {command: 'true'}}}}]
+  systems: [{name: kept, workload: {register: {read: {command: echo 7.00, value: '^(.+)$'}, write: {command: 'true ${value}'}}}}]
   observe: {workloads: [{name: w, system: kept, check: register, endpoints: [n1]}]}
 END
 like "a register with a value of an earlier run, here a decimal, is refused" "keys already have values" \
 	"$("$CHAOS" run --out "$tmp/kept" "$tmp/kept.yaml" 2>&1)"
+
+# The systems a and b are frontends of one set. The writes through b are lost.
+: >"$tmp/set"
+cat >"$tmp/shared.yaml" <<END
+apiVersion: netchaos.dev/v1alpha1
+kind: Experiment
+spec:
+  duration: 2s
+  lab: {nodes: {n1: {}}}
+  systems:
+    - name: a
+      workload:
+        set:
+          add: {command: 'echo \${value} >>$tmp/set', sh: true}
+          read: &read {command: 'grep -cx \${value} $tmp/set || true', sh: true, ok: ^1, none: ^0}
+          list: &list {command: cat $tmp/set, value: '^([0-9]+)'}
+        register:
+          write: {command: 'ln -sf \${value} $tmp/register'}
+          read: {command: 'readlink $tmp/register || echo none', sh: true, value: '^([0-9]+)', none: none}
+    - {name: b, workload: {set: {add: {command: 'true \${value}'}, read: *read, list: *list}}}
+  observe:
+    workloads:
+      - {name: a, system: a, check: set, endpoints: [n1], rate: 10/s, reads: 0, timeout: 10s}
+      - {name: b, system: b, check: set, endpoints: [n1], rate: 10/s, reads: 0, timeout: 10s}
+      - {name: one, system: a, check: register, endpoints: [n1], rate: 20/s, timeout: 10s}
+END
+"$CHAOS" run --out "$tmp/shared" "$tmp/shared.yaml" >"$tmp/out" 2>&1
+like "the values of one workload do not stand in for those of another" "it has the values of another workload" \
+	"$(jq -r '.verdict_reasons[]' "$tmp/shared/summary.json")" || diag "$(cat "$tmp/out")"
+is "operations without \${key} have a single register" "pass 0" \
+	"$(jq -r '.checks[] | select(.name == "one") | "\(.verdict) \(.violations)"' "$tmp/shared/summary.json")"
 finish

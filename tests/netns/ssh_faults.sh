@@ -596,7 +596,7 @@ like "a fault on a role needs an endpoint for each server" 'has several servers'
 run stale <<-'END'
 	duration: 1s
 	endpoints: {a: ssh:m1}
-	systems: [{name: own, workload: {set: {add: {command: 'true'}, read: {command: echo 7, ok: '7'}, list: {command: echo 7, value: '^([0-9]+)'}}}}]
+	systems: [{name: own, workload: {set: {add: {command: 'true ${value}'}, read: {command: echo 7, ok: '7'}, list: {command: echo 7, value: '^([0-9]+)'}}}}]
 	observe: {workloads: [{name: own, system: own, check: set, endpoints: [a], reads: 0, timeout: 10s}]}
 END
 like "the values of an earlier run are refused" 'already has values' "$out"

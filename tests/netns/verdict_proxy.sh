@@ -44,7 +44,7 @@ level()
 		  systems:
 		    - {name: own, http: 'http://\${ip}/', leader: leader}
 		    - {name: store, workload: {set: {add: {http: 'http://lb/\${value}'}, read: {http: 'http://lb/', ok: leader}, list: {http: 'http://lb/', value: '^([0-9]+)'}}}}
-		    - {name: seeds, workload: {set: {add: &seeds {command: 'echo db://n1:80,n2:80'}, read: *seeds, list: {<<: *seeds, value: '^([0-9]+)'}}}}
+		    - {name: seeds, workload: {set: {add: {command: 'echo db://n1:80,n2:80 \${value}'}, read: &seeds {command: 'echo db://n1:80,n2:80'}, list: {<<: *seeds, value: '^([0-9]+)'}}}}
 		  settle: 0s
 		  observe:
 		    roles: [{resource: r, system: own, endpoints: [n1, n2], every: 200ms}]

@@ -36,7 +36,7 @@ for method in GET POST; do
 		  lab: {nodes: {web: {run: "/usr/bin/python3 $tmp/server.py", ready: {tcp: 80, within: 60s}}}}
 		  faults: [{at: 0s, to: web, delay: 2s, match: {http: $method}}]
 		  settle: 0s
-		  systems: [{name: own, workload: {set: {add: &op {http: "http://web/"}, read: *op, list: {<<: *op, value: '([0-9]+)'}}}}]
+		  systems: [{name: own, workload: {set: {add: {http: "http://web/?\${value}"}, read: &op {http: "http://web/"}, list: {<<: *op, value: '([0-9]+)'}}}}]
 		  observe:
 		    workloads:
 		      - {name: w, system: http, method: $method, url: "http://web/", mode: closed, clients: 1, think: 100ms, timeout: 20s}
@@ -59,7 +59,7 @@ for rate in 0.5 20; do
 	"$CHAOS" run --out "$tmp/$rate" "$tmp/$rate.yaml" >"$tmp/$rate.out" 2>&1 </dev/null &
 done
 sed 's|system: http, url: "http://web/"|system: own, check: set, target: web, reads: 0|
-	s|^  observe:|  systems: [{name: own, workload: {set: {add: \&op {http: "http://web/"}, read: *op, list: {<<: *op, value: "([0-9]+)"}}}}]\n&|' \
+	s|^  observe:|  systems: [{name: own, workload: {set: {add: {http: "http://web/?${value}"}, read: \&op {http: "http://web/"}, list: {<<: *op, value: "([0-9]+)"}}}}]\n&|' \
 	"$tmp/0.5.yaml" >"$tmp/write.yaml"
 "$CHAOS" run --out "$tmp/write" "$tmp/write.yaml" >"$tmp/write.out" 2>&1 </dev/null &
 # The server closes each connection long before its next request, with a close_notify.

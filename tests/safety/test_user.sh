@@ -120,7 +120,7 @@ spec:
       workload:
         session: "sh -c '/run/log-caps session >/dev/null; exec cat'"
         register:
-          write: {send: 'OK\n', ok: OK}
+          write: {send: 'OK ${value}\n', ok: OK}
           read: {send: 'none\n', ok: '^([0-9]+)$', none: ^none}
   observe:
     roles:

@@ -250,6 +250,30 @@ static bool shares_setup(const struct workload_set *ws, const struct active_work
 	return false;
 }
 
+/* The first of that many writes of a workload may fail, but hardly all. */
+#define SKIPPED_PER_SET 100
+
+/* Two custom systems may be two frontends of one set, in which equal values would hide a lost write. */
+static int64_t values_to_skip(const struct workload_set *ws, const struct active_workload *aw)
+{
+	int64_t n = 0;
+
+	for (const struct active_workload *x = ws->v; x <= aw; x++) {
+		const struct custom_system *s = experiment__system(ws->cfg->e, x->workload->system);
+		const struct custom_exchange *add =
+			s && !strcmp(x->workload->check ?: "", "set")
+				? custom__find(s->workload, "set", "add")
+				: NULL;
+
+		if (!add || custom_exchange__sends(add, "${workload}"))
+			continue;
+		if (x == aw)
+			return n;
+		n += SKIPPED_PER_SET;
+	}
+	return 0;
+}
+
 /* Returns 1 if the run continues without this workload. */
 static int open_workload(struct workload_set *ws, struct active_workload *aw, int64_t deadline_ns,
 			 struct error *err)
@@ -298,6 +322,7 @@ static int open_workload(struct workload_set *ws, struct active_workload *aw, in
 		.w = *w,
 		.custom = system ? system->workload : NULL,
 		.is_set_up = system && shares_setup(ws, aw, system->workload),
+		.skipped_values = values_to_skip(ws, aw),
 		.log = log,
 		.instances = aw->configs,
 		.n_instances = aw->n_instances,

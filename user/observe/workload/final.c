@@ -263,6 +263,14 @@ static void check_old_values(const struct final_reader *rd, struct response *res
 		response__error(resp, OUTCOME_FAIL, FINAL_OLD_VALUES_DUPLICATED);
 }
 
+static bool has_skipped_value(const struct final_reader *rd)
+{
+	for (int64_t i = 0; i < rd->load->cfg.skipped_values; i++)
+		if (values__has(&rd->values, rd->load->base + i))
+			return true;
+	return false;
+}
+
 /* The page size of an API is a power of two, or a round number such as 25, 100 or 1500. */
 static bool is_page_size(size_t n)
 {
@@ -358,6 +366,10 @@ static struct response read_store(struct final_reader *rd)
 	values__drop_below(&rd->values, l->base);
 	if (rd->attempt && resp.outcome == OUTCOME_OK)
 		check_old_values(rd, &resp);
+	if (rd->attempt && resp.outcome == OUTCOME_OK && has_skipped_value(rd))
+		response__error(
+			&resp, OUTCOME_FAIL,
+			"it has the values of another workload; give each its own set, with ${workload}");
 	return resp;
 }
 

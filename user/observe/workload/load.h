@@ -80,7 +80,8 @@ struct load_config {
 	struct workload w;		      /* without its endpoints, target and resource */
 	const struct custom_workload *custom; /* NULL: a built-in system */
 	bool is_set_up;			      /* another workload has run its `setup` */
-	const struct load *log;		      /* the workload that w.consumer.log names, or NULL */
+	int64_t skipped_values; /* it never writes the lowest values, so they are another workload's */
+	const struct load *log; /* the workload that w.consumer.log names, or NULL */
 	const struct load_instance *instances;
 	size_t n_instances;
 	const char *aux_ip;   /* the auxiliary server, of `resource` or `read_from`; or NULL */

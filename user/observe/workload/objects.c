@@ -15,6 +15,20 @@
 #define STREAM_KEY (1ULL << 40)
 #define STREAM_POP (1ULL << 41)
 
+static bool is_register(const struct load *l)
+{
+	return l->object == OBJECT_REGISTER || l->object == OBJECT_CAS;
+}
+
+static unsigned int count_keys(const struct load *l)
+{
+	const char *check = l->object == OBJECT_CAS ? "cas" : "register";
+
+	return is_register(l) && (!l->cfg.custom || custom__has_keys(l->cfg.custom, check))
+		       ? LOAD_KEYS
+		       : 1;
+}
+
 static unsigned int key_of(const struct load_client *c, uint64_t i, bool read)
 {
 	const struct load *l = c->load;
@@ -25,9 +39,7 @@ static unsigned int key_of(const struct load_client *c, uint64_t i, bool read)
 	if (l->sessions)
 		return read && rng__below(&r, 2) ? (unsigned int)rng__below(&r, l->cfg.w.clients)
 						 : (unsigned int)c->index;
-	return l->object == OBJECT_REGISTER || l->object == OBJECT_CAS
-		       ? (unsigned int)rng__below(&r, LOAD_KEYS)
-		       : 0;
+	return (unsigned int)rng__below(&r, count_keys(l));
 }
 
 /* Return a value that no other operation writes. */
@@ -35,7 +47,7 @@ static int64_t new_value(struct load_client *c)
 {
 	const struct load *l = c->load;
 	/* An application may take 0 for no value, or omit it from its JSON. */
-	const int first = l->cfg.custom && !l->base;
+	const int64_t first = l->cfg.skipped_values + (l->cfg.custom && !l->base);
 
 	if (!l->cfg.shared_run_id)
 		return first + l->common->next_value++;
@@ -271,7 +283,7 @@ struct response object__list(const struct load *l, struct store *s, int64_t dead
 			     struct values *ret)
 {
 	struct request rq = {.action = ACTION_READ, .object = l->object};
-	unsigned int keys = l->object == OBJECT_COUNTER || l->object == OBJECT_BANK ? 1 : LOAD_KEYS;
+	const unsigned int keys = count_keys(l);
 	struct response resp = {0};
 
 	if (l->object == OBJECT_SET || l->object == OBJECT_QUEUE)
@@ -287,7 +299,7 @@ struct response object__list(const struct load *l, struct store *s, int64_t dead
 		if (resp.outcome == OUTCOME_OK && resp.value != NO_VALUE &&
 		    values__add(ret, resp.value))
 			response__errno(&resp, -EMSGSIZE, true);
-		if (keys > 1)
+		if (is_register(l))
 			*ARRAY_ADD(ret->sequence, ret->n_sequence) = resp.value;
 	}
 	return resp;

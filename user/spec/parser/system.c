@@ -342,8 +342,8 @@ static const struct option_def bank_options[] = {
 #define CHECK(name, h) \
 	static const struct option_table name##_table = KEYS("a check", h, name##_options)
 CHECK(set, "Operations of check set.");
-CHECK(register, "Operations of check register.");
-CHECK(cas, "Operations of check cas.");
+CHECK(register, "Operations of check register. If none has ${key}, there is a single register.");
+CHECK(cas, "Operations of check cas. If none has ${key}, there is a single register.");
 CHECK(counter, "Operations of check counter.");
 CHECK(queue, "Operations of check queue.");
 CHECK(lock, "Operations of check lock.");

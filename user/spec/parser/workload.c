@@ -668,25 +668,14 @@ static void check_own_topic(struct reader *r, size_t index)
 				x->name ?: "", w->topic.name);
 }
 
-static bool names_workload(const char *text)
-{
-	return text && strstr(text, "${workload}");
-}
-
 /* Returns whether the operations of @c on @object can tell its workloads apart. */
 static bool separates_workloads(const struct custom_workload *c, const char *object)
 {
-	bool found = names_workload(c->session) || names_workload(c->hello);
+	static const char name[] = "${workload}";
+	bool found = strstr(c->session ?: "", name) || strstr(c->hello ?: "", name);
 
-	for (size_t k = 0; k < c->n_exchanges; k++) {
-		const struct custom_exchange *x = &c->exchanges[k];
-
-		if (strcmp(x->check, object) != 0)
-			continue;
-		found |= names_workload(x->text) || names_workload(x->body);
-		for (size_t i = 0; i < x->http.n_headers; i++)
-			found |= names_workload(x->http.headers[i].value);
-	}
+	for (const struct custom_exchange *x = c->exchanges; x < c->exchanges + c->n_exchanges; x++)
+		found |= !strcmp(x->check, object) && custom_exchange__sends(x, name);
 	return found || !custom__find(c, object, NULL);
 }
 
@@ -738,15 +727,14 @@ static bool are_same_data(const struct custom_workload *c, const char *a, const 
 	return !strcmp(a, b) || (x && y && are_same_request(x, y));
 }
 
-/* The same holds for the values of a custom system, whose servers may be frontends of one store. A lock has none. */
+/* The same holds for the values of a custom system, whose servers may be frontends of one store, and for its lock. */
 static void check_own_data(struct reader *r, size_t index)
 {
 	const struct workload *w = &r->e->workloads[index];
 	const struct custom_system *s = w->system ? experiment__system(r->e, w->system) : NULL;
 	const char *object = s && s->workload ? written_object(s->workload, w) : "none";
 
-	if (!strcmp(object, "none") || is_check(w, "lock") ||
-	    separates_workloads(s->workload, object))
+	if (!strcmp(object, "none") || separates_workloads(s->workload, object))
 		return;
 	for (const struct workload *x = r->e->workloads; x < w; x++)
 		if (!strcmp(x->system ?: "", w->system) &&
@@ -754,12 +742,55 @@ static void check_own_data(struct reader *r, size_t index)
 		    are_same_data(s->workload, written_object(s->workload, x), object))
 			return reader__error(
 				r, w->pos,
-				"workload %s already writes to this %s, and each would take the other's values for its own; expected ${workload} in the operations of system `%s`, or one workload%s",
+				"workload %s already writes to this %s, and each would %s; expected ${workload} in the operations of system `%s`, or one workload%s",
 				x->name ?: "", !strcmp(object, "cas") ? "register" : object,
+				!strcmp(object, "lock") ? "overlook the other's holders"
+							: "take the other's values for its own",
 				w->system,
 				share_a_server(x, w)
 					? ""
 					: ", or a system for each if their servers share no data");
+}
+
+/* Returns a variable without which the check of @w would blame the server for the operation @x, or NULL. */
+static const char *missing_variable(const struct workload *w, const struct custom_workload *c,
+				    const struct custom_exchange *x)
+{
+	const bool is_register = !strcmp(x->check, "register") || !strcmp(x->check, "cas");
+	const bool is_read = !strcmp(x->action, "read");
+	const bool stores = (is_register && !is_read) || !strcmp(x->action, "add") ||
+			    !strcmp(x->action, "push");
+
+	if (stores && !custom_exchange__sends(x, "${value}"))
+		return "${value}";
+	if (!strcmp(x->action, "cas") && !custom_exchange__sends(x, "${expect}"))
+		return "${expect}";
+	if (!is_register || custom_exchange__uses(x, "${key}"))
+		return NULL;
+	/* In a session, each client writes the key that has its own number. */
+	if (is_check(w, "session"))
+		return is_read || !custom_exchange__sends(x, "${client}") ? "${key}" : NULL;
+	return custom__has_keys(c, x->check) ? "${key}" : NULL;
+}
+
+static void check_variables(struct reader *r, const struct workload *w)
+{
+	const struct custom_system *s = w->system ? experiment__system(r->e, w->system) : NULL;
+
+	if (!s || !s->workload || !w->check || is_check(w, "none"))
+		return;
+	for (size_t i = 0; i < s->workload->n_exchanges; i++) {
+		const struct custom_exchange *x = &s->workload->exchanges[i];
+		const char *missing = strcmp(x->check, object__of_check(w->check))
+					      ? NULL
+					      : missing_variable(w, s->workload, x);
+
+		if (missing)
+			return reader__error(
+				r, w->pos,
+				"`check: %s` cannot work with system `%s`; expected %s in its operation `%s`",
+				w->check, w->system, missing, x->action);
+	}
 }
 
 /*
@@ -839,6 +870,8 @@ void parse_check_workloads(struct reader *r)
 		check_own_topic(r, i);
 		check_own_data(r, i);
 	}
+	for (size_t i = 0; i < e->n_workloads && !reader__errors(r); i++)
+		check_variables(r, &e->workloads[i]);
 	if (!reader__errors(r))
 		check_usual_ports(r);
 }

@@ -34,6 +34,31 @@ const struct custom_exchange *custom__request(const struct custom_workload *w)
 	       custom__find(w, "queue", "push");
 }
 
+bool custom_exchange__sends(const struct custom_exchange *x, const char *variable)
+{
+	bool found = strstr(x->text ?: "", variable) || strstr(x->body ?: "", variable);
+
+	for (size_t i = 0; i < x->http.n_headers; i++)
+		found |= strstr(x->http.headers[i].value ?: "", variable) != NULL;
+	return found;
+}
+
+bool custom_exchange__uses(const struct custom_exchange *x, const char *variable)
+{
+	for (size_t i = 0; i < CUSTOM_PATTERNS; i++)
+		if (strstr(x->patterns[i] ?: "", variable))
+			return true;
+	return custom_exchange__sends(x, variable);
+}
+
+bool custom__has_keys(const struct custom_workload *w, const char *check)
+{
+	for (const struct custom_exchange *x = w->exchanges; x < w->exchanges + w->n_exchanges; x++)
+		if (!strcmp(x->check, check) && custom_exchange__uses(x, "${key}"))
+			return true;
+	return false;
+}
+
 bool custom__names_refusals(const struct custom_workload *w)
 {
 	return w->n_exchanges && w->exchanges->patterns[CUSTOM_NOT_LEADER];

@@ -104,6 +104,12 @@ const struct custom_exchange *custom__find(const struct custom_workload *w, cons
  * writes unconditionally. NULL if there is neither.
  */
 const struct custom_exchange *custom__request(const struct custom_workload *w);
+/* Return whether the request of @x contains @variable, such as "${key}". */
+bool custom_exchange__sends(const struct custom_exchange *x, const char *variable);
+/* Return whether the request or a pattern of @x does. */
+bool custom_exchange__uses(const struct custom_exchange *x, const char *variable);
+/* Return whether an operation of @check uses ${key}. Without it, a register has a single key. */
+bool custom__has_keys(const struct custom_workload *w, const char *check);
 /* Return whether @w has the pattern `not_leader`, so that no other error is the refusal of a follower. */
 bool custom__names_refusals(const struct custom_workload *w);
 /* Return whether the queue of @w must be drained to be read, for lack of a `list` exchange. */

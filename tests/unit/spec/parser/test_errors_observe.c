@@ -189,6 +189,28 @@ static const struct error_case cases[] = {
 	     "      register:\n        write: {http: 'http://${ip}/${value}'}\n"
 	     "        read: {http: 'http://${ip}/', ok: '([0-9]+)'}\n",
 	 "f.yaml:10:7: workload a already writes to this register, and each would take the other's values for its own; expected ${workload} in the operations of system `kv`, or one workload"},
+	{LAB "  observe: {workloads: [{name: a, system: kv, check: register, endpoints: n1}]}\n"
+	     "  systems:\n  - name: kv\n    workload:\n      register:\n"
+	     "        write: {http: 'http://${ip}/${key}/${value}'}\n"
+	     "        read: {http: 'http://${ip}/', ok: '([0-9]+)'}\n",
+	 "f.yaml:7:25: `check: register` cannot work with system `kv`; expected ${key} in its operation `read`"},
+	{LAB "  observe: {workloads: [{name: a, system: kv, check: session, endpoints: n1}]}\n"
+	     "  systems:\n  - name: kv\n    workload:\n      register:\n"
+	     "        write: {http: 'http://${ip}/${value}'}\n"
+	     "        read: {http: 'http://${ip}/', ok: '([0-9]+)'}\n",
+	 "f.yaml:7:25: `check: session` cannot work with system `kv`; expected ${key} in its operation `read`"},
+	{LAB "  observe: {workloads: [{name: a, system: kv, check: queue, endpoints: n1}]}\n"
+	     "  systems:\n  - name: kv\n    workload:\n      queue:\n"
+	     "        push: {http: 'http://${ip}/push/${id}'}\n"
+	     "        pop: {http: 'http://${ip}/pop', ok: '([0-9]+)'}\n",
+	 "f.yaml:7:25: `check: queue` cannot work with system `kv`; expected ${value} in its operation `push`"},
+	{LAB "  observe:\n    workloads:\n"
+	     "    - {name: a, system: kv, check: lock, endpoints: n1}\n"
+	     "    - {name: b, system: kv, check: lock, endpoints: n1}\n"
+	     "  systems:\n  - name: kv\n    workload:\n      lock:\n"
+	     "        acquire: {http: 'http://${ip}/lock'}\n"
+	     "        release: {http: 'http://${ip}/unlock'}\n",
+	 "f.yaml:10:7: workload a already writes to this lock, and each would overlook the other's holders; expected ${workload} in the operations of system `kv`, or one workload"},
 	{LAB "  observe: {workloads: [{name: w, system: http, url: 'http://a/', token: Bearer x}]}\n",
 	 "f.yaml:7:74: expected the token alone, since chaos adds `Bearer `"},
 	{LAB "  endpoints: {db: {netns: n1, ports: [6380]}}\n"
