@@ -9,6 +9,7 @@
 #include "lib/memory.h"
 
 #include <string.h>
+#include <sys/param.h>
 
 /* Up to this many occurrences are listed: "n1 was paused at +10.0 s, until +13.0 s". */
 #define OCCURRENCES_MAX 3
@@ -39,6 +40,26 @@ static bool was_restarted(const struct history *h, const struct history_fault *x
 	return !x->permanent && started && (exited || !x->process);
 }
 
+/* Returns when the last node of the kill @x was seen to run again after its occurrence @k, or HISTORY_NONE. */
+static int64_t restart_time(const struct history *h, const struct history_fault *x, size_t k)
+{
+	const int64_t until_ns = k + 1 < x->actual.n ? x->actual.v[k + 1].start_ns : INT64_MAX;
+	int64_t last_ns = HISTORY_NONE;
+
+	for (size_t i = 0; i < x->processes_of.n; i++) {
+		int64_t first_ns = until_ns;
+
+		for (const struct history_node_event *e = h->node_events;
+		     e && e < h->node_events + h->n_node_events; e++)
+			if (!strcmp(e->event, "started") && e->t_ns > x->actual.v[k].start_ns &&
+			    h->endpoint_of[e->node] == h->endpoint_of[x->processes_of.v[i]])
+				first_ns = MIN(first_ns, e->t_ns);
+		if (first_ns < until_ns)
+			last_ns = MAX(last_ns, first_ns);
+	}
+	return last_ns;
+}
+
 static void process_fault(struct finding *f)
 {
 	/* The fault type, and the phrases for one node and for several. */
@@ -67,9 +88,14 @@ static void process_fault(struct finding *f)
 			finding__add(f, " %s",
 				     phrases[i][x->processes_of.n > 1 && !x->process ? 2 : 1]);
 	for (size_t i = 0; i < x->actual.n && x->actual.n <= OCCURRENCES_MAX; i++) {
+		/* Outside a lab, a supervisor restarts the server, whatever the `for` of the kill. */
+		const int64_t end_ns = strcmp(x->types.v[0], "kill") != 0 ? x->actual.v[i].end_ns
+				       : was_restarted(h, x)		  ? restart_time(h, x, i)
+									  : HISTORY_NONE;
+
 		finding__add(f, "%s at %s", i ? ", and" : "", as_time(x->actual.v[i].start_ns).v);
-		if (strcmp(x->types.v[0], "kill") != 0 || was_restarted(h, x))
-			finding__add(f, ", until %s", as_time(x->actual.v[i].end_ns).v);
+		if (end_ns != HISTORY_NONE)
+			finding__add(f, ", until %s", as_time(end_ns).v);
 	}
 	if (x->actual.n > OCCURRENCES_MAX)
 		finding__add(f, " %s times", as_count(finding__count(f, ".occurrences")).v);
