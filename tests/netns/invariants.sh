@@ -25,6 +25,19 @@ echo 'host all all all trust' >>pg/pg_hba.conf
 as_postgres "$bin/postgres" --single -F -D pg >>initdb.log 2>&1 <<<'create table plain (id text); create table keyed (id text unique)'
 mkdir -p www/dir && : >www/empty && echo '{"pending": 0, "stuck": 2}' >www/state
 
+# The first request for each path gets the status that the path names.
+cat >audit.py <<'END'
+import http.server
+seen = set()
+class Handler(http.server.BaseHTTPRequestHandler):
+    def do_GET(self):
+        self.send_response(200 if self.path in seen else int(self.path[1:]))
+        self.end_headers()
+        self.wfile.write(b"consistent" if self.path in seen else b"overdrawn")
+        seen.add(self.path)
+http.server.HTTPServer(("", 80), Handler).serve_forever()
+END
+
 # The first evaluation of once-empty has no result. The second must precede the fault, even if the probes are slow to start.
 cat >e.yaml <<END
 apiVersion: netchaos.dev/v1alpha1
@@ -38,6 +51,7 @@ spec:
         run: $bin/postgres -D $tmp/pg -F -h '*' -c unix_socket_directories= -c shared_buffers=16MB
         ready: {command: "$bin/pg_isready -h \${ip}", within: 90s}
       web: {run: /usr/bin/python3 -m http.server -d $tmp/www 8080, ready: {tcp: 8080, within: 90s}}
+      audit: {run: /usr/bin/python3 $tmp/audit.py, ready: {tcp: 80, within: 90s}}
   systems:
     - name: shop # it charges, and then reports an error
       workload:
@@ -134,6 +148,11 @@ count="sh: true, command: 'echo >>$tmp/\${workload}.n; wc -l <$tmp/\${workload}.
 invariant once-wrong "$count, expect: '!= 1', when: always"
 invariant once-text "${count%\'} | sed -e s/^1\$/MISMATCH/ -e s/^[0-9][0-9]*/0/', ok: 0, when: always"
 invariant once-empty "${count%\'} | sed -e /^1\$/d -e s/^[0-9][0-9]*/0/', ok: 0, when: always"
+invariant once-status-1 "${count%\'} | grep -vx 1 || { echo 3 overdrawn; exit 1; }', ok: '^[0-9]+\$', when: always"
+invariant once-status-7 "${count%\'} | grep -vx 1 || exit 7', ok: '^[0-9]+\$', when: always"
+invariant once-409 "http: 'http://audit/409', ok: consistent, when: always"
+invariant once-503 "http: 'http://audit/503', ok: consistent, when: always"
+invariant once-429 "http: 'http://audit/429', ok: consistent, when: always"
 invariant empty-pipeline "command: 'false | cat', sh: true, ok: paid"
 invariant empty-word "command: 'true', ok: paid"
 invariant silent-always "command: 'false | grep -q paid', sh: true, when: always"
@@ -207,6 +226,11 @@ footer unknown
 both unknown
 once-text unknown
 once-empty pass
+once-status-1 unknown
+once-status-7 pass
+once-409 unknown
+once-503 unknown
+once-429 pass
 curl-error unknown
 empty-number unknown
 html-number unknown

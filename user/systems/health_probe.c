@@ -256,10 +256,15 @@ static bool may_hide_failure(const struct custom_exchange *x, const struct text 
 	return false;
 }
 
+/* The exit status 1 means false, as in test(1), and so does any HTTP status but those that reject the request. */
+static bool has_false_status(const struct custom_exchange *x, const struct match_result *match)
+{
+	return x->via == VIA_HTTP ? !http_status__is_rejection(match->status) : match->status == 1;
+}
+
 /*
  * Returns whether an exchange that failed has shown an invariant to be false, as opposed to giving
- * no result. Without a pattern or a comparison, the status is the result. Then 1 means false, as in
- * test(1), and so does any HTTP status but those that reject the request.
+ * no result. Without a pattern or a comparison, the status is the result.
  */
 static bool is_violation(const struct custom_exchange *x, const struct match_result *match,
 			 const struct response *resp)
@@ -269,7 +274,18 @@ static bool is_violation(const struct custom_exchange *x, const struct match_res
 	if (x->patterns[CUSTOM_OK] || x->comparison)
 		return resp->cause == CAUSE_WRONG_RESPONSE && !lacks_value(x, match->response) &&
 		       !may_hide_failure(x, match->response);
-	return x->via == VIA_HTTP ? !http_status__is_rejection(match->status) : match->status == 1;
+	return has_false_status(x, match);
+}
+
+/*
+ * Returns whether an invariant with a pattern or a comparison has got a status that would be a violation
+ * without them. An audit may report one in both ways, but an exception has the same status.
+ */
+static bool may_be_violation(const struct probe_config *c, const struct match_result *match,
+			     const struct response *resp)
+{
+	return c->purpose != PURPOSE_HEALTH && match->complete && !c->exchange->missing_targets &&
+	       resp->cause != CAUSE_WRONG_RESPONSE && has_false_status(c->exchange, match);
 }
 
 /*
@@ -334,6 +350,8 @@ static void evaluate_exchange(struct health_probe *probe, struct sample *s)
 		resp.cause = c->purpose == PURPOSE_HEALTH ? CAUSE_OTHER : CAUSE_INVALID_VALUE;
 	else if (c->purpose != PURPOSE_HEALTH && is_violation(c->exchange, &match, &resp))
 		resp.cause = CAUSE_WRONG_RESPONSE;
+	else if (may_be_violation(c, &match, &resp))
+		resp.cause = CAUSE_INVALID_VALUE;
 	else if (c->purpose != PURPOSE_HEALTH && resp.cause == CAUSE_WRONG_RESPONSE &&
 		 match.complete && lacks_value(c->exchange, &response))
 		resp.cause = cause_without_value(c, &response);

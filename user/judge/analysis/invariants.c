@@ -117,15 +117,19 @@ static void check_faults_observed(const struct windows *faults, struct invariant
 				as_seconds(windows__length(faults)).v));
 }
 
+static void set_unexpected(struct invariant *inv, const struct history_probe_result *x)
+{
+	set_unknown(inv, xasprintf("invariant `%s` got an unexpected response at %s: %.200s",
+				   inv->probe->name, as_time(x->send_ns).v, x->error));
+}
+
 /* Counts @x in @missing, the evaluations in a row that had no result. */
 static void check_result(struct invariant *inv, const struct history_probe_result *x,
 			 int64_t *missing)
 {
 	/* Unlike a lost response, this one may say that the invariant is false. */
 	if (x->cause == CAUSE_INVALID_VALUE)
-		set_unknown(inv,
-			    xasprintf("invariant `%s` got an unexpected response at %s: %.200s",
-				      inv->probe->name, as_time(x->send_ns).v, x->error));
+		set_unexpected(inv, x);
 	*missing = x->error && !is_wrong(x) ? *missing + 1 : 0;
 	if (*missing == inv->probe->failures)
 		set_unknown(inv, xasprintf("invariant `%s` had no result from %s on: %.200s",
@@ -154,10 +158,13 @@ static void judge_always(const struct history *h, const struct windows *faults,
 			set_unknown(
 				inv,
 				xasprintf(
-					"invariant `%s` got the status 500 during a fault, which may be a violation or an outage; report a violation with another status, or use `ok`",
+					"invariant `%s` got the status 500 during a fault, which may be a violation or an outage; report a violation with another status, or with the status 200 and `ok`",
 					inv->probe->name));
 		else if (is_wrong(x))
 			add_violation(inv, x);
+		/* A health endpoint reports a violation in this way. */
+		else if (x->error && x->status == 503 && !is_near_fault(faults, x))
+			set_unexpected(inv, x);
 		check_result(inv, x, &missing);
 	}
 	check_faults_observed(faults, inv, e);
