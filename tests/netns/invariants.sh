@@ -150,6 +150,8 @@ invariant once-text "${count%\'} | sed -e s/^1\$/MISMATCH/ -e s/^[0-9][0-9]*/0/'
 invariant once-empty "${count%\'} | sed -e /^1\$/d -e s/^[0-9][0-9]*/0/', ok: 0, when: always"
 invariant once-status-1 "${count%\'} | grep -vx 1 || { echo 3 overdrawn; exit 1; }', ok: '^[0-9]+\$', when: always"
 invariant once-status-7 "${count%\'} | grep -vx 1 || exit 7', ok: '^[0-9]+\$', when: always"
+invariant once-both "${count%\'} | sed -e s/^1\$/true,false/ -e s/^[0-9][0-9]*/true/', ok: true, when: always"
+invariant once-several "${count%\'} | sed -e s/^1\$/x0,3/ -e s/^[0-9][0-9]*/0/ -e s/x//', ok: 0, when: always"
 invariant once-409 "http: 'http://audit/409', ok: consistent, when: always"
 invariant once-503 "http: 'http://audit/503', ok: consistent, when: always"
 invariant once-429 "http: 'http://audit/429', ok: consistent, when: always"
@@ -228,6 +230,8 @@ once-text unknown
 once-empty pass
 once-status-1 unknown
 once-status-7 pass
+once-both unknown
+once-several unknown
 once-409 unknown
 once-503 unknown
 once-429 pass

@@ -338,11 +338,11 @@ static void evaluate_exchange(struct health_probe *probe, struct sample *s)
 			compare(probe, &match, s);
 		else if (c->purpose != PURPOSE_HEALTH && c->exchange->ok_is_number &&
 			 has_different_numbers(&response))
-			sample__fail(s, CAUSE_OTHER, SEVERAL_NUMBERS);
+			sample__fail(s, CAUSE_INVALID_VALUE, SEVERAL_NUMBERS);
 		else if (c->purpose != PURPOSE_HEALTH && c->exchange->ok_is_boolean && response.v &&
 			 strcasestr(response.v, "true") && strcasestr(response.v, "false"))
 			sample__fail(
-				s, CAUSE_OTHER,
+				s, CAUSE_INVALID_VALUE,
 				"the response has both true and false; name the field too, as in `ok: '\"paid\": *true'`");
 		return;
 	}
