@@ -16,7 +16,8 @@
  *   - while a server does not respond, for as long as the longest fault, from 10 to 30 s;
  *   - until 3 s after the last heal, since a server may discard writes when it rejoins the others;
  *   - or else for the time that the experiment has as `settle`.
- * If the run then waits for its invariants, what was incomplete is read again in the same way.
+ * If the run then waits for its invariants, what was incomplete is read again in the same way;
+ * but if it has had its 30 s, only while it changes.
  * An address may be a load balancer, so a state is confirmed by further reads, for at most a second
  * unless it is known to be one. If reads alternate between states, those count as replicas that differ.
  * A node of a cluster cannot compare its replicas with those of other nodes. It waits 30 s for the
@@ -772,7 +773,7 @@ static const char *waits_for(const struct settling *s, int64_t ns, int64_t settl
 		return NULL;
 	if (waited >= (settle_ns >= 0 ? settle_ns : SETTLE_MAX_NS))
 		return NULL;
-	if (x->differ)
+	if (x->differ && !(s->load->settle_timed_out && quiet))
 		return "the replicas differ";
 	if (x->peers == REMOTE_AWAITED)
 		return "another machine has not been read yet";
@@ -781,7 +782,7 @@ static const char *waits_for(const struct settling *s, int64_t ns, int64_t settl
 					     : "writes from other nodes may still arrive";
 	if (x->missing && ns < s->backoff_end_ns + SETTLE_QUIET_NS)
 		return "a connection is waiting to retransmit";
-	if (x->missing && x->held_back)
+	if (x->missing && x->held_back && !s->load->settle_timed_out)
 		return "the missing writes may still appear";
 	if ((x->unresponsive || !x->responded) && waited < s->load->cfg.unresponsive_ns)
 		return "a server does not respond";
@@ -840,6 +841,7 @@ static void settling__end(struct settling *s)
 		return;
 	/* Other machines do not read again, so they would be awaited in vain. */
 	s->load->incomplete = (s->state.missing || s->state.differ) && !s->state.remote;
+	s->load->settle_timed_out = clock__now() - s->first_ns >= SETTLE_MAX_NS;
 	free_readers(s->readers, count_readers(s->load));
 	free(s->reads);
 	s->readers = NULL;

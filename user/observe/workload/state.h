@@ -134,9 +134,10 @@ struct load {
 	const struct load_worker *unresponsive;
 	char unresponsive_why[128];
 
-	int final_attempts; /* how often its final state has been read */
-	bool incomplete;    /* the last of those reads lacked writes, or the replicas differed */
-	int popped_fd;	    /* see struct final_reader */
+	int final_attempts;    /* how often its final state has been read */
+	bool incomplete;       /* the last of those reads lacked writes, or the replicas differed */
+	bool settle_timed_out; /* they have taken all of SETTLE_MAX_NS */
+	int popped_fd;	       /* see struct final_reader */
 };
 
 /* Return whether the clients of @p are on another machine, which relays their writes. */
