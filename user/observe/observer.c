@@ -10,12 +10,12 @@
 #include "observe/sampler.h"
 #include "observe/workload_set.h"
 #include "observe/command_set.h"
+#include "systems/settle.h"
 #include "systems/variables.h"
 
 #include <string.h>
 
 /* By default the run starts after this time even if a server has not responded. */
-#define WARM_UP_NS (5 * NS_PER_S)
 
 struct observer {
 	struct observer_config cfg;

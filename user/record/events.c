@@ -130,6 +130,7 @@ static const struct field_spec workload_plan[] = {
 	{"via", NODE, SINCE(2), .help = "With `routes`: the endpoint that all of its requests name, such as a load balancer."},
 	{"unrelated", ARRAY(STRING), SINCE(2), .help = "The resources of its system whose servers or topic it does not use."},
 	{"writes", BOOL, SINCE(2), .help = "Its HTTP requests may change the state of the server, as their method says."},
+	{"warm_up_ns", INT(0, HISTORY_T_MAX), SINCE(2), .help = "It has no read with which the run could await its servers, so they have this long for their first response."},
 	{"opaque", BOOL, SINCE(2), .help = "Nothing shows whether its requests change the state, as with gRPC or a program."},
 	{"method", STRING, SINCE(2), .help = "That method."},
 	{"path", STRING, SINCE(2), .help = "The path in the URL of an HTTP workload."},

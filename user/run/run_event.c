@@ -3,6 +3,7 @@
 #include "record/fields.h"
 #include "spec/faults/endpoint_set.h"
 #include "spec/faults/match.h"
+#include "systems/settle.h"
 #include "systems/system.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
@@ -502,6 +503,10 @@ static json_t *workloads_json(const struct experiment *e)
 			json_object_set_new(o, "at_ns", json_integer(w->at_ns));
 		if (w->for_ns)
 			json_object_set_new(o, "for_ns", json_integer(w->for_ns));
+		if (!w->command.line && !w->http.url && !w->at_ns &&
+		    (!strcmp(w->check, "none") || !strcmp(w->check, "lock")))
+			json_object_set_new(o, "warm_up_ns",
+					    json_integer(e->warm_up_ns ?: WARM_UP_NS));
 		add_effect(e, w, o);
 		if (custom_of(e, w) && custom__names_refusals(custom_of(e, w)))
 			json_object_set_new(o, "not_leader", json_true());

@@ -1,8 +1,10 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* settle.h: when the state of a system counts as final. The observer and the judge must agree. */
+/* settle.h: when a system counts as started, and its state as final. The observer and the judge must agree. */
 #ifndef CHAOS_SYSTEMS_SETTLE_H
 #define CHAOS_SYSTEMS_SETTLE_H
 
+/* How long a run waits for the first response of a server, unless it has `lab.warm_up`. */
+#define WARM_UP_NS (5 * 1000000000LL)
 /* How long a run without `settle` waits for the final state, at most. */
 #define SETTLE_MAX_NS (30 * 1000000000LL)
 /* A state is final when it has not changed for this long. */

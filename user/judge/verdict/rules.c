@@ -137,7 +137,7 @@ static const struct {
 	{.rule = "Two nodes that certainly claim at the same time are a split brain of level L1. Stale reads from a leader, or from the side of the old one, make it L2, and writes on both sides L3. L3 is L4 if writes from that time were lost or the replicas diverged, and L5 if both sides still accept writes more than a second after the heal."},
 	{.heading = "Client histories"},
 	/* test: silent_before_the_start */
-	{.rule = "Run time starts when every server that is probed or used has responded once, or after 5 s. The findings name those that did not."},
+	{.rule = "Run time starts when every server that is probed or used has responded once, or after 5 s. The findings name those that did not. A workload with `check: lock`, or with `check: none` on another system than http, has no read for that, so its servers get that time after the start. The servers of a command are not awaited."},
 	/* test: each_attempt_may_take_effect */
 	{.rule = "Each attempt that may have taken effect is checked as a separate operation. After an unknown outcome, `retry` repeats only HTTP requests, reads, and additions to a set."},
 	/* test: a_refused_attempt_starts_no_lease */

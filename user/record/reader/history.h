@@ -182,9 +182,10 @@ struct history_workload {
 	bool closed;  /* closed loop: a client waits for the response, then for its think time */
 	bool poisson; /* open loop with random arrivals */
 	int64_t clients, timeout_ns, think_ns; /* HISTORY_NONE if not recorded */
-	int64_t total;			       /* of the accounts of a bank, or HISTORY_NONE */
-	double rate_per_s, reads;	       /* -1 if not recorded */
-	const char *retry;		       /* the policy: "none", "immediate" ... or NULL */
+	int64_t warm_up_ns;	  /* if the run has not awaited its servers, or HISTORY_NONE */
+	int64_t total;		  /* of the accounts of a bank, or HISTORY_NONE */
+	double rate_per_s, reads; /* -1 if not recorded */
+	const char *retry;	  /* the policy: "none", "immediate" ... or NULL */
 	/* the endpoint that all clients send to; HISTORY_OTHER: each client uses its own */
 	int target;
 	bool has_read_replica; /* its reads go to another server than its writes */

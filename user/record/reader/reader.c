@@ -334,6 +334,7 @@ static void parse_workload(struct event_parser *ep, struct history *h, const jso
 	x->check = event__string(ep, o, "check");
 	x->is_set = x->check && (!strcmp(x->check, "set") || !strcmp(x->check, "log"));
 	/* Earlier versions did not record this. */
+	x->warm_up_ns = event__int(ep, o, "warm_up_ns");
 	x->opaque = event__bool(ep, o, "opaque");
 	x->routes = event__bool(ep, o, "routes") || (x->system && system__routes(x->system));
 	x->writes = event__bool(ep, o, "writes");

@@ -598,6 +598,39 @@ static void a_small_baseline_hides_nothing(void **state)
 	assert_default(healthy, "requests.failed_excess <= 1%", "pass");
 }
 
+static void a_server_that_was_not_awaited_may_start_late(void **state)
+{
+	static const struct {
+		bool awaited;
+		int first_ok_ms, failing_ms;
+		const char *verdict;
+	} cases[] = {{false, 2000, 0, "pass"},
+		     {true, 2000, 0, "fail"},
+		     {false, 6000, 0, "fail"},
+		     {false, 500, 1000, "fail"}};
+
+	(void)state;
+	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+		_cleanup_free_ char *workload = xasprintf(
+			"{\"name\":\"web\",\"system\":\"own\",\"check\":\"none\",\"nodes\":[\"n1\"]%s}",
+			cases[i].awaited ? "" : ",\"warm_up_ns\":5000" MS_JSON);
+		_cleanup_json_ json_t *s = NULL;
+		struct ev_record e;
+
+		ev__run(&e, (struct ev_run){.resources = "", .workloads = workload});
+		ev__armed(&e, "cut", 10000);
+		ev__cleared(&e, "cut", 12000, 5);
+		for (int ms = 0; ms < 30000; ms += 100)
+			request(&e, "n1", ms,
+				ms < cases[i].first_ok_ms ||
+						(ms > 1000 && ms < 1000 + cases[i].failing_ms)
+					? 500
+					: 200);
+		s = ev__complete(&e, 30000);
+		assert_default(s, "requests.failed_excess <= 1%", cases[i].verdict);
+	}
+}
+
 static void stalled_clients_prove_no_outage(void **state)
 {
 	_cleanup_json_ json_t *s = NULL;
@@ -1040,6 +1073,7 @@ int main(void)
 		cmocka_unit_test(one_workload_hides_no_gap_of_another),
 		cmocka_unit_test(few_requests_that_fail),
 		cmocka_unit_test(a_small_baseline_hides_nothing),
+		cmocka_unit_test(a_server_that_was_not_awaited_may_start_late),
 		cmocka_unit_test(stalled_clients_prove_no_outage),
 		cmocka_unit_test(an_outage_and_its_fault),
 		cmocka_unit_test(an_outage_until_the_end),
