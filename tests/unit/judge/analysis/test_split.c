@@ -899,6 +899,37 @@ static void a_late_write_needs_no_overlap(void **state)
 	}
 }
 
+/* n1 has stepped down at 12 s, and still accepts a write at 16 s. */
+static void an_old_leader_does_not_prove_that_followers_forward(void **state)
+{
+	(void)state;
+	for (int refuses = 0; refuses < 2; refuses++) {
+		_cleanup_json_ json_t *s = NULL;
+		struct ev_record e;
+
+		start(&e);
+		ev__roles(&e, "n1", 0, 12000, 1, 5);
+		ev__roles(&e, "n1", 12000, 30000, 0, 5);
+		ev__roles(&e, "n2", 0, 13000, 0, 5);
+		ev__roles(&e, "n2", 13000, 30000, 1, 6);
+		if (refuses)
+			ev__line(
+				&e,
+				"{\"t_ns\":5010" MS_JSON
+				",\"type\":\"op\",\"workload\":\"set\",\"client\":0,\"node\":\"n2\","
+				"\"op\":\"add\",\"value\":3,\"intended_ns\":5000" MS_JSON
+				",\"invoke_ns\":5000" MS_JSON
+				",\"outcome\":\"fail\",\"error\":\"HTTP 503\"}");
+		ev__add(&e, "n2", 1, 14000, 14010, "ok");
+		ev__add(&e, "n1", 2, 16000, 16010, "ok");
+		ev__phase(&e, 30000, "final");
+		ev__final(&e, "n1", 1, 30100, true, "[1,2]");
+		ev__final(&e, "n2", 1, 30100, true, "[1,2]");
+		s = ev__complete(&e, 31000);
+		assert_int_equal(ev__has_finding(s, "Possible split brain"), refuses);
+	}
+}
+
 /* A write that is sent to a paused leader before its successor's first is carried out after it. */
 static void a_write_waits_in_a_paused_leader(void **state)
 {
@@ -1400,6 +1431,7 @@ int main(void)
 		cmocka_unit_test(an_old_leader_may_forward_before_it_steps_down),
 		cmocka_unit_test(a_write_may_outlast_the_overlap),
 		cmocka_unit_test(a_late_write_needs_no_overlap),
+		cmocka_unit_test(an_old_leader_does_not_prove_that_followers_forward),
 		cmocka_unit_test(a_returning_leader_may_not_have_forwarded),
 		cmocka_unit_test(an_old_leader_may_forward_to_any_successor),
 		cmocka_unit_test(a_write_waits_in_a_paused_leader),

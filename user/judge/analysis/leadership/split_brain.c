@@ -539,13 +539,26 @@ static bool is_for_resource(const struct history *h, const struct history_op *o,
 	       (!o->has_partition || r->partition == HISTORY_NONE || o->partition == r->partition);
 }
 
-static bool is_accepted_by_follower(const struct history *h, size_t resource,
-				    const struct history_op *o)
+static bool is_accepted_write(const struct history *h, const struct history_op *o)
+{
+	return o->outcome == OP_OK && may_change_data(h, o) && o->status != FOUND;
+}
+
+/* The user may expect the status of a refusal or a redirection, which makes it a success. */
+static bool is_refused_write(const struct history *h, const struct history_op *o)
+{
+	if (o->outcome == OP_OK)
+		return o->kind == OP_REQUEST && !is_accepted_write(h, o);
+	return o->kind != OP_READ &&
+	       (o->cause == CAUSE_ERROR_RESPONSE || o->cause == CAUSE_READ_ONLY);
+}
+
+static bool is_sent_to_follower(const struct history *h, size_t resource,
+				const struct history_op *o)
 {
 	struct history_role role;
 
-	return o->outcome == OP_OK && may_change_data(h, o) && o->status != FOUND &&
-	       roles__during(h, resource, workload__server(h, (size_t)o->workload, o->node), o,
+	return roles__during(h, resource, workload__server(h, (size_t)o->workload, o->node), o,
 			     &role) &&
 	       !role.claim;
 }
@@ -553,23 +566,35 @@ static bool is_accepted_by_follower(const struct history *h, size_t resource,
 /*
  * Returns, by workload, whether a follower has accepted its writes. That an old leader accepts them
  * then may not show that it acts as one. The write path of an old leader may lag behind its status,
- * so it counts as a follower only @grace_ns after it has stepped down. The caller frees the result.
+ * so it counts as a follower only @grace_ns after it has stepped down, and not if the nodes that have
+ * never led refuse writes while there is no fault. The caller frees the result.
  */
 static bool *accepted_by_followers(const struct split_builder *g, int64_t grace_ns)
 {
 	const struct history *h = g->h;
 	bool *v = xcalloc(h->n_workloads + 1, sizeof(*v));
+	_cleanup_free_ bool *by_old_leader = xcalloc(h->n_workloads + 1, sizeof(*v));
+	_cleanup_free_ bool *refused = xcalloc(h->n_workloads + 1, sizeof(*v));
 
 	for (size_t i = 0; i < h->n_ops; i++) {
 		struct history_op o = history__op(h, i);
+		const int w = o.workload;
+		const bool has_led =
+			latest_claim(g->c, workload__server(h, (size_t)w, o.node), o.invoke_ns);
+		bool *fact = NULL;
 
-		if (v[o.workload] || o.outcome != OP_OK)
-			continue;
-		if (latest_claim(g->c, workload__server(h, (size_t)o.workload, o.node),
-				 o.invoke_ns))
-			o.invoke_ns -= grace_ns;
-		v[o.workload] = is_accepted_by_follower(h, g->resource, &o);
+		if (is_accepted_write(h, &o))
+			fact = has_led ? &by_old_leader[w] : &v[w];
+		else if (!has_led && is_refused_write(h, &o) &&
+			 !windows__overlap(&g->t->faults,
+					   (struct window){o.invoke_ns, o.return_ns + 1}))
+			fact = &refused[w];
+		o.invoke_ns -= has_led ? grace_ns : 0;
+		if (fact && !*fact && !v[w])
+			*fact = is_sent_to_follower(h, g->resource, &o);
 	}
+	for (size_t w = 0; w < h->n_workloads; w++)
+		v[w] |= by_old_leader[w] && !refused[w];
 	return v;
 }
 
@@ -578,9 +603,8 @@ static const struct claim *claim_of_write(const struct split_builder *g, const s
 {
 	const struct history *h = g->h;
 
-	if (o->outcome != OP_OK || !may_change_data(h, o) || o->status == FOUND || o->server ||
-	    h->workloads[o->workload].routes || g->c->independent[o->workload] ||
-	    !is_for_resource(h, o, g->resource))
+	if (!is_accepted_write(h, o) || o->server || h->workloads[o->workload].routes ||
+	    g->c->independent[o->workload] || !is_for_resource(h, o, g->resource))
 		return NULL;
 	return latest_claim(g->c, workload__server(h, (size_t)o->workload, o->node), o->return_ns);
 }
