@@ -235,6 +235,18 @@ init "its parent" "pid:$renaming"
 like "includes that worker too" "^    python3: tree:$renaming +# port 7003" "$out"
 kill "$renaming"
 
+ip netns exec "$A" python3 - <<'END' &
+import socket, subprocess
+server = socket.create_server(('', 7013))
+subprocess.run(['setpriv', '--pdeathsig', 'KILL', 'sleep', '600'], pass_fds=[server.fileno()])
+END
+spawning=$!
+bg+=("$spawning")
+check "another program inherits a listening socket" wait_until 120 pgrep -P "$spawning" -x sleep
+init "the owner of that socket" "pid:$spawning"
+like "includes it as a worker" "^    python3: tree:$spawning +# port 7013" "$out"
+kill "$spawning"
+
 # Its program has the name of the service above, which is not part of this application.
 openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=shop -keyout "$tmp/tls.pem" -out "$tmp/tls.pem" 2>/dev/null
 ip netns exec "$A" python3 - "$tmp/tls.pem" <<'END' 2>/dev/null &

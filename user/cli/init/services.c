@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "cli/init/services.h"
 
+#include "lib/algo/binary_search.h"
 #include "lib/abi.h"
 #include "inject/discover/listeners.h"
 #include "inject/selection/selection.h"
@@ -53,14 +54,47 @@ static bool have_same_arguments(const struct discover_process *a, const struct d
 	return a->argv_len && a->argv_len == b->argv_len && !memcmp(a->argv, b->argv, a->argv_len);
 }
 
+/* Returns how many of the listening TCP sockets of @a the process @b has too. */
+static size_t shared_listeners(const struct snapshot *s, const struct discover_process *a,
+			       const struct discover_process *b)
+{
+	const size_t of_a = (size_t)(a - s->processes), of_b = (size_t)(b - s->processes);
+	const size_t first_of_b = LOWER_BOUND(s->n_owners, i, s->owners[i].process < of_b);
+	size_t n = 0;
+
+	for (size_t i = LOWER_BOUND(s->n_owners, k, s->owners[k].process < of_a);
+	     i < s->n_owners && s->owners[i].process == of_a; i++) {
+		const struct discover_owner *o = &s->owners[i];
+		const struct discover_socket *socket = &s->netns[o->netns].sockets[o->socket];
+
+		if (!socket->listening || socket->proto != DISCOVER_TCP)
+			continue;
+		for (size_t k = first_of_b; k < s->n_owners && s->owners[k].process == of_b; k++)
+			if (s->owners[k].netns == o->netns && s->owners[k].socket == o->socket) {
+				n++;
+				break;
+			}
+	}
+	return n;
+}
+
+static bool have_same_listeners(const struct snapshot *s, const struct discover_process *a,
+				const struct discover_process *b)
+{
+	const size_t n = shared_listeners(s, a, b);
+
+	return n && n == shared_listeners(s, a, a) && n == shared_listeners(s, b, b);
+}
+
 /*
- * A worker may change its name, as that of Varnish does, or its arguments, as those of nginx do. But
+ * A worker may change its name, as that of Varnish does, or its arguments, as those of nginx do. Those
+ * of uvicorn change both, and keep only the listening sockets. But
  * forks that take different names are different services, of which their parent is only the launcher.
  */
 static bool is_worker_of(const struct snapshot *s, const struct discover_process *p,
 			 const struct discover_process *parent)
 {
-	if (!strcmp(p->comm, parent->comm))
+	if (!strcmp(p->comm, parent->comm) || have_same_listeners(s, p, parent))
 		return true;
 	if (!have_same_arguments(p, parent))
 		return false;
