@@ -50,6 +50,13 @@ spec:
           add: {send: 'sadd ${workload} ${value}\r\n', ok: '^:'}
           read: {send: 'sismember ${workload} ${value}\r\n', ok: '^(:)([1-9])', none: '^:0'}
           list: {send: 'smembers ${workload}\r\necho end\r\n', value: '^([0-9]+)$', ok: ^end}
+    - name: listing                           # It has no lookup of one value.
+      workload:
+        tcp: 6379
+        set:
+          add: {send: 'sadd ${workload} ${value}\r\n', ok: '^:'}
+          read: &members {send: 'smembers ${workload}\r\necho end\r\n', value: '^([0-9]+)$', ok: ^end}
+          list: *members
     - name: bank
       workload:
         setup: redis-cli -h ${master.ip} mset ${workload}:0 1 ${workload}:1 1
@@ -90,6 +97,7 @@ spec:
       - {name: words, system: wordy, check: register, $clients}
       - {name: words-set, system: wordy, check: set, reads: 30%, $clients}
       - {name: groups, system: chatty, check: set, reads: 30%, $clients}
+      - {name: members, system: listing, check: set, reads: 30%, $clients}
       - {name: bank, system: bank, check: bank, accounts: 2, balance: 1, endpoints: slow, target: master, clients: 3, mode: closed, think: 1ms, timeout: 20s}
       - {name: bank-serial, system: bank, check: bank, accounts: 2, balance: 1, $one}
       - {name: lock-alone, system: redis, check: lock, $one}
@@ -115,6 +123,8 @@ is "groups in the pattern of a write are no value" '["ok"]' \
 is "nor is a word the element of a set" true \
 	"$(jq -s 'any(.type == "op" and .workload == "words-set" and .found)' "$tmp/run/events.jsonl")"
 is "nor a literal first group" true "$(jq -s 'any(.type == "op" and .workload == "groups" and .found)' "$tmp/run/events.jsonl")"
+is "a read may return all values of the set" '[true]' \
+	"$(jq -cs 'map(select(.type == "op" and .workload == "members" and .op == "read" and .outcome == "ok").found) | unique' "$tmp/run/events.jsonl")"
 result bank '^pass: the total was 2 in'
 result bank-leaky '^fail: the accounts of bank-leaky had a total of [0-9]+, not 2, in a read at .* by client . on node client$'
 result bank-serial '^unknown: no two transfers overlapped'

@@ -152,7 +152,8 @@ static const struct option_def exchange_options[] = {
 	PATTERN("unknown", "that indicates an indeterminate outcome."),
 	PATTERN("none",
 		"that indicates completion with no value, or with a different value than expected. An HTTP status of 500 or more matches only a pattern such as `^HTTP 500`."),
-	PATTERN("value", "whose first group captures a value, if `ok` does not."),
+	PATTERN("value",
+		"whose first group captures a value, if `ok` does not. The first match counts; all do in a `list`, and in the read of a set or a bank."),
 };
 
 /* clang-format off */

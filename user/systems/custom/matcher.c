@@ -91,7 +91,7 @@ static void parse_value(const char *line, const struct pattern_span m[2],
 		match->bad_value = match->bad_value || !match->has_value;
 		return;
 	}
-	if (!match->has_value)
+	if (!match->has_value || (match->wanted && v == *match->wanted))
 		match->value = v;
 	match->has_value = true;
 	if (match->all && !match->error)
@@ -111,7 +111,7 @@ static bool find(const struct pattern *p, const char *line, size_t len, size_t a
 static void extract_values(const struct matcher *matcher, const char *line, size_t len,
 			   struct match_result *match)
 {
-	const bool only_first = !match->all && !match->sums;
+	const bool only_first = !match->all && !match->sums && !match->wanted;
 	struct pattern_span m[2];
 	size_t at = 0;
 

@@ -24,8 +24,9 @@ struct match_result {
 	bool bad_value;		/* a value was found, but it is not a valid number */
 	bool mentions_error;	/* a line without a value does, and not as in `"error": null` */
 	int64_t value;
-	struct values *all; /* collects all values; NULL = only the first one is needed */
-	bool sums;	    /* @value is the sum of all values, which may be negative */
+	const int64_t *wanted; /* set by the caller: if any of the values is this, it is @value */
+	struct values *all;    /* collects all values; NULL = only the first one is needed */
+	bool sums;	       /* @value is the sum of all values, which may be negative */
 	bool is_token; /* set by the caller: @value may be above VALUE_MAX, as a time in ns is */
 	size_t n_summed;
 	uint32_t checksum; /* of those values, in any order */

@@ -102,6 +102,7 @@ static void custom_execute(void *store, const struct request *rq, struct respons
 {
 	const struct custom_exchange *x = prepare(store, rq, action_names[rq->action], resp);
 	struct match_result match = {.sums = rq->object == OBJECT_BANK && rq->action == ACTION_READ,
+				     .wanted = rq->action == ACTION_FIND ? &rq->value : NULL,
 				     .is_token = rq->action == ACTION_ACQUIRE};
 	const bool unchecked = ((struct store *)store)->spec.unchecked;
 	bool none, reads;
