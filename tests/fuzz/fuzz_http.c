@@ -28,6 +28,7 @@ static void try_range(const char *body, size_t size)
 	json_t *o = json_loadb(body, size, 0, NULL);
 	char last[ETCD_KEY_SIZE] = "", next[ETCD_KEY_SIZE];
 	struct values values = {0};
+	struct text ranges = {0};
 	uint64_t count = 0;
 	bool more = false;
 	int r = etcd__page(o, strlen("chaos/w/"), &values, &more, last, sizeof(last));
@@ -36,7 +37,8 @@ static void try_range(const char *body, size_t size)
 	if (!r && *last)
 		etcd__key_after(last, next);
 	http__u64(o, "count", &count);
-	json_decref(values__ranges(&values));
+	values__format(&values, &ranges);
+	cleanup_text(&ranges);
 	values__reset(&values);
 	json_decref(o);
 }

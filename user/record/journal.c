@@ -328,8 +328,14 @@ int64_t journal__shared_t0(const struct journal *j)
 
 void journal__append(struct journal *j, enum event_type type, int64_t mono_ns, json_t *fields)
 {
+	journal__append_large(j, type, mono_ns, fields, &(struct text){0});
+}
+
+void journal__append_large(struct journal *j, enum event_type type, int64_t mono_ns, json_t *fields,
+			   const struct text *members)
+{
 	if (j->recorder)
-		recorder__event(j->recorder, type, mono_ns, fields);
+		recorder__large_event(j->recorder, type, mono_ns, fields, members);
 	else
 		json_decref(fields);
 }

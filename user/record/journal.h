@@ -14,6 +14,7 @@
 #define CHAOS_RECORD_JOURNAL_H
 
 #include "lib/error.h"
+#include "lib/text.h"
 #include "record/events.h"
 #include "record/impairment.h"
 
@@ -150,6 +151,9 @@ int64_t journal__shared_t0(const struct journal *j);
  * @fields must already be run time. Takes ownership of @fields.
  */
 void journal__append(struct journal *j, enum event_type type, int64_t mono_ns, json_t *fields);
+/* The same with @members, as recorder__large_event(). */
+void journal__append_large(struct journal *j, enum event_type type, int64_t mono_ns, json_t *fields,
+			   const struct text *members);
 
 /* ---- phases ---- */
 

@@ -150,6 +150,12 @@ static int refuse(struct recorder *r, const struct error *err)
 
 int recorder__event(struct recorder *r, enum event_type type, int64_t mono_ns, json_t *fields)
 {
+	return recorder__large_event(r, type, mono_ns, fields, &(struct text){0});
+}
+
+int recorder__large_event(struct recorder *r, enum event_type type, int64_t mono_ns, json_t *fields,
+			  const struct text *members)
+{
 	_cleanup_(event_line__reset) struct event_line line;
 	json_auto_t *owned = fields;
 	int64_t t0_ns = r->shared->t0_ns;
@@ -161,6 +167,8 @@ int recorder__event(struct recorder *r, enum event_type type, int64_t mono_ns, j
 		return 0;
 	if (event_line__format(&line, type, mono_ns - t0_ns, NULL, owned, &err))
 		return refuse(r, &err);
+	if (members->n)
+		event_line__extend(&line, members);
 	e = r->full ? -ENOSPC : append(r, line.text, line.len);
 	if (e == -ENOSPC || e == -EDQUOT)
 		e = buffer_event(r, type, line.text, line.len);

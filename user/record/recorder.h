@@ -8,6 +8,7 @@
 #define CHAOS_RECORD_RECORDER_H
 
 #include "lib/error.h"
+#include "lib/text.h"
 #include "record/events.h"
 
 #include <jansson.h>
@@ -43,6 +44,9 @@ int recorder__fd(const struct recorder *r);
  * Blocks only on the file. If RLIMIT_FSIZE may be reached, the caller must ignore SIGXFSZ.
  */
 int recorder__event(struct recorder *r, enum event_type type, int64_t mono_ns, json_t *fields);
+/* The same with further @members that are too large for a JSON tree; see event_line__extend(). */
+int recorder__large_event(struct recorder *r, enum event_type type, int64_t mono_ns, json_t *fields,
+			  const struct text *members);
 
 int recorder__failed(const struct recorder *r);		 /* 0, or the first write error */
 const char *recorder__failure(const struct recorder *r); /* its message */

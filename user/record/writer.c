@@ -3,6 +3,8 @@
 #include "lib/cleanup.h"
 #include "record/validate.h"
 
+#include <string.h>
+
 /*
  * Returns the length including the newline, which exceeds @size if the line was truncated, or 0 if
  * @fields cannot be serialized.
@@ -45,6 +47,19 @@ int event_line__format(struct event_line *line, enum event_type type, int64_t t_
 		line->len = format(line->text, line->len, spec->name, t_ns, fields);
 	}
 	return line->len ? 0 : err__set(err, -EINVAL, "event `%s`: not valid JSON", spec->name);
+}
+
+void event_line__extend(struct event_line *line, const struct text *members)
+{
+	const size_t head = line->len - strlen("}\n");
+	char *text = xmalloc(line->len + members->n);
+
+	memcpy(text, line->text, head);
+	memcpy(text + head, members->v, members->n);
+	memcpy(text + head + members->n, line->text + head, line->len - head);
+	event_line__reset(line);
+	line->text = text;
+	line->len += members->n;
 }
 
 void event_line__reset(struct event_line *line)

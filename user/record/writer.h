@@ -4,6 +4,7 @@
 #define CHAOS_RECORD_WRITER_H
 
 #include "lib/error.h"
+#include "lib/text.h"
 #include "record/events.h"
 
 struct event_line {
@@ -18,6 +19,8 @@ struct event_line {
  */
 int event_line__format(struct event_line *line, enum event_type type, int64_t t_ns,
 		       const char *host, json_t *fields, struct error *err);
+/* Add @members to the event in @line. They are JSON text, each with a comma before it, and are not validated. */
+void event_line__extend(struct event_line *line, const struct text *members);
 void event_line__reset(struct event_line *line);
 
 #endif

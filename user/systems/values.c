@@ -10,6 +10,7 @@
 #include "lib/algo/hash.h"
 #include "lib/memory.h"
 
+#include <inttypes.h>
 #include <string.h>
 
 #define CHUNK_SHIFT 16
@@ -216,21 +217,18 @@ uint64_t values__digest(const struct values *s)
 	return hash;
 }
 
-json_t *values__ranges(const struct values *s)
+void values__format(const struct values *s, struct text *t)
 {
-	json_t *ranges = json_array();
+	const char *comma = "";
 
-	for (int64_t first = next(s, 0), last, v; first >= 0; first = v) {
-		json_t *range = json_array();
-
+	text__add(t, "[");
+	for (int64_t first = next(s, 0), last, v; first >= 0; first = v, comma = ",") {
 		last = first;
 		while ((v = next(s, last + 1)) == last + 1)
 			last = v;
-		json_array_append_new(range, json_integer(first));
-		json_array_append_new(range, json_integer(last));
-		json_array_append_new(ranges, range);
+		text__add(t, "%s[%" PRId64 ",%" PRId64 "]", comma, first, last);
 	}
-	return ranges;
+	text__add(t, "]");
 }
 
 void values__reset(struct values *s)

@@ -3,6 +3,8 @@
 #ifndef CHAOS_SYSTEMS_VALUES_H
 #define CHAOS_SYSTEMS_VALUES_H
 
+#include "lib/text.h"
+
 #include <jansson.h>
 #include <stddef.h>
 #include <stdint.h>
@@ -53,7 +55,8 @@ bool values__has(const struct values *s, int64_t value);
 int64_t values__max(const struct values *s); /* -1 if the set is empty */
 int values__drop_below(struct values *s, int64_t value);
 uint64_t values__digest(const struct values *s); /* a hash of the set and its duplicates */
-json_t *values__ranges(const struct values *s);	 /* [[first,last], ...], inclusive */
+/* Add the inclusive ranges to @t, as [[first,last],...]. As a JSON tree, each would take 200 bytes. */
+void values__format(const struct values *s, struct text *t);
 void values__reset(struct values *s);
 
 /* Parse decimal digits without sign, blank or leading zero, at most VALUE_MAX. */

@@ -53,16 +53,12 @@ static void test_base64(void **state)
 static void check_ranges(const int64_t *v, size_t n, const char *want)
 {
 	struct values s = {0};
-	json_t *ranges;
-	char *text;
+	_cleanup_(cleanup_text) struct text text = {0};
 
 	for (size_t i = 0; i < n; i++)
 		assert_int_equal(0, values__add(&s, v[i]));
-	ranges = values__ranges(&s);
-	text = json_dumps(ranges, JSON_COMPACT);
-	assert_string_equal(text, want);
-	free(text);
-	json_decref(ranges);
+	values__format(&s, &text);
+	assert_string_equal(text.v, want);
 	values__reset(&s);
 }
 

@@ -138,10 +138,17 @@ static json_t *sequence_json(const struct values *v)
 	return list;
 }
 
+static void add_ranges(struct text *members, const char *key, const struct values *v)
+{
+	text__add(members, ",\"%s\":", key);
+	values__format(v, members);
+}
+
 static void record(const struct final_reader *rd, const char *why, bool no_replica)
 {
 	const struct load *l = rd->load;
 	const bool popped = rd->popped_fd && l->cfg.shared_run_id;
+	_cleanup_(cleanup_text) struct text ranges = {0};
 	json_t *o;
 
 	if (!l->journal || !rd->attempt || rd->owner->instance.remote || (why && rd->confirms))
@@ -152,18 +159,17 @@ static void record(const struct final_reader *rd, const char *why, bool no_repli
 	fields__bool(o, "ok", !why);
 	/* No other host can find the values that a failed read has popped. */
 	if (!why || popped)
-		json_object_set_new_nocheck(o, "values", values__ranges(&rd->values));
+		add_ranges(&ranges, "values", &rd->values);
 	if (why)
 		fields__redacted(o, "error", why);
 	if ((!why || popped) && rd->values.duplicates)
-		json_object_set_new_nocheck(o, "duplicates", values__ranges(rd->values.duplicates));
+		add_ranges(&ranges, "duplicates", rd->values.duplicates);
 	if (rd->values.n_sequence && (l->object == OBJECT_QUEUE ? l->cfg.w.ordered : !why))
 		json_object_set_new_nocheck(o, "sequence", sequence_json(&rd->values));
 	if (!why && rd->values.hidden)
 		fields__string(o, "hidden", rd->values.hidden);
 	if (!why && rd->values.hidden_after)
-		json_object_set_new_nocheck(o, "hidden_after",
-					    values__ranges(rd->values.hidden_after));
+		add_ranges(&ranges, "hidden_after", rd->values.hidden_after);
 	if (!why && rd->negative_total)
 		fields__int(o, "negative_total", rd->negative_total);
 	if (!why && rd->checksum)
@@ -177,7 +183,7 @@ static void record(const struct final_reader *rd, const char *why, bool no_repli
 	if (rd->unlocked)
 		fields__int(o, "from_ns", rd->from_ns);
 	fields__int(o, "attempt", rd->attempt);
-	journal__append(l->journal, EVENT_FINAL, clock__now(), o);
+	journal__append_large(l->journal, EVENT_FINAL, clock__now(), o, &ranges);
 }
 
 /* --- in the worker ---------------------------------------------------------------------------- */
