@@ -87,9 +87,9 @@ static bool have_same_listeners(const struct snapshot *s, const struct discover_
 }
 
 /*
- * A worker may change its name, as that of Varnish does, or its arguments, as those of nginx do. Those
- * of uvicorn change both, and keep only the listening sockets. But
- * forks that take different names are different services, of which their parent is only the launcher.
+ * A worker may change its name, as that of Varnish does, or its arguments, as those of nginx do.
+ * Those of uvicorn change both, and keep only the listening sockets. But forks that take different
+ * names are different services, of which their parent is only the launcher.
  */
 static bool is_worker_of(const struct snapshot *s, const struct discover_process *p,
 			 const struct discover_process *parent)

@@ -333,9 +333,9 @@ static void parse_workload(struct event_parser *ep, struct history *h, const jso
 	x->system = event__string(ep, o, "system");
 	x->check = event__string(ep, o, "check");
 	x->is_set = x->check && (!strcmp(x->check, "set") || !strcmp(x->check, "log"));
-	/* Earlier versions did not record this. */
 	x->warm_up_ns = event__int(ep, o, "warm_up_ns");
 	x->opaque = event__bool(ep, o, "opaque");
+	/* Earlier versions did not record this. */
 	x->routes = event__bool(ep, o, "routes") || (x->system && system__routes(x->system));
 	x->writes = event__bool(ep, o, "writes");
 	x->wants_rejections = event__bool(ep, o, "wants_rejections");

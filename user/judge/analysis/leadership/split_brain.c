@@ -681,9 +681,9 @@ static bool had_stepped_down(const struct split_builder *g, int node, const stru
 /*
  * Returns whether an old leader acknowledged a write that reached it after its successor had acknowledged
  * one, and cannot have forwarded it. No correct handover does that, however short it is. One that was
- * lost was hardly forwarded, unless the node had long been a follower.
- * A leader that resumes may have carried it out, unless a check has
- * found it, and the system is built in, so that its followers are known to forward.
+ * lost was hardly forwarded, unless the node had long been a follower. A leader that resumes may have
+ * carried it out, unless a check has found it, and the system is built in, so that its followers are
+ * known to forward.
  */
 static bool has_late_write(const struct split_builder *g)
 {
