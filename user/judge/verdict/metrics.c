@@ -1569,7 +1569,7 @@ const struct metric metric_table[] = {
 	 .at_least = OF(requests.excess.at_least),
 	 .help = "Highest error rate that no fault explains. "
 		 "Requests during a fault and in the 5 to 10 s after it are excluded. "
-		 "So are those before the first response of a server that the run could not await, if that came within 5 s or `lab.warm_up`. "
+		 "So are those before the first response of a server that the run could not await, if that came before the faults, and within 5 s or `lab.warm_up`. "
 		 "It is measured for each workload's reads and writes separately: over the baseline, over the rest of the run, and over every 10 s window. "
 		 "A declined request counts as in requests.error_rate. "
 		 "Isolated failures count as 0: up to two, or up to 0.3 times the square root of the number of requests. "

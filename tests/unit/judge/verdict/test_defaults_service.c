@@ -604,10 +604,12 @@ static void a_server_that_was_not_awaited_may_start_late(void **state)
 		bool awaited;
 		int first_ok_ms, failing_ms;
 		const char *verdict;
+		int fault_ms;
 	} cases[] = {{false, 2000, 0, "pass"},
 		     {true, 2000, 0, "fail"},
 		     {false, 6000, 0, "fail"},
-		     {false, 500, 1000, "fail"}};
+		     {false, 500, 1000, "fail"},
+		     {false, 4000, 0, "fail", 3000}};
 
 	(void)state;
 	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
@@ -618,7 +620,7 @@ static void a_server_that_was_not_awaited_may_start_late(void **state)
 		struct ev_record e;
 
 		ev__run(&e, (struct ev_run){.resources = "", .workloads = workload});
-		ev__armed(&e, "cut", 10000);
+		ev__armed(&e, "cut", cases[i].fault_ms ?: 10000);
 		ev__cleared(&e, "cut", 12000, 5);
 		for (int ms = 0; ms < 30000; ms += 100)
 			request(&e, "n1", ms,

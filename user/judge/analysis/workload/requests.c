@@ -750,14 +750,18 @@ static bool fails_without_fault(const struct history *h, const struct timing *t,
 
 /*
  * The run waits for the first response of each server, but it cannot for a workload that only writes.
- * Returns, by workload and node, when that response came if it was in time, or else 0. The caller frees it.
+ * Returns, by workload and node, when that response came if it was in time and before the faults,
+ * or else 0. The caller frees it.
  */
-static int64_t *first_responses(const struct history *h, const struct outcomes *x)
+static int64_t *first_responses(const struct history *h, const struct timing *t,
+				const struct outcomes *x)
 {
 	int64_t *v = xcalloc(h->n_workloads * h->nodes.n + 1, sizeof(*v)), until_ns = 0;
 
 	for (size_t w = 0; w < h->n_workloads; w++)
 		until_ns = MAX(until_ns, h->workloads[w].warm_up_ns);
+	if (t->faults.n)
+		until_ns = MIN(until_ns, t->first_fault_ns);
 	for (size_t i = 0; i < h->n_ops && history__op(h, i).return_ns < until_ns; i++) {
 		const struct history_op o = history__op(h, i);
 		int64_t *first = &v[(size_t)o.workload * h->nodes.n + (size_t)o.node];
@@ -780,7 +784,7 @@ static void measure_excess(const struct history *h, const struct timing *t,
 	_cleanup_free_ struct fault_free *series = xcalloc(n_series + 1, sizeof(*series));
 	_cleanup_free_ struct tally *seconds = xcalloc(n_series * n + 1, sizeof(*seconds));
 	_cleanup_free_ size_t *next = xcalloc(n_series + 1, sizeof(*next));
-	_cleanup_free_ int64_t *started = first_responses(h, x);
+	_cleanup_free_ int64_t *started = first_responses(h, t, x);
 
 	for (size_t i = h->n_ops; i--;) {
 		const struct history_op o = history__op(h, i);
