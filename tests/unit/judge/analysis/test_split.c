@@ -903,16 +903,20 @@ static void a_late_write_needs_no_overlap(void **state)
 static void an_old_leader_does_not_prove_that_followers_forward(void **state)
 {
 	(void)state;
-	for (int refuses = 0; refuses < 2; refuses++) {
+	enum { UNTESTED, REFUSES, REFUSES_IN_ELECTION };
+
+	for (int follower = UNTESTED; follower <= REFUSES_IN_ELECTION; follower++) {
+		const int elected_ms = follower == REFUSES_IN_ELECTION ? 6000 : 1000;
 		_cleanup_json_ json_t *s = NULL;
 		struct ev_record e;
 
 		start(&e);
-		ev__roles(&e, "n1", 0, 12000, 1, 5);
+		ev__roles(&e, "n1", 0, elected_ms, 0, 5);
+		ev__roles(&e, "n1", elected_ms, 12000, 1, 5);
 		ev__roles(&e, "n1", 12000, 30000, 0, 5);
 		ev__roles(&e, "n2", 0, 13000, 0, 5);
 		ev__roles(&e, "n2", 13000, 30000, 1, 6);
-		if (refuses)
+		if (follower != UNTESTED)
 			ev__line(
 				&e,
 				"{\"t_ns\":5010" MS_JSON
@@ -926,7 +930,7 @@ static void an_old_leader_does_not_prove_that_followers_forward(void **state)
 		ev__final(&e, "n1", 1, 30100, true, "[1,2]");
 		ev__final(&e, "n2", 1, 30100, true, "[1,2]");
 		s = ev__complete(&e, 31000);
-		assert_int_equal(ev__has_finding(s, "Possible split brain"), refuses);
+		assert_int_equal(ev__has_finding(s, "Possible split brain"), follower == REFUSES);
 	}
 }
 

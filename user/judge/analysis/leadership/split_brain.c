@@ -563,11 +563,23 @@ static bool is_sent_to_follower(const struct history *h, size_t resource,
 	       !role.claim;
 }
 
+/* Returns whether no fault and no election kept a follower from forwarding @o. */
+static bool had_stable_leader(const struct split_builder *g, const struct history_op *o)
+{
+	if (windows__overlap(&g->t->faults, (struct window){o->invoke_ns, o->return_ns + 1}))
+		return false;
+	for (size_t i = 0; i < g->c->n; i++)
+		if (g->c->v[i].inner.start_ns + HEAL_GRACE_NS <= o->invoke_ns &&
+		    o->return_ns <= g->c->v[i].inner.end_ns)
+			return true;
+	return false;
+}
+
 /*
  * Returns, by workload, whether a follower has accepted its writes. That an old leader accepts them
  * then may not show that it acts as one. The write path of an old leader may lag behind its status,
  * so it counts as a follower only @grace_ns after it has stepped down, and not if the nodes that have
- * never led refuse writes while there is no fault. The caller frees the result.
+ * never led refuse writes under a stable leader. The caller frees the result.
  */
 static bool *accepted_by_followers(const struct split_builder *g, int64_t grace_ns)
 {
@@ -585,9 +597,8 @@ static bool *accepted_by_followers(const struct split_builder *g, int64_t grace_
 
 		if (is_accepted_write(h, &o))
 			fact = has_led ? &by_old_leader[w] : &v[w];
-		else if (!has_led && is_refused_write(h, &o) &&
-			 !windows__overlap(&g->t->faults,
-					   (struct window){o.invoke_ns, o.return_ns + 1}))
+		else if (!has_led && !refused[w] && is_refused_write(h, &o) &&
+			 had_stable_leader(g, &o))
 			fact = &refused[w];
 		o.invoke_ns -= has_led ? grace_ns : 0;
 		if (fact && !*fact && !v[w])
