@@ -25,16 +25,17 @@ echo 'host all all all trust' >>pg/pg_hba.conf
 as_postgres "$bin/postgres" --single -F -D pg >>initdb.log 2>&1 <<<'create table plain (id text); create table keyed (id text unique)'
 mkdir -p www/dir && : >www/empty && echo '{"pending": 0, "stuck": 2}' >www/state
 
-# The first request for each path gets the status that the path names.
+# Request N for the path /STATUS/N gets that status.
 cat >audit.py <<'END'
-import http.server
-seen = set()
+import collections, http.server
+seen = collections.Counter()
 class Handler(http.server.BaseHTTPRequestHandler):
     def do_GET(self):
-        self.send_response(200 if self.path in seen else int(self.path[1:]))
+        status, n = map(int, self.path[1:].split("/"))
+        seen[self.path] += 1
+        self.send_response(status if seen[self.path] == n else 200)
         self.end_headers()
-        self.wfile.write(b"consistent" if self.path in seen else b"overdrawn")
-        seen.add(self.path)
+        self.wfile.write(b"overdrawn" if seen[self.path] == n else b"consistent")
 http.server.HTTPServer(("", 80), Handler).serve_forever()
 END
 
@@ -152,9 +153,10 @@ invariant once-status-1 "${count%\'} | grep -vx 1 || { echo 3 overdrawn; exit 1;
 invariant once-status-7 "${count%\'} | grep -vx 1 || exit 7', ok: '^[0-9]+\$', when: always"
 invariant once-both "${count%\'} | sed -e s/^1\$/true,false/ -e s/^[0-9][0-9]*/true/', ok: true, when: always"
 invariant once-several "${count%\'} | sed -e s/^1\$/x0,3/ -e s/^[0-9][0-9]*/0/ -e s/x//', ok: 0, when: always"
-invariant once-409 "http: 'http://audit/409', ok: consistent, when: always"
-invariant once-503 "http: 'http://audit/503', ok: consistent, when: always"
-invariant once-429 "http: 'http://audit/429', ok: consistent, when: always"
+invariant once-409 "http: 'http://audit/409/2', ok: consistent, when: always"
+invariant once-503 "http: 'http://audit/503/2', ok: consistent, when: always"
+invariant starting "http: 'http://audit/404/1', ok: consistent, when: always"
+invariant once-429 "http: 'http://audit/429/2', ok: consistent, when: always"
 invariant empty-pipeline "command: 'false | cat', sh: true, ok: paid"
 invariant empty-word "command: 'true', ok: paid"
 invariant silent-always "command: 'false | grep -q paid', sh: true, when: always"
@@ -235,6 +237,7 @@ once-several unknown
 once-409 unknown
 once-503 unknown
 once-429 pass
+starting pass
 curl-error unknown
 empty-number unknown
 html-number unknown

@@ -124,17 +124,23 @@ static void set_unexpected(struct invariant *inv, const struct history_probe_res
 }
 
 /* Counts @x in @missing, the evaluations in a row that had no result. */
+static void count_missing(struct invariant *inv, const struct history_probe_result *x,
+			  int64_t *missing)
+{
+	*missing = x->error && !is_wrong(x) ? *missing + 1 : 0;
+	if (*missing == inv->probe->failures)
+		set_unknown(inv, xasprintf("invariant `%s` had no result from %s on: %.200s",
+					   inv->probe->name, as_time(x[1 - *missing].send_ns).v,
+					   x->error));
+}
+
 static void check_result(struct invariant *inv, const struct history_probe_result *x,
 			 int64_t *missing)
 {
 	/* Unlike a lost response, this one may say that the invariant is false. */
 	if (x->cause == CAUSE_INVALID_VALUE)
 		set_unexpected(inv, x);
-	*missing = x->error && !is_wrong(x) ? *missing + 1 : 0;
-	if (*missing == inv->probe->failures)
-		set_unknown(inv, xasprintf("invariant `%s` had no result from %s on: %.200s",
-					   inv->probe->name, as_time(x[1 - *missing].send_ns).v,
-					   x->error));
+	count_missing(inv, x, missing);
 }
 
 static bool is_near_fault(const struct windows *faults, const struct history_probe_result *x)
@@ -148,10 +154,17 @@ static void judge_always(const struct history *h, const struct windows *faults,
 			 struct invariant *inv, struct evaluations e)
 {
 	const struct history_fault *missed = probes__missed_fault(h, inv->probe, e.v, e.n);
-	bool saw_fault = !faults->n;
+	bool saw_fault = !faults->n, starting = true;
 	int64_t missing = 0;
 
 	for (const struct history_probe_result *x = e.v; x < e.v + e.n; x++) {
+		/* The run does not wait for the first result, and a server that starts may give any error. */
+		starting &=
+			x->status >= 400 && x->error && !is_wrong(x) && !is_near_fault(faults, x);
+		if (starting) {
+			count_missing(inv, x, &missing);
+			continue;
+		}
 		saw_fault |= (!x->error || is_wrong(x)) && is_near_fault(faults, x);
 		/* That is also how a handler fails when the fault keeps it from its database. */
 		if (is_wrong(x) && x->status == 500 && is_near_fault(faults, x))
