@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /* The parts that do no I/O: encodings, sets, cadence, and the interpretation of responses. */
+#include "lib/cleanup.h"
 #include "lib/clock.h"
 #include "lib/str/base64.h"
 #include "systems/parsers.h"
