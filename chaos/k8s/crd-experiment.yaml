@@ -776,7 +776,7 @@ spec:
                                   value:
                                     minLength: 1
                                     type: string
-                                    description: "Regular expression for a response line whose first group captures a value, if `ok` does not."
+                                    description: "Regular expression for a response line whose first group captures a value, if `ok` does not. The first match counts; all do in a `list`, and in the read of a set or a bank."
                                 type: object
                                 description: "Adds ${value}."
                               read:
@@ -861,7 +861,7 @@ spec:
                                   value:
                                     minLength: 1
                                     type: string
-                                    description: "Regular expression for a response line whose first group captures a value, if `ok` does not."
+                                    description: "Regular expression for a response line whose first group captures a value, if `ok` does not. The first match counts; all do in a `list`, and in the read of a set or a bank."
                                 type: object
                                 description: "Tests whether ${value} is present."
                               list:
@@ -946,7 +946,7 @@ spec:
                                   value:
                                     minLength: 1
                                     type: string
-                                    description: "Regular expression for a response line whose first group captures a value, if `ok` does not."
+                                    description: "Regular expression for a response line whose first group captures a value, if `ok` does not. The first match counts; all do in a `list`, and in the read of a set or a bank."
                                 type: object
                                 description: Lists all values at the end of the run.
                             required: [add, read, list]
@@ -1036,7 +1036,7 @@ spec:
                                   value:
                                     minLength: 1
                                     type: string
-                                    description: "Regular expression for a response line whose first group captures a value, if `ok` does not."
+                                    description: "Regular expression for a response line whose first group captures a value, if `ok` does not. The first match counts; all do in a `list`, and in the read of a set or a bank."
                                 type: object
                                 description: "Reads the value of ${key}."
                               write:
@@ -1121,7 +1121,7 @@ spec:
                                   value:
                                     minLength: 1
                                     type: string
-                                    description: "Regular expression for a response line whose first group captures a value, if `ok` does not."
+                                    description: "Regular expression for a response line whose first group captures a value, if `ok` does not. The first match counts; all do in a `list`, and in the read of a set or a bank."
                                 type: object
                                 description: "Sets ${key} to ${value}."
                             required: [read, write]
@@ -1211,7 +1211,7 @@ spec:
                                   value:
                                     minLength: 1
                                     type: string
-                                    description: "Regular expression for a response line whose first group captures a value, if `ok` does not."
+                                    description: "Regular expression for a response line whose first group captures a value, if `ok` does not. The first match counts; all do in a `list`, and in the read of a set or a bank."
                                 type: object
                                 description: "Reads the value of ${key}."
                               cas:
@@ -1296,7 +1296,7 @@ spec:
                                   value:
                                     minLength: 1
                                     type: string
-                                    description: "Regular expression for a response line whose first group captures a value, if `ok` does not."
+                                    description: "Regular expression for a response line whose first group captures a value, if `ok` does not. The first match counts; all do in a `list`, and in the read of a set or a bank."
                                 type: object
                                 description: "Sets ${key} to ${value} if its value is ${expect}."
                               create:
@@ -1381,7 +1381,7 @@ spec:
                                   value:
                                     minLength: 1
                                     type: string
-                                    description: "Regular expression for a response line whose first group captures a value, if `ok` does not."
+                                    description: "Regular expression for a response line whose first group captures a value, if `ok` does not. The first match counts; all do in a `list`, and in the read of a set or a bank."
                                 type: object
                                 description: "Sets ${key} to ${value} if it does not exist."
                             required: [read, cas]
@@ -1471,7 +1471,7 @@ spec:
                                   value:
                                     minLength: 1
                                     type: string
-                                    description: "Regular expression for a response line whose first group captures a value, if `ok` does not."
+                                    description: "Regular expression for a response line whose first group captures a value, if `ok` does not. The first match counts; all do in a `list`, and in the read of a set or a bank."
                                 type: object
                                 description: Reads the counter.
                               inc:
@@ -1556,7 +1556,7 @@ spec:
                                   value:
                                     minLength: 1
                                     type: string
-                                    description: "Regular expression for a response line whose first group captures a value, if `ok` does not."
+                                    description: "Regular expression for a response line whose first group captures a value, if `ok` does not. The first match counts; all do in a `list`, and in the read of a set or a bank."
                                 type: object
                                 description: "Increments the counter by ${value}, which is 1. A number that `ok` captures must be the new total."
                             required: [read, inc]
@@ -1646,7 +1646,7 @@ spec:
                                   value:
                                     minLength: 1
                                     type: string
-                                    description: "Regular expression for a response line whose first group captures a value, if `ok` does not."
+                                    description: "Regular expression for a response line whose first group captures a value, if `ok` does not. The first match counts; all do in a `list`, and in the read of a set or a bank."
                                 type: object
                                 description: "Enqueues ${value}."
                               pop:
@@ -1731,7 +1731,7 @@ spec:
                                   value:
                                     minLength: 1
                                     type: string
-                                    description: "Regular expression for a response line whose first group captures a value, if `ok` does not."
+                                    description: "Regular expression for a response line whose first group captures a value, if `ok` does not. The first match counts; all do in a `list`, and in the read of a set or a bank."
                                 type: object
                                 description: Dequeues the first value.
                               list:
@@ -1816,7 +1816,7 @@ spec:
                                   value:
                                     minLength: 1
                                     type: string
-                                    description: "Regular expression for a response line whose first group captures a value, if `ok` does not."
+                                    description: "Regular expression for a response line whose first group captures a value, if `ok` does not. The first match counts; all do in a `list`, and in the read of a set or a bank."
                                 type: object
                                 description: "Lists the remaining values at the end of the run. If omitted, the queue is drained with `pop`."
                             required: [push, pop]
@@ -1906,7 +1906,7 @@ spec:
                                   value:
                                     minLength: 1
                                     type: string
-                                    description: "Regular expression for a response line whose first group captures a value, if `ok` does not."
+                                    description: "Regular expression for a response line whose first group captures a value, if `ok` does not. The first match counts; all do in a `list`, and in the read of a set or a bank."
                                 type: object
                                 description: "Acquires the lock for ${lease_ms}. The value that it returns, if `value` or a group of `ok` such as ([0-9]+) captures one, is the fencing token."
                               release:
@@ -1991,7 +1991,7 @@ spec:
                                   value:
                                     minLength: 1
                                     type: string
-                                    description: "Regular expression for a response line whose first group captures a value, if `ok` does not."
+                                    description: "Regular expression for a response line whose first group captures a value, if `ok` does not. The first match counts; all do in a `list`, and in the read of a set or a bank."
                                 type: object
                                 description: Releases the lock.
                               renew:
@@ -2076,7 +2076,7 @@ spec:
                                   value:
                                     minLength: 1
                                     type: string
-                                    description: "Regular expression for a response line whose first group captures a value, if `ok` does not."
+                                    description: "Regular expression for a response line whose first group captures a value, if `ok` does not. The first match counts; all do in a `list`, and in the read of a set or a bank."
                                 type: object
                                 description: "Restarts the lease of the acquisition ${value}, for a workload with `hold`. `none` matches if the client no longer holds the lock."
                             required: [acquire, release]
@@ -2166,7 +2166,7 @@ spec:
                                   value:
                                     minLength: 1
                                     type: string
-                                    description: "Regular expression for a response line whose first group captures a value, if `ok` does not."
+                                    description: "Regular expression for a response line whose first group captures a value, if `ok` does not. The first match counts; all do in a `list`, and in the read of a set or a bank."
                                 type: object
                                 description: "Moves the amount ${value} from account ${key} to account ${to_key}. `none` matches if the balance is too low, or the transaction is aborted."
                               read:
@@ -2251,7 +2251,7 @@ spec:
                                   value:
                                     minLength: 1
                                     type: string
-                                    description: "Regular expression for a response line whose first group captures a value, if `ok` does not."
+                                    description: "Regular expression for a response line whose first group captures a value, if `ok` does not. The first match counts; all do in a `list`, and in the read of a set or a bank."
                                 type: object
                                 description: "Reads the balances of all accounts, or their sum. `setup` or the system itself opens the accounts."
                             required: [transfer, read]
@@ -2339,7 +2339,7 @@ spec:
                               value:
                                 minLength: 1
                                 type: string
-                                description: "Regular expression for a response line whose first group captures a value, if `ok` does not."
+                                description: "Regular expression for a response line whose first group captures a value, if `ok` does not. The first match counts; all do in a `list`, and in the read of a set or a bank."
                             type: object
                             description: "Operation of check none. Without it, that check repeats add, write, inc or push."
                         type: object

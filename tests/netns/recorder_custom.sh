@@ -76,7 +76,7 @@ spec:
         register:
           write: {command: 'ln -sf \${value} $tmp/register'}
           read: {command: 'readlink $tmp/register || echo none', sh: true, value: '^([0-9]+)', none: none}
-    - {name: b, workload: {set: {add: {command: 'true \${value}'}, read: *read, list: *list}}}
+    - {name: b, workload: {set: {add: {command: 'true \${value} \${workload}'}, read: *read, list: *list}}}
   observe:
     workloads:
       - {name: a, system: a, check: set, endpoints: [n1], rate: 10/s, reads: 0, timeout: 10s}

@@ -260,12 +260,12 @@ static int64_t values_to_skip(const struct workload_set *ws, const struct active
 
 	for (const struct active_workload *x = ws->v; x <= aw; x++) {
 		const struct custom_system *s = experiment__system(ws->cfg->e, x->workload->system);
-		const struct custom_exchange *add =
+		const struct custom_exchange *list =
 			s && !strcmp(x->workload->check ?: "", "set")
-				? custom__find(s->workload, "set", "add")
+				? custom__find(s->workload, "set", "list")
 				: NULL;
 
-		if (!add || custom_exchange__sends(add, "${workload}"))
+		if (!list || custom_exchange__uses(list, "${workload}"))
 			continue;
 		if (x == aw)
 			return n;

@@ -672,11 +672,13 @@ static void check_own_topic(struct reader *r, size_t index)
 static bool separates_workloads(const struct custom_workload *c, const char *object)
 {
 	static const char name[] = "${workload}";
-	bool found = strstr(c->session ?: "", name) || strstr(c->hello ?: "", name);
 
+	if (strstr(c->session ?: "", name) || strstr(c->hello ?: "", name))
+		return true;
 	for (const struct custom_exchange *x = c->exchanges; x < c->exchanges + c->n_exchanges; x++)
-		found |= !strcmp(x->check, object) && custom_exchange__sends(x, name);
-	return found || !custom__find(c, object, NULL);
+		if (!strcmp(x->check, object) && !custom_exchange__uses(x, name))
+			return false;
+	return true;
 }
 
 static bool uses_server(const struct workload *w, const char *endpoint)

@@ -208,7 +208,7 @@ static const struct error_case cases[] = {
 	     "    - {name: a, system: kv, check: lock, endpoints: n1}\n"
 	     "    - {name: b, system: kv, check: lock, endpoints: n1}\n"
 	     "  systems:\n  - name: kv\n    workload:\n      lock:\n"
-	     "        acquire: {http: 'http://${ip}/lock'}\n"
+	     "        acquire: {http: 'http://${ip}/lock?by=${workload}'}\n"
 	     "        release: {http: 'http://${ip}/unlock'}\n",
 	 "f.yaml:10:7: workload a already writes to this lock, and each would overlook the other's holders; expected ${workload} in the operations of system `kv`, or one workload"},
 	{LAB "  observe: {workloads: [{name: w, system: http, url: 'http://a/', token: Bearer x}]}\n",
