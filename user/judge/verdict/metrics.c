@@ -1569,7 +1569,7 @@ const struct metric metric_table[] = {
 	 .at_least = OF(requests.excess.at_least),
 	 .help = "Highest error rate that no fault explains. "
 		 "Requests during a fault and in the 5 to 10 s after it are excluded. "
-		 "So are those before the first response of a server that the run could not await, if that came before the faults, and within 5 s or `lab.warm_up`. "
+		 "So are those before the first response of a server that the run could not await, if that came before the faults, and within 5 s or `lab.warm_up`; if they failed for over a tenth of the baseline, the value is a lower bound. "
 		 "It is measured for each workload's reads and writes separately: over the baseline, over the rest of the run, and over every 10 s window. "
 		 "A declined request counts as in requests.error_rate. "
 		 "Isolated failures count as 0: up to two, or up to 0.3 times the square root of the number of requests. "
@@ -1578,7 +1578,7 @@ const struct metric metric_table[] = {
 	 .if_absent =
 		 "every request was hit by a fault, or requests failed after a heal and the next fault or the end came within 5 to 10 s",
 	 .if_at_least =
-		 "requests were not sent because all clients were busy (see `max_clients`) or one of a closed loop hung (see `timeout`), were already overdue when a fault began, or were still failing when the run ended or the next faults began, or under a fault that lasted until the end; failures count only from 5 to 10 s after a heal, so a longer `duration` or more time between the faults may decide it",
+		 "requests were not sent because all clients were busy (see `max_clients`) or one of a closed loop hung (see `timeout`), were already overdue when a fault began, or were still failing when the run ended or the next faults began, or under a fault that lasted until the end; failures count only from 5 to 10 s after a heal, so a longer `duration` or more time between the faults may decide it; or they failed while their server started, which a stricter `ready` avoids",
 	 .optional = true,
 	 .worse = WORSE_HIGHER,
 	 .why_no_phase = "it covers the time outside of the faults",

@@ -605,11 +605,9 @@ static void a_server_that_was_not_awaited_may_start_late(void **state)
 		int first_ok_ms, failing_ms;
 		const char *verdict;
 		int fault_ms;
-	} cases[] = {{false, 2000, 0, "pass"},
-		     {true, 2000, 0, "fail"},
-		     {false, 6000, 0, "fail"},
-		     {false, 500, 1000, "fail"},
-		     {false, 4000, 0, "fail", 3000}};
+	} cases[] = {{false, 800, 0, "pass"},	 {false, 2000, 0, "unknown"},
+		     {true, 800, 0, "fail"},	 {false, 6000, 0, "fail"},
+		     {false, 500, 1000, "fail"}, {false, 4000, 0, "fail", 3000}};
 
 	(void)state;
 	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {

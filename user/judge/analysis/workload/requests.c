@@ -793,10 +793,15 @@ static void measure_excess(const struct history *h, const struct timing *t,
 		const bool later = t->faults.n && o.scheduled_ns >= t->first_fault_ns;
 		struct tally one = {1, 0}, *second = &seconds[k * n + (at < n ? at : n - 1)];
 		const size_t redirect = outcomes__redirect(x, &o, i, next);
+		const int64_t started_ns =
+			started[(size_t)o.workload * h->nodes.n + (size_t)o.node];
 
-		if (h->workloads[o.workload].warm_up_ns > 0 &&
-		    o.scheduled_ns < started[(size_t)o.workload * h->nodes.n + (size_t)o.node])
+		if (started_ns && o.scheduled_ns < started_ns) {
+			/* A longer start lowers the baseline, against which the recovery is judged. */
+			e->at_least |= request__has_failed(x->result[i]) && t->faults.n &&
+				       started_ns > t->first_fault_ns / 10;
 			continue;
+		}
 		if (redirect != i && !is_explained(t, x, recovery, &o)) {
 			one = (struct tally){
 				.declined = 1,
