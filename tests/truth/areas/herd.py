@@ -376,7 +376,7 @@ defect('herd: a server that returns 500 is metastable', HERD + 'metastable.c', '
        caught_by='herd.metastable')
 defect('herd: a new connection after a failure is a retry', HERD + 'retries.c',
        'return fmax(base + own->added +', 'return before->of[BINS_SYN] + 0 * fmax(base + own->added +',
-       HERD + 'retries.c', 'attempts < most_misses(&own, &before)', 'syn < 0 * most_misses(&own, &before)', family='crowd', caught_by='herd.kind')
+       HERD + 'retries.c', 'attempts < most_misses(&own, &before)', 'attempts < 0 * most_misses(&own, &before)', family='crowd', caught_by='herd.kind')
 defect('herd: the first attempts of a workload are a flood', HERD + 'connections.c', '(int64_t)fmax(0, rest);',
        'c->all.v[i] + 0 * (int64_t)rest;', family='crowd', caught_by='herd.kind')
 defect('herd: the timeout of a workload is a period of the system', HERD + 'classify.c', '(generated)\n\t\treturn PERIOD_GENERATOR;',
