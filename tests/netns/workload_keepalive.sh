@@ -58,6 +58,7 @@ for rate in 0.5 20; do
 	END
 	"$CHAOS" run --out "$tmp/$rate" "$tmp/$rate.yaml" >"$tmp/$rate.out" 2>&1 </dev/null &
 done
+# shellcheck disable=SC2016 # chaos expands the variable.
 sed 's|system: http, url: "http://web/"|system: own, check: set, target: web, reads: 0|
 	s|^  observe:|  systems: [{name: own, workload: {set: {add: {http: "http://web/?${value}"}, read: \&op {http: "http://web/"}, list: {<<: *op, value: "([0-9]+)"}}}}]\n&|' \
 	"$tmp/0.5.yaml" >"$tmp/write.yaml"

@@ -464,32 +464,32 @@ struct history_traffic {
 };
 
 /* The counters between a client and a service, with their names in events.jsonl. */
-#define HISTORY_BINS(X)                          \
-	X(PACKETS, "packets")                    \
-	X(BYTES, "bytes")                        \
-	X(REPLY_PACKETS, "back_packets")         \
-	X(REPLY_BYTES, "back_bytes")             \
-	X(SYN, "syn")                            \
-	X(SYN_RETRANSMITS, "syn_again")          \
-	X(SYN_IPV6, "syn_ipv6")                  \
-	X(SYNACK, "synack")                      \
-	X(RST, "rst")                            \
-	X(REPLY_RST, "back_rst")                 \
-	X(FIN, "fin")                            \
-	X(REPLY_FIN, "back_fin")                 \
-	X(RETRANSMITS, "retransmits")            \
-	X(REPLY_RETRANSMITS, "back_retransmits") \
-	X(OPENED, "opened")                      \
-	X(CLOSED, "closed")                      \
-	X(DROPPED, "dropped")                    \
-	X(CONNECT_US, "connect_us")              \
-	X(CONNECT_N, "connect_n")                \
-	X(FIRST_BYTE_US, "first_byte_us")        \
-	X(FIRST_BYTE_N, "first_byte_n")          \
-	X(RTT_US, "rtt_us")                      \
-	X(RTT_N, "rtt_n")                        \
-	X(DATA_PACKETS, "data_packets")          \
-	X(REPLY_DATA_PACKETS, "back_data_packets")
+#define HISTORY_BINS(X)                            \
+	X(PACKETS, "packets")                      \
+	X(BYTES, "bytes")                          \
+	X(REPLY_PACKETS, "back_packets")           \
+	X(REPLY_BYTES, "back_bytes")               \
+	X(SYN, "syn")                              \
+	X(SYN_RETRANSMITS, "syn_again")            \
+	X(SYNACK, "synack")                        \
+	X(RST, "rst")                              \
+	X(REPLY_RST, "back_rst")                   \
+	X(FIN, "fin")                              \
+	X(REPLY_FIN, "back_fin")                   \
+	X(RETRANSMITS, "retransmits")              \
+	X(REPLY_RETRANSMITS, "back_retransmits")   \
+	X(OPENED, "opened")                        \
+	X(CLOSED, "closed")                        \
+	X(DROPPED, "dropped")                      \
+	X(CONNECT_US, "connect_us")                \
+	X(CONNECT_N, "connect_n")                  \
+	X(FIRST_BYTE_US, "first_byte_us")          \
+	X(FIRST_BYTE_N, "first_byte_n")            \
+	X(RTT_US, "rtt_us")                        \
+	X(RTT_N, "rtt_n")                          \
+	X(DATA_PACKETS, "data_packets")            \
+	X(REPLY_DATA_PACKETS, "back_data_packets") \
+	X(SYN_IPV6, "syn_ipv6")
 
 enum bins_count {
 #define X(count, name) BINS_##count,
