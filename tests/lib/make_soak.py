@@ -10,6 +10,7 @@ deterministic.
   make_soak.py DIR 300000 --lose 7        the write of value 7 is acknowledged, and missing in the end
   make_soak.py DIR 300000 --check cas --stale 9000   the next read after operation 9,000 returns an early value
   make_soak.py DIR 300000 --ranges 1000   the final read also has 1,000 separate values that nobody wrote
+  make_soak.py DIR 300000 --reads 5       the final read is repeated, with the same result
   make_soak.py DIR 300000 --retry         operations without a response are retried
 """
 import argparse
@@ -31,6 +32,7 @@ def main():
     p.add_argument('--check', choices=['set', 'register', 'cas', 'counter', 'queue'], default='set')
     p.add_argument('--lose', type=int)
     p.add_argument('--ranges', type=int, default=0)
+    p.add_argument('--reads', type=int, default=1)
     p.add_argument('--stale', type=int)
     p.add_argument('--retry', action='store_true')
     a = p.parse_args()
@@ -126,8 +128,9 @@ def main():
                 if gone > first:
                     ranges.append([first, gone - 1])
                 first = gone + 1
-            put(end + S, 'final', workload='w', node='db', ok=True, attempt=0,
-                values=ranges + [[v, v] for v in range(10**9, 10**9 + 2 * a.ranges, 2)])
+            ranges += [[v, v] for v in range(10**9, 10**9 + 2 * a.ranges, 2)]
+            for attempt in range(a.reads):
+                put(end + S, 'final', workload='w', node='db', ok=True, attempt=attempt, values=ranges)
         else:
             stored = {'counter': [count], 'queue': queued}.get(a.check, stored)
             put(end + S, 'final', workload='w', node='db', ok=True, attempt=0, values=[[v, v] for v in stored])

@@ -41,11 +41,16 @@ is "one lost write among 100,000 is found" "fail 1 1" \
 
 # If writes fail in turn, the final read has a range for each of the others.
 few=$(peak 20000)
-many=$(peak 20000 --ranges 300000)
+many=$(peak 20000 --ranges 300000 --reads 8)
 each=$(((many - few) / 300000))
 diag "$each bytes for each range of a final read"
-check "a JSON tree of the ranges, with 200 bytes each, is not built" test "$each" -le 150
+check "the ranges are kept neither as a JSON tree, nor once for each of 8 equal reads" test "$each" -le 100
 is "all ranges are read" 300000 "$(value .writes.unexpected)"
+
+# Beyond a million, the operations are in a file. The report needs 84 MB, and 128 MB if a pass keeps that file mapped.
+many=$(peak 3000000)
+diag "$((many >> 20)) MiB for 3,000,000 operations"
+check "no pass keeps all operations in memory" test "$many" -le $((105 << 20))
 
 few=$(peak 20000 --check register --retry)
 many=$(peak 300000 --check register --retry)

@@ -159,6 +159,9 @@ static char *head_end(char *p, struct event_value head[HEAD_FIELDS])
 	return head[HEAD_TYPE].s ? p : NULL;
 }
 
+#define FLAT_MAX \
+	65536 /* bytes; a longer line is not worth a copy, since no frequent event has one */
+
 static bool parse_flat(struct event_parser *ep, struct event_value head[HEAD_FIELDS])
 {
 	const struct field_spec *fields, *f = NULL;
@@ -166,6 +169,8 @@ static bool parse_flat(struct event_parser *ep, struct event_value head[HEAD_FIE
 	enum event_type type;
 	char *p;
 
+	if (ep->len > FLAT_MAX)
+		return false;
 	if (ep->copy_size <= ep->len) {
 		ep->copy_size = 2 * ep->len + 1;
 		ep->copy = xreallocarray(ep->copy, ep->copy_size, 1);

@@ -32,7 +32,8 @@ void history__free(struct history *h)
 		free(h->workloads[i].unrelated.v);
 	}
 	for (size_t i = 0; i < h->n_finals; i++) {
-		free(h->finals[i].ranges);
+		if (!h->finals[i].shares_ranges)
+			free(h->finals[i].ranges);
 		free(h->finals[i].sequence);
 		free(h->finals[i].duplicates);
 		free(h->finals[i].hidden_after);

@@ -368,6 +368,7 @@ struct history_final {
 	bool ok;
 	struct history_range *ranges;
 	size_t n_ranges;
+	bool shares_ranges; /* an earlier read had the same values, and owns @ranges */
 	struct history_range *duplicates; /* the values that it has more than once */
 	size_t n_duplicates;
 	int64_t *
@@ -799,16 +800,23 @@ struct packed_op {
 };
 static_assert(sizeof(struct packed_op) == 32, "packed_op");
 
-#define HISTORY_CHUNK (1U << 18) /* operations that are unmapped at a time */
+#define HISTORY_CHUNK (1U << 18) /* operations that a pass keeps mapped */
 
-/* Unmap the chunk before operation @i. */
-void history_ops__unmap_before(const struct history_ops *o, size_t i);
+/* Drop the pages of the spill file from memory. They remain in the file. */
+void history_ops__unmap(const struct history_ops *o);
 
-/* Call this before each sequential access to operation @i. A new chunk unmaps the previous one. */
-static inline void history_ops__advance(const struct history_ops *o, size_t i)
+/*
+ * Returns operation @i of the selection @in, or of all if that is NULL. A pass over the spill file, in
+ * either direction, unmaps it whenever it reaches another chunk.
+ */
+static __always_inline struct packed_op *history_ops__at(const struct history_ops *o,
+							 const uint32_t *in, size_t i)
 {
-	if (o->mapped && i >= HISTORY_CHUNK && i % HISTORY_CHUNK == 0)
-		history_ops__unmap_before(o, i);
+	const size_t at = in ? in[i] : i;
+
+	if (o->mapped && i && at / HISTORY_CHUNK != (in ? in[i - 1] : i - 1) / HISTORY_CHUNK)
+		history_ops__unmap(o);
+	return &o->v[at];
 }
 
 /* Subtract two times, which may be HISTORY_NONE. An overflow wraps. */
@@ -839,10 +847,7 @@ static __always_inline struct history_op history__unpack(const struct history_op
 /* Operation @i, 0 to n_ops - 1. */
 static __always_inline struct history_op history__op(const struct history *h, size_t i)
 {
-	size_t at = h->ops_in ? h->ops_in[i] : i;
-
-	history_ops__advance(&h->ops, at);
-	return history__unpack(&h->ops, &h->ops.v[at]);
+	return history__unpack(&h->ops, history_ops__at(&h->ops, h->ops_in, i));
 }
 
 /*
@@ -853,10 +858,7 @@ static __always_inline struct history_op history__op(const struct history *h, si
 static __always_inline bool history__attempt(const struct history *h, size_t i,
 					     struct history_op *ret)
 {
-	size_t at = h->attempts_in ? h->attempts_in[i] : i;
-
-	history_ops__advance(&h->ops, at);
-	*ret = history__unpack(&h->ops, &h->ops.v[at]);
+	*ret = history__unpack(&h->ops, history_ops__at(&h->ops, h->attempts_in, i));
 	return !ret->merged && ret->invoke_ns != HISTORY_NONE;
 }
 

@@ -34,16 +34,9 @@ static size_t bytes(size_t ops)
 	return ops * sizeof(struct packed_op);
 }
 
-/* Drop the pages of @n operations from @first on. They remain in the file. */
-static void unmap(const struct history_ops *o, size_t first, size_t n)
+void history_ops__unmap(const struct history_ops *o)
 {
-	if (first + n <= o->n)
-		madvise(&o->v[first], bytes(n), MADV_DONTNEED);
-}
-
-void history_ops__unmap_before(const struct history_ops *o, size_t i)
-{
-	unmap(o, i - HISTORY_CHUNK, HISTORY_CHUNK);
+	madvise(o->v, bytes(o->capacity), MADV_DONTNEED);
 }
 
 /* Allocate file space for @n operations. Returns false if the disk has too little. */
@@ -117,12 +110,8 @@ void history_ops__unshare(struct history_ops *o)
 	o->mapped = false;
 	if (!grow_file(o, shared.capacity))
 		grow_memory(o, shared.capacity);
-	while (o->n < shared.n) {
-		history_ops__advance(o, o->n);
-		history_ops__advance(&shared, o->n);
-		o->v[o->n] = shared.v[o->n];
-		o->n++;
-	}
+	for (; o->n < shared.n; o->n++)
+		*history_ops__at(o, NULL, o->n) = *history_ops__at(&shared, NULL, o->n);
 	munmap(shared.v, bytes(shared.capacity));
 }
 
@@ -202,8 +191,7 @@ void history__add(struct history *h, const struct history_op *op)
 	struct packed_op p = pack(o, op);
 
 	grow(o);
-	history_ops__advance(o, o->n);
-	o->v[o->n++] = p;
+	*history_ops__at(o, NULL, o->n++) = p;
 }
 
 void history_ops__free(struct history_ops *o)
@@ -233,8 +221,9 @@ static int compare(const void *a, const void *b, void *ops)
 	struct history_op x = history__unpack(o, a), y = history__unpack(o, b);
 	const struct packed_op *at = b;
 
+	/* Sorting is a pass too, which must unmap what it has read. */
 	if (at >= o->v && at < o->v + o->n)
-		history_ops__advance(o, (size_t)(at - o->v));
+		history_ops__at(o, NULL, (size_t)(at - o->v));
 
 	return history_op__compare(&x, &y);
 }
@@ -247,8 +236,7 @@ void history_ops__sort(struct history_ops *o)
 
 void history_ops__move(struct history_ops *o, size_t from, size_t to)
 {
-	history_ops__advance(o, to);
-	o->v[to] = o->v[from];
+	*history_ops__at(o, NULL, to) = o->v[from];
 }
 
 void history_ops__merge(struct history_ops *o, size_t first)
@@ -257,10 +245,8 @@ void history_ops__merge(struct history_ops *o, size_t first)
 	_cleanup_free_ struct packed_op *v = xcalloc(n + 1, sizeof(*v));
 
 	memcpy(v, &o->v[first], n * sizeof(*v));
-	while (n) {
-		if (o->mapped && at % HISTORY_CHUNK == 0)
-			unmap(o, at, HISTORY_CHUNK);
-		o->v[--at] = first && compare(&o->v[first - 1], &v[n - 1], o) > 0 ? o->v[--first]
-										  : v[--n];
-	}
+	while (n)
+		*history_ops__at(o, NULL, --at) =
+			first && compare(&o->v[first - 1], &v[n - 1], o) > 0 ? o->v[--first]
+									     : v[--n];
 }

@@ -941,6 +941,20 @@ static struct history_range *parse_ranges(const json_t *values, size_t *ret_n)
 	return v;
 }
 
+/* Replicas usually agree, each is read several times, and after an hour a read may take 20 MB. */
+static void share_ranges(const struct history *h, struct history_final *f)
+{
+	for (const struct history_final *g = f; f->n_ranges && g-- > h->finals;) {
+		if (g->shares_ranges || g->n_ranges != f->n_ranges ||
+		    memcmp(g->ranges, f->ranges, f->n_ranges * sizeof(*f->ranges)) != 0)
+			continue;
+		free(f->ranges);
+		f->ranges = g->ranges;
+		f->shares_ranges = true;
+		return;
+	}
+}
+
 static void parse_final(struct event_parser *ep, struct history *h, const json_t *o)
 {
 	struct history_final *f = ARRAY_ADD(h->finals, h->n_finals);
@@ -977,6 +991,7 @@ static void parse_final(struct event_parser *ep, struct history *h, const json_t
 		f->ranges = xmalloc(sizeof(*f->ranges));
 		f->ranges[f->n_ranges++] = (struct history_range){total, total};
 	}
+	share_ranges(h, f);
 }
 
 /* The exit status that a shell gives for the signal @name. */

@@ -21,10 +21,19 @@
 
 /* ---- sets of values ---- */
 
+#define NEARBY 8 /* ranges on each side of the previous result that are searched first */
+
 const struct history_range *ranges__find(const struct history_range *v, size_t n, int64_t value)
 {
-	size_t at = LOWER_BOUND(n, i, v[i].last < value);
+	/* The analysis looks up millions of values in nearly ascending order. */
+	static thread_local size_t at;
+	size_t from = at > NEARBY ? at - NEARBY : 0, to = at + NEARBY;
 
+	if (to >= n || v[from].first > value || v[to].last < value) {
+		from = 0;
+		to = n;
+	}
+	at = from + LOWER_BOUND(to - from, i, v[from + i].last < value);
 	return at < n && v[at].first <= value ? &v[at] : NULL;
 }
 
@@ -42,8 +51,16 @@ void range_set__add(struct range_set *s, const struct history_range *v, size_t n
 		else if (x.last > out[k - 1].last)
 			out[k - 1].last = x.last;
 	}
-	free(s->v);
+	range_set__free(s);
 	*s = (struct range_set){out, k};
+}
+
+void range_set__add_final(struct range_set *s, const struct history_final *f)
+{
+	if (s->n)
+		return range_set__add(s, f->ranges, f->n_ranges);
+	range_set__free(s);
+	*s = (struct range_set){f->ranges, f->n_ranges, true};
 }
 
 void range_set__intersect(struct range_set *s, const struct history_range *v, size_t n)
@@ -62,7 +79,7 @@ void range_set__intersect(struct range_set *s, const struct history_range *v, si
 		else
 			j++;
 	}
-	free(s->v);
+	range_set__free(s);
 	*s = (struct range_set){out, k};
 }
 
@@ -77,7 +94,8 @@ int64_t range_set__size(const struct range_set *s)
 
 void range_set__free(struct range_set *s)
 {
-	free(s->v);
+	if (!s->borrowed)
+		free(s->v);
 }
 
 /* ---- the final state ---- */
@@ -88,7 +106,7 @@ void range_set__free(struct range_set *s)
 bool finals__agree(const struct history_final *a, const struct history_final *b)
 {
 	return a->ok && b->ok && a->checksum == b->checksum && a->n_ranges == b->n_ranges &&
-	       !memcmp(a->ranges, b->ranges, a->n_ranges * sizeof(*a->ranges));
+	       (!a->n_ranges || a->ranges == b->ranges); /* the reader shares equal ones */
 }
 
 static const struct history_final *leader_final(const struct history *h, size_t workload,
@@ -397,14 +415,14 @@ static void classify_failed_read(const struct history *h, const struct history_f
 static void add_replica(struct finals *x, const struct history_final *f,
 			const struct history_final *first)
 {
-	if (!x->responded++)
-		range_set__add(&x->all, f->ranges, f->n_ranges);
-	else if (finals__agree(first, f))
-		return;
-	else
+	if (!x->responded++) {
+		range_set__add_final(&x->all, f);
+		range_set__add_final(&x->any, f);
+	} else if (!finals__agree(first, f)) {
 		x->differ = true;
-	range_set__add(&x->any, f->ranges, f->n_ranges);
-	range_set__intersect(&x->all, f->ranges, f->n_ranges);
+		range_set__add_final(&x->any, f);
+		range_set__intersect(&x->all, f->ranges, f->n_ranges);
+	}
 }
 
 static bool is_unlocked(const struct history_final *f, size_t workload)

@@ -6,13 +6,16 @@
 #include "judge/analysis/leadership/claims.h"
 #include "record/reader/history.h"
 
-/* A set of values, as sorted and disjoint ranges. It owns them. */
+/* A set of values, as sorted and disjoint ranges. */
 struct range_set {
 	struct history_range *v;
 	size_t n;
+	bool borrowed; /* @v belongs to a final read */
 };
 
 void range_set__add(struct range_set *s, const struct history_range *v, size_t n);
+/* Adds the values of @f, which must outlive @s: they are not copied while they are the only ones. */
+void range_set__add_final(struct range_set *s, const struct history_final *f);
 void range_set__intersect(struct range_set *s, const struct history_range *v, size_t n);
 int64_t range_set__size(const struct range_set *s);
 void range_set__free(struct range_set *s);

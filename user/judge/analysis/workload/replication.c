@@ -141,7 +141,7 @@ static struct ack *missing_acks(const struct history *h, int workload, size_t *r
 		if (previous)
 			range_set__intersect(&always, f->ranges, f->n_ranges);
 		else
-			range_set__add(&always, f->ranges, f->n_ranges);
+			range_set__add_final(&always, f);
 		previous = f;
 	}
 	for (size_t i = 0; previous && i < h->n_ops; i++) {

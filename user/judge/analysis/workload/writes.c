@@ -139,7 +139,7 @@ static void find_read_values(const struct history *h, const struct timing *t, in
 
 		if (f->workload != workload || !f->ok || (previous && finals__agree(previous, f)))
 			continue;
-		range_set__add(ret, f->ranges, f->n_ranges);
+		range_set__add_final(ret, f);
 		previous = f;
 	}
 }
