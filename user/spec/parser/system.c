@@ -175,20 +175,21 @@ struct operation_spec {
 	const char *check, *action;
 	enum operation_result result;
 	const char *captures;
+	const char *needs[2]; /* the variables that its request must have */
 };
 
 static const struct operation_spec actions[] = {
-	{"set", "add", RESULT_NONE, NULL},
+	{"set", "add", RESULT_NONE, NULL, {"${value}"}},
 	{"set", "read", RESULT_OPTIONAL, NULL},
 	{"set", "list", RESULT_LIST, "a value"},
 	{"register", "read", RESULT_VALUE, "the value"},
-	{"register", "write", RESULT_NONE, NULL},
+	{"register", "write", RESULT_NONE, NULL, {"${value}"}},
 	{"cas", "read", RESULT_VALUE, "the value"},
-	{"cas", "cas", RESULT_NONE, NULL},
-	{"cas", "create", RESULT_NONE, NULL},
+	{"cas", "cas", RESULT_NONE, NULL, {"${value}", "${expect}"}},
+	{"cas", "create", RESULT_NONE, NULL, {"${value}"}},
 	{"counter", "read", RESULT_VALUE, "the count"},
 	{"counter", "inc", RESULT_OPTIONAL, NULL},
-	{"queue", "push", RESULT_NONE, NULL},
+	{"queue", "push", RESULT_NONE, NULL, {"${value}"}},
 	{"queue", "pop", RESULT_VALUE, "the value"},
 	{"queue", "list", RESULT_LIST, "a value"},
 	{"lock", "acquire", RESULT_OPTIONAL, "the fencing token"},
@@ -272,6 +273,7 @@ static void parse_exchange(struct reader *r, const struct yaml_node *n,
 	x->pos = n->pos;
 	x->check = a->check;
 	x->action = a->action;
+	memcpy(x->needs, a->needs, sizeof(x->needs));
 	if (!reader__table(r, n, &exchange_table, x))
 		return;
 	x->sh = read_sh(r, n);

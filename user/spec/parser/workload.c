@@ -668,6 +668,34 @@ static void check_own_topic(struct reader *r, size_t index)
 				x->name ?: "", w->topic.name);
 }
 
+/* Returns whether @text has ${workload} in a word that does not vary between clients, as the id of an owner does. */
+static bool has_workload_in_name(const char *text)
+{
+	static const char separators[] = " \t\n\"'/?&=,;()";
+	static const char *const varying[] = {"${client}", "${value}", "${id}", "${uuid}"};
+
+	for (size_t n; text && *text; text += n + strspn(text + n, separators)) {
+		bool is_name;
+
+		n = strcspn(text, separators);
+		is_name = memmem(text, n, "${workload}", strlen("${workload}"));
+		for (size_t i = 0; i < ARRAY_SIZE(varying); i++)
+			is_name &= !memmem(text, n, varying[i], strlen(varying[i]));
+		if (is_name)
+			return true;
+	}
+	return false;
+}
+
+static bool has_workload_in_lock_name(const struct custom_exchange *x)
+{
+	bool found = has_workload_in_name(x->text) || has_workload_in_name(x->body);
+
+	for (size_t i = 0; i < x->http.n_headers; i++)
+		found |= has_workload_in_name(x->http.headers[i].value);
+	return found;
+}
+
 /* Returns whether the operations of @c on @object can tell its workloads apart. */
 static bool separates_workloads(const struct custom_workload *c, const char *object)
 {
@@ -676,7 +704,9 @@ static bool separates_workloads(const struct custom_workload *c, const char *obj
 	if (strstr(c->session ?: "", name) || strstr(c->hello ?: "", name))
 		return true;
 	for (const struct custom_exchange *x = c->exchanges; x < c->exchanges + c->n_exchanges; x++)
-		if (!strcmp(x->check, object) && !custom_exchange__uses(x, name))
+		if (!strcmp(x->check, object) &&
+		    !(strcmp(object, "lock") ? custom_exchange__uses(x, name)
+					     : has_workload_in_lock_name(x)))
 			return false;
 	return true;
 }
@@ -744,10 +774,11 @@ static void check_own_data(struct reader *r, size_t index)
 		    are_same_data(s->workload, written_object(s->workload, x), object))
 			return reader__error(
 				r, w->pos,
-				"workload %s already writes to this %s, and each would %s; expected ${workload} in the operations of system `%s`, or one workload%s",
+				"workload %s already writes to this %s, and each would %s; expected ${workload} in %sthe operations of system `%s`, or one workload%s",
 				x->name ?: "", !strcmp(object, "cas") ? "register" : object,
 				!strcmp(object, "lock") ? "overlook the other's holders"
 							: "take the other's values for its own",
+				!strcmp(object, "lock") ? "the name of the lock in " : "",
 				w->system,
 				share_a_server(x, w)
 					? ""
@@ -760,13 +791,10 @@ static const char *missing_variable(const struct workload *w, const struct custo
 {
 	const bool is_register = !strcmp(x->check, "register") || !strcmp(x->check, "cas");
 	const bool is_read = !strcmp(x->action, "read");
-	const bool stores = (is_register && !is_read) || !strcmp(x->action, "add") ||
-			    !strcmp(x->action, "push");
 
-	if (stores && !custom_exchange__sends(x, "${value}"))
-		return "${value}";
-	if (!strcmp(x->action, "cas") && !custom_exchange__sends(x, "${expect}"))
-		return "${expect}";
+	for (size_t i = 0; i < ARRAY_SIZE(x->needs); i++)
+		if (x->needs[i] && !custom_exchange__sends(x, x->needs[i]))
+			return x->needs[i];
 	if (!is_register || custom_exchange__uses(x, "${key}"))
 		return NULL;
 	/* In a session, each client writes the key that has its own number. */

@@ -208,9 +208,9 @@ static const struct error_case cases[] = {
 	     "    - {name: a, system: kv, check: lock, endpoints: n1}\n"
 	     "    - {name: b, system: kv, check: lock, endpoints: n1}\n"
 	     "  systems:\n  - name: kv\n    workload:\n      lock:\n"
-	     "        acquire: {http: 'http://${ip}/lock?by=${workload}'}\n"
-	     "        release: {http: 'http://${ip}/unlock'}\n",
-	 "f.yaml:10:7: workload a already writes to this lock, and each would overlook the other's holders; expected ${workload} in the operations of system `kv`, or one workload"},
+	     "        acquire: {http: 'http://${ip}/lock?by=${workload}-${client}'}\n"
+	     "        release: {http: 'http://${ip}/unlock?by=${workload}-${client}'}\n",
+	 "f.yaml:10:7: workload a already writes to this lock, and each would overlook the other's holders; expected ${workload} in the name of the lock in the operations of system `kv`, or one workload"},
 	{LAB "  observe: {workloads: [{name: w, system: http, url: 'http://a/', token: Bearer x}]}\n",
 	 "f.yaml:7:74: expected the token alone, since chaos adds `Bearer `"},
 	{LAB "  endpoints: {db: {netns: n1, ports: [6380]}}\n"
