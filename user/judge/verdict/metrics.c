@@ -530,6 +530,11 @@ static struct metric_value herd_kind(const struct metric_at *at)
 	return string(x->kind_unknown ? NULL : herd_kind__name(x->kind) ?: "none");
 }
 
+static int has_herd_kind(const struct analysis *a, const char *name, const char **ret_why)
+{
+	return herd__has_kind(&a->herd, name, ret_why);
+}
+
 static struct metric_value load_fano(const struct metric_at *at)
 {
 	const struct herd_metric *m = at->element;
@@ -1764,10 +1769,11 @@ const struct metric metric_table[] = {
 	 .performance = true,
 	 .unit = UNIT_STRING,
 	 .get = herd_kind,
+	 .has_choice = has_herd_kind,
 	 .good = "none",
 	 .choices = CHOICES("none", "cache stampede", "reconnect flood", "connection storm",
 			    "retry storm"),
-	 .help = "The kind of thundering herd, or none. A retry storm is load that grows because requests fail; only in a workload are the attempts known to be retries. On a server that calls the origin for most requests anyway, a stampede that adds less than half to those calls, or fewer than chance would, is not seen. Between services, only connections and packets are seen: calls that share a TCP segment, as those that a cut has queued in a socket, count once.",
+	 .help = "The kind of thundering herd, or none. If there were several, the summary has the first, and an expectation finds the one that it names. A retry storm is load that grows because requests fail; only in a workload are the attempts known to be retries. On a server that calls the origin for most requests anyway, a stampede that adds less than half to those calls, or fewer than chance would, is not seen. Between services, only connections and packets are seen: calls that share a TCP segment, as those that a cut has queued in a socket, count once.",
 	 .why = OF(herd.kind_unknown)},
 	/* This precedes the rows of herd.metrics, so that herd.metastable means the whole run. */
 	{.path = "herd.metastable",

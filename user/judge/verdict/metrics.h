@@ -169,10 +169,12 @@ struct metric {
 	enum metric_unit unit;
 	const char *const *choices; /* the values of a string, up to NULL */
 	const char *good;	    /* the one of them that is not a violation */
-	double max;		    /* the highest possible value; 0 if there is none */
-	bool negative;		    /* it can be below 0 */
-	bool finite; /* a time that cannot be "never", even if only a lower bound is known */
-	bool label;  /* a name or a timestamp, so runs are not compared by it */
+	/* If several may be true at once: returns whether @choice is, or -1 and why that is unknown. */
+	int (*has_choice)(const struct analysis *a, const char *choice, const char **ret_why);
+	double max;    /* the highest possible value; 0 if there is none */
+	bool negative; /* it can be below 0 */
+	bool finite;   /* a time that cannot be "never", even if only a lower bound is known */
+	bool label;    /* a name or a timestamp, so runs are not compared by it */
 
 	/* The value is @field, or what @get returns, or else what the list's analyzer wrote. */
 	const struct metric_list *list; /* the innermost one in @path */

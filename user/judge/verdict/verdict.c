@@ -550,6 +550,20 @@ static void cleanup_evaluation(struct evaluation *j)
 	json_decref(j->shared);
 }
 
+/* The summary has room for one choice, so the one that the expectation names takes its place if it is true too. */
+static void find_choice(const struct analysis *a, struct evaluation *j, struct error *why)
+{
+	const char *reason = NULL;
+	const int r = j->e->metric->has_choice(a, j->e->string, &reason);
+
+	if (r > 0)
+		j->value.string = j->e->string;
+	if (r >= 0)
+		return;
+	j->value.kind = VALUE_UNKNOWN;
+	err__set(why, -ENOENT, "%s", reason);
+}
+
 static void find_value(const struct judgement *x, struct evaluation *j, struct error *why)
 {
 	if (j->e->phase == IN_WHOLE_RUN && (!j->e->percentile || !x->a))
@@ -560,6 +574,8 @@ static void find_value(const struct judgement *x, struct evaluation *j, struct e
 		windowed__summary(x->a, j->e, &j->by.summary, &j->by.worst, why);
 	if (j->by.summary)
 		j->value = expect__value(j->e, j->by.summary, &j->path, why);
+	if (x->a && j->e->metric->has_choice && j->value.kind != VALUE_UNKNOWN)
+		find_choice(x->a, j, why);
 }
 
 /* A guard must decide, so it takes a time as it was measured, whatever its resolution. */

@@ -77,6 +77,65 @@ static void a_mass_close(void **state)
 				 "100 connections closed at once at +15.0 s"));
 }
 
+static int calls_per_bin;
+
+static int refused(int i)
+{
+	return i >= 150 && i < 165 ? 24 : 0;
+}
+
+static int calls(int i)
+{
+	return refused(i) ? 0 : calls_per_bin;
+}
+
+static int none(int i)
+{
+	return 0 * i;
+}
+
+/* A pool whose server is down tries one connection for each of its usual calls. */
+static void the_usual_calls_are_no_flood(void **state)
+{
+	(void)state;
+	for (calls_per_bin = 1; calls_per_bin <= 24; calls_per_bin += 23) {
+		_cleanup_json_ json_t *s = NULL;
+		struct ev_record e;
+
+		ev__run(&e, (struct ev_run){.faults = "", .workloads = HTTP});
+		bins(&e, (struct herd_series){"n1", "n2", 80, 100, 300, refused, none, close_all,
+					      .data = calls, .responses = calls});
+		s = ev__until(&e, 30000, "end");
+		assert_int_equal(any_contains(at(s, "herd.evidence"), "words", "closed at once"),
+				 calls_per_bin == 1);
+	}
+}
+
+/* The summary names the flood, but that does not rule out a retry storm. */
+static void one_kind_hides_no_other(void **state)
+{
+	_cleanup_json_ json_t *s = NULL;
+	struct ev_record e;
+
+	(void)state;
+	ev__run(&e,
+		(struct ev_run){
+			.workloads = HTTP,
+			.expect =
+				"\"herd.kind != retry storm\", \"herd.kind == reconnect flood\""});
+	ev__armed(&e, "cut", 10000);
+	ev__cleared(&e, "cut", 20000, 5);
+	bins(&e, (struct herd_series){"n3", "n2", 81, 100, 300, reopen, reopen, close_all});
+	for (int i = 0; i < 300; i++)
+		for (int n = 0; n < (i >= 100 && i < 200 ? 3 : 1); n++)
+			request(&e, i, n, 100 * i, 100 * i + 20 * n, 100 * i + 20 * n + 5,
+				i >= 100 && i < 200 ? "fail" : "ok", "");
+	s = ev__complete(&e, 30000);
+	assert_string_at(s, "herd.kind", "reconnect flood");
+	assert_string_at(s, "expectations.0.verdict", "fail");
+	assert_string_at(s, "expectations.1.verdict", "pass");
+}
+
 static int requested_twice(int i)
 {
 	return i == 150 || i == 180 ? 100 : i % 2;
@@ -1092,6 +1151,8 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(metrics_of_a_service),
 		cmocka_unit_test(a_mass_close),
+		cmocka_unit_test(the_usual_calls_are_no_flood),
+		cmocka_unit_test(one_kind_hides_no_other),
 		cmocka_unit_test(the_backlog_of_a_gateway_is_no_flood),
 		cmocka_unit_test(work_that_a_server_has_queued_is_no_flood),
 		cmocka_unit_test(the_backlog_of_a_relay_is_no_flood),

@@ -87,6 +87,40 @@ static void reports_of_slow_requests_are_no_stampede(void **state)
 	}
 }
 
+static int tries;
+
+/* From 15 s on, 12 requests wait for 1.2 s, each for one fetch or for several in a row. */
+static int retried(int i)
+{
+	return i >= 150 && i < 162 && (i - 150) % (12 / tries) == 0 ? 12 + (i == 158)
+								    : upstream(i) % 12;
+}
+
+static int retried_end(int i)
+{
+	return i > 150 && i <= 162 ? retried(i - 12 / tries) : upstream_end(i);
+}
+
+static void retries_are_no_stampede(void **state)
+{
+	(void)state;
+	for (tries = 1; tries <= 3; tries += 2) {
+		_cleanup_json_ json_t *s = NULL;
+		struct ev_record e;
+
+		ev__run(&e, (struct ev_run){.faults = "", .workloads = HTTP});
+		bins(&e, (struct herd_series){"n1", "n2", 80, 100, 300, downstream, downstream,
+					      downstream});
+		bins(&e, (struct herd_series){"n2", "n3", 8080, 100, 300, retried, retried,
+					      retried_end});
+		for (int i = 0; i < 13; i++)
+			request(&e, i, 0, 14950, 14950, 16250, "ok", ",\"key\":0");
+		s = ev__until(&e, 30000, "end");
+		assert_int_equal(any_contains(at(s, "herd.evidence"), "words", "open at once"),
+				 tries == 1);
+	}
+}
+
 static int first_peak;
 
 static int two_peaks(int i)
@@ -842,6 +876,7 @@ int main(void)
 		cmocka_unit_test(a_late_workload_is_no_stampede),
 		cmocka_unit_test(deferred_calls_are_no_stampede),
 		cmocka_unit_test(a_series_of_fetches_is_no_stampede),
+		cmocka_unit_test(retries_are_no_stampede),
 		cmocka_unit_test(an_earlier_peak_hides_no_stampede),
 		cmocka_unit_test(reports_of_slow_requests_are_no_stampede),
 		cmocka_unit_test(the_backlog_of_the_clients_is_not_a_stampede),

@@ -10,6 +10,7 @@
 #include "judge/analysis/herd/metastable.h"
 #include "judge/analysis/herd/retries.h"
 #include "judge/analysis/herd/stampede.h"
+#include "lib/cleanup.h"
 #include "lib/text.h"
 
 #include <math.h>
@@ -142,9 +143,25 @@ void herd__classify(const struct history *h, const struct timing *t, struct herd
 		exposed |= herd_metric__name(h, m) && m->windows->active.n;
 	}
 	if (x->kind != HERD_NONE)
-		x->kind_unknown = NULL;
+		x->other_kind_unknown = TAKE_PTR(x->kind_unknown);
 	else if (!recorded)
 		x->kind_unknown = "neither a workload nor traffic to a service was recorded";
 	else if (!exposed)
 		x->kind_unknown = "no workload ran during a fault, and no traffic was recorded";
+}
+
+int herd__has_kind(const struct herd *x, const char *name, const char **ret_why)
+{
+	enum herd_kind k = HERD_STAMPEDE;
+
+	while (k <= HERD_RETRIES && strcmp(herd_kind__name(k), name) != 0)
+		k++;
+	if (k > HERD_RETRIES)
+		return x->kind == HERD_NONE;
+	if (herd__has_evidence(x, k))
+		return 1;
+	*ret_why = k == HERD_RETRIES && x->kind == HERD_STAMPEDE
+			   ? "the fetches of a cache stampede may hide retries"
+			   : x->other_kind_unknown;
+	return *ret_why ? -1 : 0;
 }

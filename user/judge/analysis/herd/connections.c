@@ -573,6 +573,21 @@ static struct bin_counts on_port(const struct history *h, const struct herd_metr
 }
 
 /*
+ * A client that cannot connect tries once for each request. Returns whether the @peak of connections in @w
+ * is only the usual requests, and few of those connections were established at once.
+ */
+static bool are_usual_requests(const struct history *h, const struct connections *c,
+			       struct window w, double peak)
+{
+	_cleanup_(bin_counts__free) struct bin_counts established =
+		of_service(h, c->m, BINS_OPENED, &c->all);
+	const double usual = service__rates(h, c->m->bins, c->m->windows->baseline).requests *
+			     SECONDS(c->all.width_ns);
+
+	return !exceeds(peak, usual, 1.5, 4) && !is_burst(c, peak_in(&established, w));
+}
+
+/*
  * Finds the bin in which the most connections of a service closed, and a flood after it.
  * Connections that had just been opened do not count: they closed normally after one response.
  */
@@ -604,7 +619,7 @@ static void check_mass_close(const struct history *h, struct herd *x, const stru
 	peak = peak_in(&c->herd, after);
 	if (most - sum_in(&opened, before) < FAILURES_MIN || !is_burst(c, peak) ||
 	    !exceeds(peak, mean_in(&c->herd, after), 1.5, 4) || recurs(c, after, peak) ||
-	    check_backlog(h, x, c, after))
+	    are_usual_requests(h, c, after, peak) || check_backlog(h, x, c, after))
 		return;
 	text__add(&t, "%.0f connections closed at once at %s, and within %.0f s ", most,
 		  as_time(at).v, SECONDS(after.end_ns - at));

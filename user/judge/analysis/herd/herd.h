@@ -126,6 +126,7 @@ struct herd {
 	enum herd_kind kind;
 	int metastable;				       /* 0, 1, or -1 if unknown */
 	const char *kind_unknown, *metastable_unknown; /* the reasons; NULL if known */
+	const char *other_kind_unknown; /* why there may be another kind besides @kind, or NULL */
 	struct herd_evidence *evidence; /* that for @kind comes first, that for no kind last */
 	size_t n_evidence;
 	const struct herd_metric *periodic; /* the one whose period is reported, or NULL */

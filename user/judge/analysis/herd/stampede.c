@@ -16,7 +16,8 @@
  * forwarded more although its clients did not request more. Downstream traffic is measured in
  * bytes, because one connection may carry many requests, or in connections if no bytes were
  * recorded. If there are workloads, about as many of their reads must have been waiting, because a
- * queue that is drained in the background has such a spike too.
+ * queue that is drained in the background has such a spike too. So have retries, with or without keys,
+ * so there must not be several fetches for each request that waited.
  *
  * A node that forwards most requests even before the fault is an ordinary client, not a cache, also
  * if it fails over to another replica or balances its load over several. If the baseline has almost
@@ -752,6 +753,29 @@ static bool may_share_object(const struct history *h, int cache, const struct co
 }
 
 /*
+ * Returns whether clearly more fetches began in the rise of @c than requests lasted long enough to await one.
+ * In a stampede, each request adds one fetch. Here each may have had several, as with retries or hedging.
+ */
+static bool exceed_waiting_requests(const struct history *h, const struct conn_series *up,
+				    const struct open_peak *c, struct window rise)
+{
+	const int64_t opened = sum(up->opened, c->rise_bin + 1, c->bin + 1, up->n);
+	int64_t open = 0, open_ns = 0, waiting = 0;
+	struct history_op a;
+
+	for (size_t i = c->rise_bin + 1; i < c->bin; i++) {
+		open += up->opened[i] - up->closed[i];
+		open_ns += open * up->width_ns;
+	}
+	/* By Little's law, a fetch took at least open_ns / opened on average. */
+	for (size_t i = 0; i < h->n_attempts && opened; i++)
+		waiting += history__attempt(h, i, &a) && a.invoke_ns < rise.end_ns &&
+			   a.return_ns >= rise.start_ns &&
+			   a.return_ns - a.invoke_ns >= open_ns / opened / 2;
+	return h->n_attempts && 2 * opened > 3 * waiting;
+}
+
+/*
  * Returns whether the responses of the cache did not wait for the fetches of the peak @c. Until the first of
  * those ended, each bin has about as many errors and unusually slow responses as new connections. So it is if
  * an application reports each such request to a tracing or logging server.
@@ -874,6 +898,11 @@ static void evaluate(const struct history *h, const struct timing *t, const stru
 	if (keys <= 0 && h->n_attempts && !awaited) {
 		best->doubt =
 			"a service got many connections at once, but few reads were waiting for them, so the traffic does not show that they were fetches of a cache";
+		return;
+	}
+	if (exceed_waiting_requests(h, &up, &c, rise)) {
+		best->doubt =
+			"a service got several connections for each request that waited, so they may be retries rather than fetches of a cache";
 		return;
 	}
 	stampede__free(best);
