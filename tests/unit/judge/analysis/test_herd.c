@@ -89,9 +89,9 @@ static int calls(int i)
 	return refused(i) ? 0 : calls_per_bin;
 }
 
-static int none(int i)
+static int refilled(int i)
 {
-	return 0 * i;
+	return i == 164 ? 24 : 0;
 }
 
 /* A pool whose server is down tries one connection for each of its usual calls. */
@@ -103,8 +103,8 @@ static void the_usual_calls_are_no_flood(void **state)
 		struct ev_record e;
 
 		ev__run(&e, (struct ev_run){.faults = "", .workloads = HTTP});
-		bins(&e, (struct herd_series){"n1", "n2", 80, 100, 300, refused, none, close_all,
-					      .data = calls, .responses = calls});
+		bins(&e, (struct herd_series){"n1", "n2", 80, 100, 300, refused, refilled,
+					      close_all, .data = calls, .responses = calls});
 		s = ev__until(&e, 30000, "end");
 		assert_int_equal(any_contains(at(s, "herd.evidence"), "words", "closed at once"),
 				 calls_per_bin == 1);

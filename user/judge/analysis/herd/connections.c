@@ -37,6 +37,7 @@
 #define FAILURES_MIN 5
 /* Nor does each of them explain more than this many connections. */
 #define BACKLOG_FACTOR 3
+#define PLATEAU_BINS 5
 #define BINS_MAX 1000000
 
 /* Counts in bins of equal width, from run time 0. */
@@ -573,18 +574,24 @@ static struct bin_counts on_port(const struct history *h, const struct herd_metr
 }
 
 /*
- * A client that cannot connect tries once for each request. Returns whether the @peak of connections in @w
- * is only the usual requests, and few of those connections were established at once.
+ * A pool that has lost its connections opens one for each request, until it is full again. Returns whether
+ * the @peak in @w may be no more than that. If the rate was as high only briefly, the kind is unknown.
  */
-static bool are_usual_requests(const struct history *h, const struct connections *c,
-			       struct window w, double peak)
+static bool check_usual_requests(const struct history *h, struct herd *x,
+				 const struct connections *c, struct window w, double peak)
 {
-	_cleanup_(bin_counts__free) struct bin_counts established =
-		of_service(h, c->m, BINS_OPENED, &c->all);
 	const double usual = service__rates(h, c->m->bins, c->m->windows->baseline).requests *
 			     SECONDS(c->all.width_ns);
+	int near_peak = 0;
 
-	return !exceeds(peak, usual, 1.5, 4) && !is_burst(c, peak_in(&established, w));
+	if (exceeds(peak, usual, 1.5, 4))
+		return false;
+	for (size_t i = bin_at(&c->herd, w.start_ns); i < bin_at(&c->herd, w.end_ns); i++)
+		near_peak += 1.5 * (double)c->herd.v[i] >= peak;
+	if (near_peak < PLATEAU_BINS)
+		x->kind_unknown =
+			"connections that had closed at once came back at once, but no faster than the usual requests, which may have opened them";
+	return true;
 }
 
 /*
@@ -619,7 +626,7 @@ static void check_mass_close(const struct history *h, struct herd *x, const stru
 	peak = peak_in(&c->herd, after);
 	if (most - sum_in(&opened, before) < FAILURES_MIN || !is_burst(c, peak) ||
 	    !exceeds(peak, mean_in(&c->herd, after), 1.5, 4) || recurs(c, after, peak) ||
-	    are_usual_requests(h, c, after, peak) || check_backlog(h, x, c, after))
+	    check_usual_requests(h, x, c, after, peak) || check_backlog(h, x, c, after))
 		return;
 	text__add(&t, "%.0f connections closed at once at %s, and within %.0f s ", most,
 		  as_time(at).v, SECONDS(after.end_ns - at));
