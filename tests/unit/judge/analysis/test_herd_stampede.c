@@ -828,6 +828,32 @@ static void a_pool_may_hide_a_stampede(void **state)
 	assert_true(json_is_null(at(s, "herd.kind")));
 }
 
+static int pooled(int i)
+{
+	return upstream(i) + (i == 151 ? 12 : 0);
+}
+
+/* One URL needs no key. The connections stay open, so only the reads that wait show the fetches. */
+static void a_pool_may_hide_a_stampede_without_keys(void **state)
+{
+	(void)state;
+	for (int wait_ms = 5; wait_ms < 1000; wait_ms += 595) {
+		_cleanup_json_ json_t *s = NULL;
+		struct ev_record e;
+
+		start_with_partition(&e, NULL);
+		bins(&e, (struct herd_series){"n1", "n2", 80, 100, 300, .bytes = downstream,
+					      .packets = downstream, .data = downstream});
+		bins(&e, (struct herd_series){"n2", "n3", 8080, 100, 300, .bytes = pooled,
+					      .packets = downstream, .data = pooled});
+		for (int ms = 0; ms < 28000; ms += 20)
+			request(&e, ms / 20, 0, ms, ms, ms + (ms / 400 == 37 ? wait_ms : 5), "ok",
+				"");
+		s = ev__until(&e, 30000, "end");
+		assert_int_equal(json_is_null(at(s, "herd.kind")), wait_ms > 5);
+	}
+}
+
 static void a_backend_on_the_same_port_hides_no_stampede(void **state)
 {
 	_cleanup_json_ json_t *s = NULL;
@@ -903,6 +929,7 @@ int main(void)
 		cmocka_unit_test(fragments_of_pages_prove_no_stampede),
 		cmocka_unit_test(a_lasting_stampede_may_begin_with_its_peak),
 		cmocka_unit_test(a_pool_may_hide_a_stampede),
+		cmocka_unit_test(a_pool_may_hide_a_stampede_without_keys),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -648,7 +648,10 @@ static bool may_hide_stampede(const struct history *h, const struct timing *t, i
 	else if ((fetches < 2 * SPIKE || packets < usual + keys) &&
 		 2 * sum(up->closed, (size_t)(w.start_ns / up->width_ns), up->n, up->n) >= packets)
 		return false;
-	return keys > 0 && 2 * (packets - own_backlog(h, cache, w)) > 3 * keys;
+	packets -= own_backlog(h, cache, w);
+	/* Without keys, all reads that waited may have been for one. */
+	return keys > 0 ? 2 * packets > 3 * keys
+			: MIN(packets, most_reads_waiting(h, w)) >= 2 * SPIKE;
 }
 
 struct stampede {
