@@ -126,8 +126,8 @@ def at_most(expected):
 def limits(summary, path, value):
     """Returns the lowest and the highest time that the `value` at `path` stands for, with its bound or its range."""
     bound = summary['bounds'].get(path)
-    low, high = summary['ranges'].get(path, (value, value))
-    return 0 if bound == 'at most' else low, float('inf') if bound == 'at least' else high
+    low, high = summary['ranges'].get(path, (0 if bound == 'at most' else value, value))
+    return low, float('inf') if bound == 'at least' else high
 
 
 @functools.cache

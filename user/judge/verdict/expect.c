@@ -979,7 +979,9 @@ static bool holds(enum expect_op op, int side)
 int expect__test(const struct expect *e, struct metric_value v)
 {
 	const struct metric *m = e->metric;
-	double low = v.kind != VALUE_AT_MOST ? v.number - v.under : m->negative ? -INFINITY : 0;
+	double low = v.kind != VALUE_AT_MOST || v.under ? v.number - v.under
+		     : m->negative			? -INFINITY
+							: 0;
 	double high = v.kind != VALUE_AT_LEAST ? v.number + v.over : m->max ?: INFINITY;
 	int met = 0, missed = 0;
 
@@ -1035,8 +1037,9 @@ char *expect__format(const struct expect *e, struct metric_value v)
 {
 	enum metric_unit unit = e->metric->unit;
 	struct text t = {0};
+	const bool has_both_bounds = v.kind == VALUE_AT_MOST && v.under;
 
-	if (metric_value__bound(v))
+	if (metric_value__bound(v) && !has_both_bounds)
 		text__add(&t, "%s ", metric_value__bound(v));
 	if (v.kind == VALUE_NEVER) {
 		text__add(&t, "never");
@@ -1047,7 +1050,7 @@ char *expect__format(const struct expect *e, struct metric_value v)
 	} else if (unit == UNIT_LEVEL) {
 		text__add(&t, "L%d", (int)v.number);
 	} else {
-		if (metric_value__is_coarse(v) ||
+		if (has_both_bounds || metric_value__is_coarse(v) ||
 		    (v.kind == VALUE_EXACT && expect__test(e, v) < 0)) {
 			add_number(&t, (v.number - v.under) / e->scale, e->number / e->scale);
 			text__add(&t, " to ");

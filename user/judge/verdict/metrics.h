@@ -62,7 +62,10 @@ struct metric_value {
 	enum value_kind kind;
 	double number;	    /* in the unit of the metric; a level; 0 or 1; infinite for "never" */
 	const char *string; /* for UNIT_STRING; borrowed */
-	/* The resolution of a VALUE_EXACT: the true value may be this much lower, or higher. */
+	/*
+	 * The resolution of a VALUE_EXACT: the true value may be this much lower, or higher. A VALUE_AT_MOST has
+	 * @under if a lower bound is known too; if that is 0, it may be lower by any amount.
+	 */
 	double under, over;
 };
 

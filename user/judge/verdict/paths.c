@@ -160,7 +160,7 @@ struct metric_value metric_value__at(enum metric_unit unit, const json_t *summar
 		return (struct metric_value){VALUE_UNKNOWN};
 	if (bound && v.kind == VALUE_EXACT)
 		v.kind = !strcmp(bound, "at least") ? VALUE_AT_LEAST : VALUE_AT_MOST;
-	if (json_array_size(range) == 2 && v.kind == VALUE_EXACT) {
+	if (json_array_size(range) == 2 && (v.kind == VALUE_EXACT || v.kind == VALUE_AT_MOST)) {
 		v.under = v.number - json_number_value(json_array_get(range, 0));
 		v.over = json_number_value(json_array_get(range, 1)) - v.number;
 	}

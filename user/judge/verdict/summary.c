@@ -79,7 +79,7 @@ static struct metric_value measure(const struct metric *m, const struct metric_a
 	if (v.kind == VALUE_EXACT && is_set(at, m->at_least))
 		v.kind = VALUE_AT_LEAST;
 	else if (v.kind == VALUE_EXACT && is_set(at, m->at_most))
-		v.kind = VALUE_AT_MOST;
+		v = (struct metric_value){VALUE_AT_MOST, v.number};
 	return v;
 }
 
@@ -188,7 +188,7 @@ static json_t *value_json(struct summary_builder *b, const struct metric *m,
 		set_unknown(b, m, lacks, at);
 	if (metric_value__bound(v))
 		json_object_set_new(b->bounds, b->path.v, json_string(metric_value__bound(v)));
-	if (v.kind == VALUE_EXACT && (v.under || v.over))
+	if ((v.kind == VALUE_EXACT || v.kind == VALUE_AT_MOST) && (v.under || v.over))
 		json_object_set_new(b->ranges, b->path.v, range_json(v, m->unit));
 	if (m->by_default && applies && b->defaults)
 		add_default(b, m, at);
