@@ -893,14 +893,15 @@ static void evaluate(const struct history *h, const struct timing *t, const stru
 		return;
 	}
 	awaited = 2 * most_reads_waiting(h, rise) >= fetches;
-	if (keys > 0 && may_be_fan_out(h, &up, &c, awaited && fetches > FRAGMENTS_MAX * keys)) {
-		best->doubt =
-			"a service got several connections at once for each key of a cache, but they were not seen to grow with the requests, so each key may need several of the service";
-		return;
-	}
 	if (keys <= 0 && h->n_attempts && !awaited) {
 		best->doubt =
 			"a service got many connections at once, but few reads were waiting for them, so the traffic does not show that they were fetches of a cache";
+		return;
+	}
+	if (h->n_attempts &&
+	    may_be_fan_out(h, &up, &c, awaited && fetches > FRAGMENTS_MAX * MAX(keys, 1))) {
+		best->doubt =
+			"a service got several connections at once for each key of a cache, but they were not seen to grow with the requests, so each key may need several of the service";
 		return;
 	}
 	if (exceed_waiting_requests(h, &up, &c, rise)) {
