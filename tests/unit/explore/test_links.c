@@ -56,9 +56,10 @@ struct scenario {
 	bool cut_short; /* the heal spares the last requests three calls in all */
 	int fallback; /* the calls per request from web to disk, which has none without the fault */
 	bool heartbeat; /* a closed loop sends a fifth of the requests in the fault, and disk gets constant calls */
-	bool pool;    /* a pool opens three connections in each second of the fault */
-	bool queued;  /* six calls for each request of the fault are sent after it */
-	bool control; /* the fault has no effect */
+	bool pool;     /* a pool opens three connections in each second of the fault */
+	bool queued;   /* six calls for each request of the fault are sent after it */
+	bool gives_up; /* the failures are timeouts of the client */
+	bool control;  /* the fault has no effect */
 };
 
 static void write_request(FILE *f, const struct scenario *x, int at_ms, int i)
@@ -81,12 +82,13 @@ static void write_request(FILE *f, const struct scenario *x, int at_ms, int i)
 		"\"user\","
 		"\"op\":\"request\",\"intent\":%d,\"value\":null,\"key\":%d,\"status\":%s,"
 		"\"intended_ns\":%d000000,"
-		"\"invoke_ns\":%d000000,\"return_ns\":%d000000,\"outcome\":\"%s\"}\n",
+		"\"invoke_ns\":%d000000,\"return_ns\":%d000000,\"outcome\":\"%s\"%s}\n",
 		end_ms, i % 40, i, x->keys ? i % 5 : 0,
 		affected && strcmp(x->outcome, "ok") != 0 ? "502" : "200", at_ms, at_ms, end_ms,
 		x->flaky && i % 10 == 0 ? "fail"
 		: affected		? x->outcome
-					: "ok");
+					: "ok",
+		affected && x->gives_up ? ",\"cause\":\"timeout\"" : "");
 }
 
 static void write_rare_request(FILE *f, int at_ms, int latency_ms)
@@ -206,6 +208,7 @@ static void impact_is_classified(void **state)
 		{"a pause of the host", 600, "ok", 0, false, "unaffected", 1, .only = 4},
 		{"errors", 10, "fail", 1, false, "errors", 1},
 		{"a timeout below the fault's length", 1900, "fail", 1, false, "errors", 1},
+		{"that of the client", 1900, "fail", 1, false, "unknown", 1, .gives_up = true},
 		{"a timeout just below it", 2500, "fail", 1, false, "errors", 1},
 		{"a cache that stops hiding calls", 10, "fail", 1, false, "errors", 1, true},
 		{"no timeout", 0, "ok", 1, false, "hangs", 1},

@@ -162,7 +162,8 @@ struct link_episode {
 	struct hist usual; /* the latencies of the control run */
 	int64_t slowest_usual_ns;
 	bool timeout_uncertain; /* slow work explains the waits only if fast routes do not use the link */
-	int64_t outlasting_ns;	 /* the longest latency beyond the heal that no timeout explains */
+	int64_t outlasting_ns; /* the longest latency beyond the heal that no timeout explains */
+	int64_t abandoned_ns; /* the longest wait that a client's own timeout ended during the fault */
 	int64_t last_pending_ns; /* when the last pending request was sent */
 };
 
@@ -225,6 +226,10 @@ static void count_request(struct link_episode *x, const struct history_op *o)
 	     (proven_timeout(x) > SLOWER_NS &&
 	      latency > proven_timeout(x) + x->slowest_usual_ns + LONG_WAIT_MIN_NS)))
 		x->outlasting_ns = MAX(x->outlasting_ns, latency);
+	/* The timeout of a command cannot be replaced, and shows none of the service. */
+	if (!is_delay(x->h->faults) && o->cause == CAUSE_TIMEOUT && o->return_ns <= x->w.end_ns &&
+	    latency > proven_timeout(x) + SLOWER_NS)
+		x->abandoned_ns = MAX(x->abandoned_ns, latency);
 	/*
 	 * Only requests from the first third of the fault count as pending. For a later one, the
 	 * service's own timeout may not have expired yet. Nor has it if another request showed a longer one.
@@ -427,12 +432,13 @@ static bool piles_up(const struct link_episode *x, int64_t horizon_ns)
 						       round(expected / late.n)}) < 0.05;
 }
 
-/* Returns whether a request has waited until the heal, and no timeout or slow tail explains that. */
+/* Returns whether a request has waited until the heal, or as long as its client would, and no timeout or slow tail explains that. */
 static bool may_hang(const struct link_episode *x)
 {
 	const int64_t slowest_ns = MAX(x->slowest_usual_ns, hist__quantile(&x->baseline, 1));
 
-	if (x->timeout_uncertain || x->outlasting_ns > slowest_ns + LONG_WAIT_MIN_NS)
+	if (x->timeout_uncertain || x->outlasting_ns > slowest_ns + LONG_WAIT_MIN_NS ||
+	    x->abandoned_ns > slowest_ns + SLOWER_NS)
 		return true;
 	/* TCP retransmits a SYN after a second, but backs off for data. */
 	return x->outlasting_ns && slowest_ns > LONG_WAIT_MIN_NS &&
@@ -1038,6 +1044,11 @@ static void describe_impact(struct link_episode *x, enum link_impact impact, str
 			text__add(
 				t,
 				"too few requests to tell its errors from the usual ones; raise `rate` or --fault-duration");
+		else if (x->abandoned_ns)
+			text__add(
+				t,
+				"the clients gave up after %s, which hides whether the service would hang; give them a timeout above --fault-duration",
+				as_seconds(x->abandoned_ns).v);
 		else if (x->timeout_uncertain)
 			text__add(
 				t,

@@ -350,10 +350,16 @@ static double resample(const struct blocks *b, const struct statistic *w, struct
 
 ORDER_VALUES(by_value, double);
 
+/* A command sets its own pace, and most load generators wait for each response. */
+static bool may_be_closed(const struct history_workload *w)
+{
+	return w->closed || w->command.exists;
+}
+
 static bool has_random_arrivals(const struct history *h)
 {
 	for (size_t i = 0; i < h->n_workloads; i++)
-		if (h->workloads[i].poisson || h->workloads[i].closed)
+		if (h->workloads[i].poisson || may_be_closed(&h->workloads[i]))
 			return true;
 	return false;
 }
@@ -944,7 +950,7 @@ static void check_counts(const struct compare_rows *rows, struct comparison *c)
 static bool has_closed_loop(const struct history *h)
 {
 	for (size_t i = 0; i < h->n_workloads; i++)
-		if (h->workloads[i].closed)
+		if (may_be_closed(&h->workloads[i]))
 			return true;
 	return false;
 }

@@ -460,6 +460,15 @@ static bool reads_output(const struct matcher *matcher)
 	return false;
 }
 
+#define TIMEOUT_EXIT_STATUS 124
+
+/* Returns whether the wait @status of @command is that of `curl --max-time` or of timeout(1). */
+static bool has_timed_out(const char *command, int status)
+{
+	return (status == W_EXITCODE(CURLE_OPERATION_TIMEDOUT, 0) && strstr(command, "curl ")) ||
+	       (status == W_EXITCODE(TIMEOUT_EXIT_STATUS, 0) && strstr(command, "timeout "));
+}
+
 static void exchange_command(struct custom_store *s, const struct custom_exchange *x,
 			     const struct matcher *matcher, struct match_result *match,
 			     struct response *resp)
@@ -492,6 +501,8 @@ static void exchange_command(struct custom_store *s, const struct custom_exchang
 	if (r)
 		return response__errno(resp, r, true);
 	classify_output(matcher, status, text, len, match, resp);
+	if (resp->outcome == OUTCOME_UNKNOWN && has_timed_out(x->text, status))
+		resp->cause = CAUSE_TIMEOUT;
 }
 
 /* The agent has run a command in the pod, or read an object and given the result a status. */
