@@ -158,6 +158,13 @@ static void a_command_whose_requests_hang(void **state)
 			       failed ? "" : "they may have hung");
 	}
 
+	/* It exits well after the heal, but its last request failed before that. */
+	start(&e, COMMAND(""), "", 20000);
+	operations(&e, 0, 10000, 50, NULL);
+	operations(&e, 10050, 18000, 1000, "refused");
+	assert_verdict(finish(&e, 0, 21500, 0, ""), "unknown",
+		       "ended while its requests were failing");
+
 	/* A burst at the start, and a ramp at the end, are no hang. */
 	start(&e, COMMAND(""), "", 20000);
 	operations(&e, 0, 1000, 2, NULL);

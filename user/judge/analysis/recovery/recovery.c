@@ -405,6 +405,7 @@ static void check_early_stop(const struct history *h, const struct timing *t,
 	struct window fault, tail;
 	int64_t recovered_ns;
 	size_t k = 0;
+	bool went_on;
 
 	while (k + 1 < t->faults.n && t->faults.v[k + 1].start_ns < active.end_ns)
 		k++;
@@ -418,9 +419,10 @@ static void check_early_stop(const struct history *h, const struct timing *t,
 			record_recovery(r, i, time__open(0), fault.end_ns, RECOVERY_OBSERVED);
 		return;
 	}
-	/* analyze_heal() has judged a workload that went on for long enough after the heal. */
-	if (s->down_ns < TAIL_MIN_NS &&
-	    (active.end_ns - fault.end_ns >= TAIL_MIN_NS || !ends_failing(h, t, b, i, tail)))
+	/* analyze_heal() has judged a workload that went on for long enough after the heal, and sent requests. */
+	went_on = active.end_ns - fault.end_ns >= TAIL_MIN_NS &&
+		  goodput_bins__sum(b, s, (struct window){fault.end_ns, active.end_ns}).due > 0;
+	if (s->down_ns < TAIL_MIN_NS && (went_on || !ends_failing(h, t, b, i, tail)))
 		return;
 	recovered_ns = recovery_seen_by_other(h, t, b, i / 2, k);
 	if (recovered_ns == HISTORY_NONE) {
@@ -430,7 +432,7 @@ static void check_early_stop(const struct history *h, const struct timing *t,
 		return;
 	}
 	s->down_ns = 0;
-	if (active.end_ns - fault.end_ns >= TAIL_MIN_NS && recovered_ns < after_fault(t, k).end_ns)
+	if (went_on && recovered_ns < after_fault(t, k).end_ns)
 		record_recovery(r, i, time__exact(recovered_ns - fault.end_ns), fault.end_ns,
 				RECOVERY_WORKLOAD_ENDED);
 }
