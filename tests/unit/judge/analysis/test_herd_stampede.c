@@ -121,6 +121,41 @@ static void retries_are_no_stampede(void **state)
 	}
 }
 
+/* The requests of a closed loop come in groups. Each causes a SYN, whose connection opens 500 ms later. */
+static int grouped(int i)
+{
+	return i >= 150 && i < 160 ? (i < 155 ? 8 : 1) : 0;
+}
+
+static int grouped_opened(int i)
+{
+	return grouped(i - 5);
+}
+
+static int grouped_closed(int i)
+{
+	return grouped(i - 15);
+}
+
+static void a_slow_handshake_hides_no_stampede(void **state)
+{
+	_cleanup_json_ json_t *s = NULL;
+	struct ev_record e;
+	int id = 0;
+
+	(void)state;
+	ev__run(&e, (struct ev_run){.faults = "", .workloads = HTTP});
+	bins(&e,
+	     (struct herd_series){"n1", "n2", 80, 100, 300, downstream, downstream, downstream});
+	bins(&e, (struct herd_series){"n2", "n3", 8080, 100, 300, grouped, grouped_opened,
+				      grouped_closed});
+	for (int i = 150; i < 165; i++)
+		for (int k = 0; k < (grouped(i) ?: 1); k++)
+			request(&e, id++, 0, 100 * i, 100 * i, 16550, "ok", ",\"key\":0");
+	s = ev__until(&e, 30000, "end");
+	assert_string_at(s, "herd.kind", "cache stampede");
+}
+
 static int first_peak;
 
 static int two_peaks(int i)
@@ -903,6 +938,7 @@ int main(void)
 		cmocka_unit_test(deferred_calls_are_no_stampede),
 		cmocka_unit_test(a_series_of_fetches_is_no_stampede),
 		cmocka_unit_test(retries_are_no_stampede),
+		cmocka_unit_test(a_slow_handshake_hides_no_stampede),
 		cmocka_unit_test(an_earlier_peak_hides_no_stampede),
 		cmocka_unit_test(reports_of_slow_requests_are_no_stampede),
 		cmocka_unit_test(the_backlog_of_the_clients_is_not_a_stampede),

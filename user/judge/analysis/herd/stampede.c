@@ -69,7 +69,7 @@
 
 struct conn_series {
 	int64_t *opened, *closed, *bytes, *data;
-	int64_t *retransmits;
+	int64_t *syn, *retransmits;
 	int64_t *waited_us; /* BINS_FIRST_BYTE_US */
 	size_t n;
 	int64_t width_ns;
@@ -81,6 +81,7 @@ static void conn_series__free(struct conn_series *f)
 	free(f->closed);
 	free(f->bytes);
 	free(f->data);
+	free(f->syn);
 	free(f->retransmits);
 	free(f->waited_us);
 }
@@ -104,6 +105,7 @@ static void conn_series__collect(const struct history *h, const struct timing *t
 	f->closed = xcalloc(f->n, sizeof(*f->closed));
 	f->bytes = xcalloc(f->n, sizeof(*f->bytes));
 	f->data = xcalloc(f->n, sizeof(*f->data));
+	f->syn = xcalloc(f->n, sizeof(*f->syn));
 	f->retransmits = xcalloc(f->n, sizeof(*f->retransmits));
 	f->waited_us = xcalloc(f->n, sizeof(*f->waited_us));
 	for (size_t i = 0; i < h->n_bins; i++) {
@@ -115,6 +117,7 @@ static void conn_series__collect(const struct history *h, const struct timing *t
 		bins__add(b, BINS_CLOSED, f->width_ns, f->closed, f->n);
 		bins__add(b, BINS_BYTES, f->width_ns, f->bytes, f->n);
 		bins__add(b, BINS_DATA_PACKETS, f->width_ns, f->data, f->n);
+		bins__add(b, BINS_SYN, f->width_ns, f->syn, f->n);
 		bins__add(b, BINS_RETRANSMITS, f->width_ns, f->retransmits, f->n);
 		bins__add(b, BINS_FIRST_BYTE_US, f->width_ns, f->waited_us, f->n);
 	}
@@ -573,6 +576,24 @@ static bool continues_without_limit(const struct history *h, const struct conn_s
 	       most_reads_waiting(h, second_half) * bins >= open_sum / 2;
 }
 
+/* A delay separates a SYN from its connection. Returns by how long, up to 2 s, for those of the bins @first to before @end. */
+static int64_t handshake_time(const struct conn_series *up, size_t first, size_t end)
+{
+	int64_t least = INT64_MAX, ns = 0;
+
+	for (size_t k = 0; k <= first && (int64_t)k * up->width_ns <= 2 * NS_PER_S; k++) {
+		int64_t unmatched = 0;
+
+		for (size_t i = first; i < end; i++)
+			unmatched += llabs(up->syn[i - k] - up->opened[i]);
+		if (unmatched < least) {
+			least = unmatched;
+			ns = (int64_t)k * up->width_ns;
+		}
+	}
+	return ns;
+}
+
 /*
  * In a stampede, each request causes a fetch until the first one has its response. Returns whether the
  * fetches died down well before that, as they do once all keys of the origin are being fetched,
@@ -583,6 +604,7 @@ static bool may_be_fan_out(const struct history *h, const struct conn_series *up
 {
 	size_t first = c->rise_bin + !up->opened[c->rise_bin], end = c->bin, middle;
 	double requests[2] = {0};
+	int64_t lag_ns;
 	struct history_op a;
 
 	if (continues_without_limit(h, up, c))
@@ -593,9 +615,11 @@ static bool may_be_fan_out(const struct history *h, const struct conn_series *up
 	if (end == up->n)
 		end = c->bin + 1;
 	middle = (first + end + 1) / 2;
+	lag_ns = handshake_time(up, first, end);
 	for (size_t i = 0; i < h->n_attempts; i++) {
-		const size_t bin =
-			history__attempt(h, i, &a) ? (size_t)(a.invoke_ns / up->width_ns) : end;
+		const size_t bin = history__attempt(h, i, &a)
+					   ? (size_t)((a.invoke_ns + lag_ns) / up->width_ns)
+					   : end;
 
 		requests[bin >= middle] += bin >= first && bin < end;
 	}
@@ -904,7 +928,8 @@ static void evaluate(const struct history *h, const struct timing *t, const stru
 			"a service got several connections at once for each key of a cache, but they were not seen to grow with the requests, so each key may need several of the service";
 		return;
 	}
-	if (exceed_waiting_requests(h, &up, &c, rise)) {
+	/* A cache that serves stale data meanwhile makes no request wait. */
+	if (awaited && exceed_waiting_requests(h, &up, &c, rise)) {
 		best->doubt =
 			"a service got several connections for each request that waited, so they may be retries rather than fetches of a cache";
 		return;
