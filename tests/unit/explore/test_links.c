@@ -343,6 +343,9 @@ static void sweeps_use_the_verdicts_of_their_runs(void **state)
 #define EXIT                                                                                 \
 	"{\"verdict\":\"pass\",\"servers\":{\"exits\":[{\"node\":\"web\",\"command\":\"w\"," \
 	"\"status\":\"exit status 0\",\"at_s\":3}]}}"
+#define EXITS                                                                                  \
+	"{\"servers\":{\"exits\":[{\"node\":\"web\",\"status\":\"exit status 1\",\"at_s\":3}," \
+	"{\"node\":\"web\",\"status\":\"exit status 1\",\"at_s\":4}]}}"
 #define LOST                                                                  \
 	"{\"verdict\":\"fail\",\"defaults\":[{\"expr\":\"writes.lost == 0\"," \
 	"\"verdict\":\"fail\",\"found\":\"7\"}]}"
@@ -359,6 +362,8 @@ static void sweeps_use_the_verdicts_of_their_runs(void **state)
 		 "Inconclusive, because the run with a reset between web and db has no verdict: why."},
 		{EXIT, PASS, false, "fail",
 		 "web exited after a cut between web and db began: exit status 0."},
+		{EXITS, PASS, false, "fail",
+		 "web exited after a cut between web and db began: exit status 1 (2 times)."},
 		{EXIT, EXIT, true, "pass", ""},
 		{"{\"recovery\":{\"time_s\":\"never\"}}", PASS, true, "fail",
 		 "No recovery: after a cut between web and db, the service had not recovered when the trial ended."},

@@ -34,18 +34,41 @@ static void name_trial(struct finding *f, const char *before, const json_t *tria
 		     json__text(f->element, "from", ""), json__text(f->element, "to", ""));
 }
 
+/* Returns how many of the first @n of @exits have the node and the status of @x. */
+static size_t count_like(const json_t *exits, size_t n, const json_t *x)
+{
+	size_t count = 0;
+
+	for (size_t i = 0; i < n; i++) {
+		const json_t *y = json_array_get(exits, i);
+
+		count += !strcmp(json__text(x, "node", ""), json__text(y, "node", "")) &&
+			 !strcmp(json__text(x, "status", ""), json__text(y, "status", ""));
+	}
+	return count;
+}
+
 static void killed(struct finding *f)
 {
 	const json_t *trial, *x;
 	size_t i, k;
 
-	json_array_foreach(trials(f), i, trial)
-		json_array_foreach(json_object_get(trial, "killed"), k, x) {
+	json_array_foreach(trials(f), i, trial) {
+		const json_t *exits = json_object_get(trial, "killed");
+
+		json_array_foreach(exits, k, x) {
+			const size_t times = count_like(exits, json_array_size(exits), x);
+
+			if (count_like(exits, k, x))
+				continue;
 			finding__add(f, "%s", json__text(x, "node", ""));
 			name_trial(f, " exited after", trial);
 			finding__add(f, " began: %s", json__text(x, "status", ""));
+			if (times > 1)
+				finding__add(f, " (%zu times)", times);
 			finding__end(f);
 		}
+	}
 }
 
 static void control_failed(struct finding *f)
