@@ -28,10 +28,7 @@ void analysis__start(const struct history *h, struct analysis *a)
 /* Clients that could not run may account for all of @x. */
 static void allow_for_stall(const struct analysis *a, struct bounded_time *x)
 {
-	if (!a->clients.stalled || !time__is_finite(*x) || x->at_least)
-		return;
-	x->at_most = true;
-	x->under_ns = x->ns;
+	x->at_most |= a->clients.stalled && time__is_finite(*x) && !x->at_least;
 }
 
 /* Each operation that waits for a program records only its own part of the restart @i. */

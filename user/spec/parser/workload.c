@@ -668,45 +668,20 @@ static void check_own_topic(struct reader *r, size_t index)
 				x->name ?: "", w->topic.name);
 }
 
-/* Returns whether @text has ${workload} in a word that does not vary between clients, as the id of an owner does. */
-static bool has_workload_in_name(const char *text)
-{
-	static const char separators[] = " \t\n\"'/?&=,;()";
-	static const char *const varying[] = {"${client}", "${value}", "${id}", "${uuid}"};
-
-	for (size_t n; text && *text; text += n + strspn(text + n, separators)) {
-		bool is_name;
-
-		n = strcspn(text, separators);
-		is_name = memmem(text, n, "${workload}", strlen("${workload}"));
-		for (size_t i = 0; i < ARRAY_SIZE(varying); i++)
-			is_name &= !memmem(text, n, varying[i], strlen(varying[i]));
-		if (is_name)
-			return true;
-	}
-	return false;
-}
-
-static bool has_workload_in_lock_name(const struct custom_exchange *x)
-{
-	bool found = has_workload_in_name(x->text) || has_workload_in_name(x->body);
-
-	for (size_t i = 0; i < x->http.n_headers; i++)
-		found |= has_workload_in_name(x->http.headers[i].value);
-	return found;
-}
-
-/* Returns whether the operations of @c on @object can tell its workloads apart. */
+/*
+ * Returns whether the operations of @c on @object can tell its workloads apart. In those of a lock, the name of
+ * the workload may be that of the owner, which is no less likely than that of the lock.
+ */
 static bool separates_workloads(const struct custom_workload *c, const char *object)
 {
 	static const char name[] = "${workload}";
 
+	if (!strcmp(object, "lock"))
+		return false;
 	if (strstr(c->session ?: "", name) || strstr(c->hello ?: "", name))
 		return true;
 	for (const struct custom_exchange *x = c->exchanges; x < c->exchanges + c->n_exchanges; x++)
-		if (!strcmp(x->check, object) &&
-		    !(strcmp(object, "lock") ? custom_exchange__uses(x, name)
-					     : has_workload_in_lock_name(x)))
+		if (!strcmp(x->check, object) && !custom_exchange__uses(x, name))
 			return false;
 	return true;
 }
@@ -768,21 +743,24 @@ static void check_own_data(struct reader *r, size_t index)
 
 	if (!strcmp(object, "none") || separates_workloads(s->workload, object))
 		return;
-	for (const struct workload *x = r->e->workloads; x < w; x++)
-		if (!strcmp(x->system ?: "", w->system) &&
-		    !(is_check(x, "none") && is_check(w, "none")) &&
-		    are_same_data(s->workload, written_object(s->workload, x), object))
+	for (const struct workload *x = r->e->workloads; x < w; x++) {
+		if (strcmp(x->system ?: "", w->system) != 0 ||
+		    (is_check(x, "none") && is_check(w, "none")) ||
+		    !are_same_data(s->workload, written_object(s->workload, x), object))
+			continue;
+		if (!strcmp(object, "lock"))
 			return reader__error(
 				r, w->pos,
-				"workload %s already writes to this %s, and each would %s; expected ${workload} in %sthe operations of system `%s`, or one workload%s",
-				x->name ?: "", !strcmp(object, "cas") ? "register" : object,
-				!strcmp(object, "lock") ? "overlook the other's holders"
-							: "take the other's values for its own",
-				!strcmp(object, "lock") ? "the name of the lock in " : "",
-				w->system,
-				share_a_server(x, w)
-					? ""
-					: ", or a system for each if their servers share no data");
+				"workload %s already uses the lock of system `%s`, and each would overlook the other's holders; expected one workload with several `endpoints`, or a system for each lock",
+				x->name ?: "", w->system);
+		return reader__error(
+			r, w->pos,
+			"workload %s already writes to this %s, and each would take the other's values for its own; expected ${workload} in the operations of system `%s`, or one workload%s",
+			x->name ?: "", !strcmp(object, "cas") ? "register" : object, w->system,
+			share_a_server(x, w)
+				? ""
+				: ", or a system for each if their servers share no data");
+	}
 }
 
 /* Returns a variable without which the check of @w would blame the server for the operation @x, or NULL. */

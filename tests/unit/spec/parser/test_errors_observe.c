@@ -210,7 +210,7 @@ static const struct error_case cases[] = {
 	     "  systems:\n  - name: kv\n    workload:\n      lock:\n"
 	     "        acquire: {http: 'http://${ip}/lock?by=${workload}-${client}'}\n"
 	     "        release: {http: 'http://${ip}/unlock?by=${workload}-${client}'}\n",
-	 "f.yaml:10:7: workload a already writes to this lock, and each would overlook the other's holders; expected ${workload} in the name of the lock in the operations of system `kv`, or one workload"},
+	 "f.yaml:10:7: workload a already uses the lock of system `kv`, and each would overlook the other's holders; expected one workload with several `endpoints`, or a system for each lock"},
 	{LAB "  observe: {workloads: [{name: w, system: http, url: 'http://a/', token: Bearer x}]}\n",
 	 "f.yaml:7:74: expected the token alone, since chaos adds `Bearer `"},
 	{LAB "  endpoints: {db: {netns: n1, ports: [6380]}}\n"

@@ -502,11 +502,9 @@ struct bounded_time clients__outage(const struct clients *c)
 
 	if (c->outage_ns == HISTORY_NONE)
 		return c->max_outage_ns ? time__between(0, high_ns) : TIME_NONE;
-	if (c->stalled && !is_cut)
-		return (struct bounded_time){high_ns, high_ns, .at_most = true};
 	/* Only one end can be the value. The low one says little if most of the time is uncertain. */
 	if (c->outage_ns < high_ns / 2 && time__is_coarse(c->outage_ns, high_ns) && !is_cut)
 		return time__between(c->outage_ns, high_ns);
 	return (struct bounded_time){c->outage_ns, .over_ns = high_ns - c->outage_ns,
-				     .at_least = is_cut};
+				     .at_least = is_cut, .at_most = c->stalled};
 }
