@@ -863,16 +863,18 @@ static void a_pool_may_hide_a_stampede(void **state)
 	assert_true(json_is_null(at(s, "herd.kind")));
 }
 
+static int n_pooled;
+
 static int pooled(int i)
 {
-	return upstream(i) + (i == 151 ? 12 : 0);
+	return i == 151 ? n_pooled : i % 20 == 0;
 }
 
-/* One URL needs no key. The connections stay open, so only the reads that wait show the fetches. */
+/* One URL needs no key. The connections stay open, and no request waits if the cache serves stale data. */
 static void a_pool_may_hide_a_stampede_without_keys(void **state)
 {
 	(void)state;
-	for (int wait_ms = 5; wait_ms < 1000; wait_ms += 595) {
+	for (n_pooled = 1; n_pooled < 10; n_pooled += 7) {
 		_cleanup_json_ json_t *s = NULL;
 		struct ev_record e;
 
@@ -882,10 +884,9 @@ static void a_pool_may_hide_a_stampede_without_keys(void **state)
 		bins(&e, (struct herd_series){"n2", "n3", 8080, 100, 300, .bytes = pooled,
 					      .packets = downstream, .data = pooled});
 		for (int ms = 0; ms < 28000; ms += 20)
-			request(&e, ms / 20, 0, ms, ms, ms + (ms / 400 == 37 ? wait_ms : 5), "ok",
-				"");
+			request(&e, ms / 20, 0, ms, ms, ms + 5, "ok", "");
 		s = ev__until(&e, 30000, "end");
-		assert_int_equal(json_is_null(at(s, "herd.kind")), wait_ms > 5);
+		assert_int_equal(json_is_null(at(s, "herd.kind")), n_pooled > 1);
 	}
 }
 

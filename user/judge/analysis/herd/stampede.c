@@ -652,6 +652,23 @@ static struct window busiest(const struct conn_series *up, struct window w, int6
 	return most;
 }
 
+/*
+ * Without keys, all requests may be for one object. Returns whether the @packets of the second @w are a spike on
+ * connections that stayed open, and may be the fetches of those requests.
+ */
+static bool may_share_pool(const struct history *h, int cache, const struct conn_series *up,
+			   struct window w, int64_t packets, int64_t usual)
+{
+	const int64_t closed = sum(up->closed, (size_t)(w.start_ns / up->width_ns),
+				   (size_t)((w.end_ns + 2 * NS_PER_S) / up->width_ns), up->n);
+
+	packets -= own_backlog(h, cache, w);
+	if (packets < SPIKE || 2 * closed >= packets)
+		return false;
+	return MIN(packets, most_reads_waiting(h, w)) >= 2 * SPIKE ||
+	       (packets >= SPIKE * usual && count_in_flight(h, cache, w) >= packets);
+}
+
 /* A pool or HTTP/2 needs no new connections for a stampede, so only the packets rise. @fetches is the peak of connections. */
 static bool may_hide_stampede(const struct history *h, const struct timing *t, int cache,
 			      const struct conn_series *up, struct window baseline, int64_t fetches)
@@ -662,9 +679,13 @@ static bool may_hide_stampede(const struct history *h, const struct timing *t, i
 		NS_PER_S, &packets);
 
 	busiest(up, baseline, NS_PER_S, &usual);
-	if (packets < 2 * SPIKE || packets < 2 * usual)
+	if (packets < SPIKE || packets < 2 * usual)
 		return false;
 	keys = distinct_keys(h, cache, w);
+	if (keys <= 0)
+		return may_share_pool(h, cache, up, w, packets, usual);
+	if (packets < 2 * SPIKE)
+		return false;
 	earlier = sum(up->data, 0, (size_t)(t->first_fault_ns / up->width_ns), up->n);
 	/* Keys that have needed fewer fetches so far may share one of the origin. */
 	if (earlier && 2 * earlier < keys)
@@ -672,10 +693,7 @@ static bool may_hide_stampede(const struct history *h, const struct timing *t, i
 	else if ((fetches < 2 * SPIKE || packets < usual + keys) &&
 		 2 * sum(up->closed, (size_t)(w.start_ns / up->width_ns), up->n, up->n) >= packets)
 		return false;
-	packets -= own_backlog(h, cache, w);
-	/* Without keys, all reads that waited may have been for one. */
-	return keys > 0 ? 2 * packets > 3 * keys
-			: MIN(packets, most_reads_waiting(h, w)) >= 2 * SPIKE;
+	return 2 * (packets - own_backlog(h, cache, w)) > 3 * keys;
 }
 
 struct stampede {
@@ -928,10 +946,9 @@ static void evaluate(const struct history *h, const struct timing *t, const stru
 			"a service got several connections at once for each key of a cache, but they were not seen to grow with the requests, so each key may need several of the service";
 		return;
 	}
-	/* A cache that serves stale data meanwhile makes no request wait. */
-	if (awaited && exceed_waiting_requests(h, &up, &c, rise)) {
+	if (exceed_waiting_requests(h, &up, &c, rise)) {
 		best->doubt =
-			"a service got several connections for each request that waited, so they may be retries rather than fetches of a cache";
+			"a service got more connections than requests waited for them, so they may be retries or background work rather than fetches of a cache";
 		return;
 	}
 	stampede__free(best);
