@@ -194,6 +194,17 @@ static int64_t proven_timeout(const struct link_episode *x)
 		       : x->timeout_ns;
 }
 
+/* A command need not report a `cause`, but without a status its error may tell. */
+static bool may_have_given_up(const struct link_episode *x, const struct history_op *o)
+{
+	const char *error =
+		x->h->workloads[o->workload].command.exists && !o->status ? o->error : NULL;
+
+	return o->cause == CAUSE_TIMEOUT ||
+	       (error && (strcasestr(error, "timeout") || strcasestr(error, "timed out") ||
+			  strcasestr(error, "deadline")));
+}
+
 static void count_request(struct link_episode *x, const struct history_op *o)
 {
 	const int64_t latency = o->return_ns - o->invoke_ns;
@@ -227,7 +238,7 @@ static void count_request(struct link_episode *x, const struct history_op *o)
 	      latency > proven_timeout(x) + x->slowest_usual_ns + LONG_WAIT_MIN_NS)))
 		x->outlasting_ns = MAX(x->outlasting_ns, latency);
 	/* The timeout of a command cannot be replaced, and shows none of the service. */
-	if (!is_delay(x->h->faults) && o->cause == CAUSE_TIMEOUT && o->return_ns <= x->w.end_ns &&
+	if (!is_delay(x->h->faults) && may_have_given_up(x, o) && o->return_ns <= x->w.end_ns &&
 	    latency > proven_timeout(x) + SLOWER_NS)
 		x->abandoned_ns = MAX(x->abandoned_ns, latency);
 	/*
@@ -276,7 +287,7 @@ static int64_t find_timeout(const struct link_episode *x)
 		ns = o.return_ns - o.invoke_ns;
 		if (o.return_ns >= x->w.end_ns) {
 			outlasting_ns = MAX(outlasting_ns, ns);
-		} else if (o.cause != CAUSE_TIMEOUT) {
+		} else if (!may_have_given_up(x, &o)) {
 			second_ns = MAX(second_ns, MIN(longest_ns, ns));
 			longest_ns = MAX(longest_ns, ns);
 		}

@@ -350,16 +350,10 @@ static double resample(const struct blocks *b, const struct statistic *w, struct
 
 ORDER_VALUES(by_value, double);
 
-/* A command sets its own pace, and most load generators wait for each response. */
-static bool may_be_closed(const struct history_workload *w)
-{
-	return w->closed || w->command.exists;
-}
-
 static bool has_random_arrivals(const struct history *h)
 {
 	for (size_t i = 0; i < h->n_workloads; i++)
-		if (h->workloads[i].poisson || may_be_closed(&h->workloads[i]))
+		if (h->workloads[i].poisson || h->workloads[i].closed)
 			return true;
 	return false;
 }
@@ -947,10 +941,29 @@ static void check_counts(const struct compare_rows *rows, struct comparison *c)
 	}
 }
 
-static bool has_closed_loop(const struct history *h)
+/* Returns the mean number of requests during the faults. */
+static double requests_in_faults(const struct compare_side *s)
 {
+	const json_t *phase;
+	double n = 0;
+	size_t k;
+
+	for (size_t i = 0; i < s->n; i++)
+		json_array_foreach(json_object_get(s->summary[i], "phases"), k, phase)
+			if (json_array_size(json_object_get(phase, "faults")))
+				n += json__number(phase, "requests", 0) / (double)s->n;
+	return n;
+}
+
+/* A command sets its own pace. It is a closed loop if its load during the faults differs between the sides. */
+static bool has_closed_loop(const struct compare_side *before, const struct compare_side *after)
+{
+	const struct history *h = before->h[0];
+	const double a = requests_in_faults(before), b = requests_in_faults(after);
+
 	for (size_t i = 0; i < h->n_workloads; i++)
-		if (may_be_closed(&h->workloads[i]))
+		if (h->workloads[i].closed ||
+		    (h->workloads[i].command.exists && fmax(a, b) > 1.25 * fmin(a, b)))
 			return true;
 	return false;
 }
@@ -1086,7 +1099,7 @@ static void check_failing_fast(const struct compare_rows *rows, const struct com
 			       const struct compare_side *after, struct comparison *c)
 {
 	const struct comparison timeouts = comparison_of(rows, c, "requests.timed_out");
-	const bool closed = has_closed_loop(before->h[0]);
+	const bool closed = has_closed_loop(before, after);
 	const bool timeouts_differ =
 		fmax(timeouts.before, timeouts.after) > 2 * fmin(timeouts.before, timeouts.after);
 	const struct failures a =
@@ -1127,20 +1140,6 @@ static void check_failing_fast(const struct compare_rows *rows, const struct com
 	}
 }
 
-/* Returns the mean number of requests during the faults. */
-static double requests_in_faults(const struct compare_side *s)
-{
-	const json_t *phase;
-	double n = 0;
-	size_t k;
-
-	for (size_t i = 0; i < s->n; i++)
-		json_array_foreach(json_object_get(s->summary[i], "phases"), k, phase)
-			if (json_array_size(json_object_get(phase, "faults")))
-				n += json__number(phase, "requests", 0) / (double)s->n;
-	return n;
-}
-
 /*
  * A closed loop that hangs in a fault sends few requests then (coordinated omission), which flatters
  * the percentiles of the whole run, and its load.
@@ -1150,7 +1149,7 @@ static void check_omission(const struct compare_rows *rows, const struct compare
 {
 	const double a = requests_in_faults(before), b = requests_in_faults(after);
 
-	if (!has_closed_loop(before->h[0]) || fmax(a, b) <= 2 * fmin(a, b))
+	if (!has_closed_loop(before, after) || fmax(a, b) <= 2 * fmin(a, b))
 		return;
 	for (size_t i = 0; i < rows->n; i++) {
 		const struct metric *m = rows->v[i].metric;
