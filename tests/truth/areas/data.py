@@ -526,6 +526,22 @@ def a_fault_that_follows_the_heal_is_no_slow_convergence(t, _):
         yield f"replicas_equal is {summary['availability']['replicas_equal_s']} s"
 
 
+@prop
+def a_lag_that_was_seen_fails_its_limit(t, _):
+    """n2 catches up only after the clients have stopped, 5 s after the heal, so the final reads give an upper bound."""
+    if t.real or t.s['family'] != 'replication' or t.s['seed'] % 8 != 3:
+        return
+    s = emptied(t.s, duration=8, roles=None, settle=None)
+    add_nodes(s, 2)
+    add_workload(s, 'kv', s['servers'], rate=20)
+    add_fault(s, 'partition', 2, 1, sides=isolate(s, 'n2'))
+    add_episode(s, 'lag', ['n1'], 1, 3, seconds=7)
+    run = chaos.run_virtual(s)[1]
+    result = run.judge(expect=['availability.replicas_equal <= 2s'])['expectations'][0]
+    if run.summary['bounds'].get('availability.replicas_equal_s') != 'at most' or result['verdict'] != 'fail':
+        yield f"{result} {run.summary['bounds']}"
+
+
 @finding('reads.staleness')
 def _(t):
     actual = staleness(t)

@@ -15,6 +15,7 @@ struct bounded_time {
 	int64_t under_ns, over_ns; /* the true time may be this much shorter, or longer */
 	bool at_least;		   /* it may be longer by any amount */
 	bool at_most;		   /* @under_ns is too large a part of @ns for that to be a value */
+	bool seen_low;		   /* despite @at_most, an observation has proved the low end */
 	bool open;		   /* @at_least, because the observation ended first */
 };
 

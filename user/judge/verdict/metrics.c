@@ -45,8 +45,9 @@ struct metric_value metric_value__of_time(struct bounded_time x)
 	if (x.at_most)
 		return (struct metric_value){
 			VALUE_AT_MOST, seconds(time__high(x)).number,
-			.under = time__low(x) > 0 ? seconds(time__high(x) - time__low(x)).number
-						  : 0};
+			.under = x.seen_low && time__low(x) > 0
+					 ? seconds(time__high(x) - time__low(x)).number
+					 : 0};
 	return (struct metric_value){VALUE_EXACT, seconds(x.ns).number,
 				     .under = seconds(x.under_ns).number,
 				     .over = seconds(x.over_ns).number};
@@ -59,7 +60,7 @@ static struct metric_value seconds_at_least(int64_t ns)
 
 static struct metric_value seconds_at_most(int64_t ns)
 {
-	return metric_value__of_time((struct bounded_time){ns, ns, .at_most = true});
+	return metric_value__of_time((struct bounded_time){ns, .at_most = true});
 }
 
 static struct metric_value string(const char *s)

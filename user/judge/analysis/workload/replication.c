@@ -634,9 +634,11 @@ static bool is_relay_too_slow(const struct estimate *e)
 	return e->relay_ns > e->lower || e->relay_ns > SILENCE_NS;
 }
 
+/* The low end is a time at which a replica was seen to lack a write. */
 static struct bounded_time upper_bound_of(const struct estimate *e)
 {
-	return (struct bounded_time){e->upper, MAX(e->upper - e->lower, 0), .at_most = true};
+	return (struct bounded_time){e->upper, MAX(e->upper - e->lower, 0), .at_most = true,
+				     .seen_low = !is_relay_too_slow(e)};
 }
 
 static struct bounded_time staleness_of(const struct estimate *e)
