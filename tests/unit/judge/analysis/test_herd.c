@@ -108,6 +108,7 @@ static void the_usual_calls_are_no_flood(void **state)
 		s = ev__until(&e, 30000, "end");
 		assert_int_equal(any_contains(at(s, "herd.evidence"), "words", "closed at once"),
 				 calls_per_bin == 1);
+		assert_int_equal(json_is_null(at(s, "herd.kind")), calls_per_bin > 1);
 	}
 }
 

@@ -37,7 +37,6 @@
 #define FAILURES_MIN 5
 /* Nor does each of them explain more than this many connections. */
 #define BACKLOG_FACTOR 3
-#define PLATEAU_BINS 5
 #define BINS_MAX 1000000
 
 /* Counts in bins of equal width, from run time 0. */
@@ -575,22 +574,22 @@ static struct bin_counts on_port(const struct history *h, const struct herd_metr
 
 /*
  * A pool that has lost its connections opens one for each request, until it is full again. Returns whether
- * the @peak in @w may be no more than that. If the rate was as high only briefly, the kind is unknown.
+ * the @peak may be no more than that, and makes the kind unknown then. It lacks those of chaos's own clients.
  */
 static bool check_usual_requests(const struct history *h, struct herd *x,
-				 const struct connections *c, struct window w, double peak)
+				 const struct connections *c, double peak)
 {
-	const double usual = service__rates(h, c->m->bins, c->m->windows->baseline).requests *
-			     SECONDS(c->all.width_ns);
-	int near_peak = 0;
+	struct window baseline = c->m->windows->baseline;
+	double per_s = service__rates(h, c->m->bins, baseline).requests;
 
-	if (exceeds(peak, usual, 1.5, 4))
+	for (const struct herd_metric *w = x->v; w < x->v + x->n; w++)
+		if (herd_metric__reaches(h, w, c->m) == REACH_DIRECT)
+			per_s -= attempts__per_s(&x->workloads[w->workload].attempts,
+						 &(struct windows){&baseline, 1});
+	if (exceeds(peak, fmax(per_s, 0) * SECONDS(c->all.width_ns), 1.5, 4))
 		return false;
-	for (size_t i = bin_at(&c->herd, w.start_ns); i < bin_at(&c->herd, w.end_ns); i++)
-		near_peak += 1.5 * (double)c->herd.v[i] >= peak;
-	if (near_peak < PLATEAU_BINS)
-		x->kind_unknown =
-			"connections that had closed at once came back at once, but no faster than the usual requests, which may have opened them";
+	x->kind_unknown =
+		"connections that had closed at once came back, but no faster than the usual requests, which may have opened them";
 	return true;
 }
 
@@ -626,7 +625,7 @@ static void check_mass_close(const struct history *h, struct herd *x, const stru
 	peak = peak_in(&c->herd, after);
 	if (most - sum_in(&opened, before) < FAILURES_MIN || !is_burst(c, peak) ||
 	    !exceeds(peak, mean_in(&c->herd, after), 1.5, 4) || recurs(c, after, peak) ||
-	    check_usual_requests(h, x, c, after, peak) || check_backlog(h, x, c, after))
+	    check_usual_requests(h, x, c, peak) || check_backlog(h, x, c, after))
 		return;
 	text__add(&t, "%.0f connections closed at once at %s, and within %.0f s ", most,
 		  as_time(at).v, SECONDS(after.end_ns - at));

@@ -669,6 +669,17 @@ static bool may_share_pool(const struct history *h, int cache, const struct conn
 	       (packets >= SPIKE * usual && count_in_flight(h, cache, w) >= packets);
 }
 
+/* A cache with a stampede at each expiry has one in its @baseline too, but is idle between them. */
+static bool has_idle_second(const struct conn_series *up, struct window baseline)
+{
+	for (int64_t ns = MAX(baseline.start_ns, 0); ns + NS_PER_S <= baseline.end_ns;
+	     ns += MAX(up->width_ns, HERD_BIN_NS))
+		if (!sum(up->data, (size_t)(ns / up->width_ns),
+			 (size_t)howmany(ns + NS_PER_S, up->width_ns), up->n))
+			return true;
+	return false;
+}
+
 /* A pool or HTTP/2 needs no new connections for a stampede, so only the packets rise. @fetches is the peak of connections. */
 static bool may_hide_stampede(const struct history *h, const struct timing *t, int cache,
 			      const struct conn_series *up, struct window baseline, int64_t fetches)
@@ -679,7 +690,7 @@ static bool may_hide_stampede(const struct history *h, const struct timing *t, i
 		NS_PER_S, &packets);
 
 	busiest(up, baseline, NS_PER_S, &usual);
-	if (packets < SPIKE || packets < 2 * usual)
+	if (packets < SPIKE || (packets < 2 * usual && !has_idle_second(up, baseline)))
 		return false;
 	keys = distinct_keys(h, cache, w);
 	if (keys <= 0)
