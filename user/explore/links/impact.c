@@ -163,7 +163,7 @@ struct link_episode {
 	int64_t slowest_usual_ns;
 	bool timeout_uncertain; /* slow work explains the waits only if fast routes do not use the link */
 	int64_t outlasting_ns; /* the longest latency beyond the heal that no timeout explains */
-	int64_t abandoned_ns; /* the longest wait that a client's own timeout ended during the fault */
+	int64_t abandoned_ns; /* the longest wait that a client's own timeout may have ended during the fault */
 	int64_t last_pending_ns; /* when the last pending request was sent */
 };
 
@@ -194,15 +194,16 @@ static int64_t proven_timeout(const struct link_episode *x)
 		       : x->timeout_ns;
 }
 
-/* A command need not report a `cause`, but without a status its error may tell. */
+/*
+ * Returns whether the client of @o may have given up before any timeout of the service. A failure of a command
+ * without a `cause` counts as an error response, but only a status proves one.
+ */
 static bool may_have_given_up(const struct link_episode *x, const struct history_op *o)
 {
-	const char *error =
-		x->h->workloads[o->workload].command.exists && !o->status ? o->error : NULL;
-
-	return o->cause == CAUSE_TIMEOUT ||
-	       (error && (strcasestr(error, "timeout") || strcasestr(error, "timed out") ||
-			  strcasestr(error, "deadline")));
+	if (o->cause == CAUSE_TIMEOUT)
+		return o->return_ns - o->invoke_ns > proven_timeout(x) + SLOWER_NS;
+	return o->cause == CAUSE_ERROR_RESPONSE && !o->status &&
+	       x->h->workloads[o->workload].command.exists;
 }
 
 static void count_request(struct link_episode *x, const struct history_op *o)
@@ -238,8 +239,7 @@ static void count_request(struct link_episode *x, const struct history_op *o)
 	      latency > proven_timeout(x) + x->slowest_usual_ns + LONG_WAIT_MIN_NS)))
 		x->outlasting_ns = MAX(x->outlasting_ns, latency);
 	/* The timeout of a command cannot be replaced, and shows none of the service. */
-	if (!is_delay(x->h->faults) && may_have_given_up(x, o) && o->return_ns <= x->w.end_ns &&
-	    latency > proven_timeout(x) + SLOWER_NS)
+	if (!is_delay(x->h->faults) && may_have_given_up(x, o) && o->return_ns <= x->w.end_ns)
 		x->abandoned_ns = MAX(x->abandoned_ns, latency);
 	/*
 	 * Only requests from the first third of the fault count as pending. For a later one, the
@@ -287,7 +287,7 @@ static int64_t find_timeout(const struct link_episode *x)
 		ns = o.return_ns - o.invoke_ns;
 		if (o.return_ns >= x->w.end_ns) {
 			outlasting_ns = MAX(outlasting_ns, ns);
-		} else if (!may_have_given_up(x, &o)) {
+		} else if (o.cause != CAUSE_TIMEOUT) {
 			second_ns = MAX(second_ns, MIN(longest_ns, ns));
 			longest_ns = MAX(longest_ns, ns);
 		}
@@ -1058,7 +1058,7 @@ static void describe_impact(struct link_episode *x, enum link_impact impact, str
 		else if (x->abandoned_ns)
 			text__add(
 				t,
-				"the clients gave up after %s, which hides whether the service would hang; give them a timeout above --fault-duration",
+				"requests ended after %s without a status, so a timeout of the clients may hide a hang; set it above --fault-duration, and report the `status` of each response",
 				as_seconds(x->abandoned_ns).v);
 		else if (x->timeout_uncertain)
 			text__add(
