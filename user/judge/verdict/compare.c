@@ -941,8 +941,10 @@ static void check_counts(const struct compare_rows *rows, struct comparison *c)
 	}
 }
 
-/* Returns the mean number of requests during the faults. */
-static double requests_in_faults(const struct compare_side *s)
+#define ALL_PHASES SIZE_MAX
+
+/* Returns the mean number of requests during the faults, or only in the phase at the position @only. */
+static double requests_in_faults(const struct compare_side *s, size_t only)
 {
 	const json_t *phase;
 	double n = 0;
@@ -950,20 +952,33 @@ static double requests_in_faults(const struct compare_side *s)
 
 	for (size_t i = 0; i < s->n; i++)
 		json_array_foreach(json_object_get(s->summary[i], "phases"), k, phase)
-			if (json_array_size(json_object_get(phase, "faults")))
+			if (json_array_size(json_object_get(phase, "faults")) &&
+			    (only == ALL_PHASES || only == k))
 				n += json__number(phase, "requests", 0) / (double)s->n;
 	return n;
 }
 
-/* A command sets its own pace. It is a closed loop if its load during the faults differs between the sides. */
+static bool load_differs_in_a_fault(const struct compare_side *before,
+				    const struct compare_side *after)
+{
+	for (size_t k = 0; k < json_array_size(json_object_get(before->summary[0], "phases"));
+	     k++) {
+		const double a = requests_in_faults(before, k), b = requests_in_faults(after, k);
+
+		if (fmax(a, b) > 1.25 * fmin(a, b))
+			return true;
+	}
+	return false;
+}
+
+/* A command sets its own pace. It is a closed loop if its load depends on the responses. */
 static bool has_closed_loop(const struct compare_side *before, const struct compare_side *after)
 {
 	const struct history *h = before->h[0];
-	const double a = requests_in_faults(before), b = requests_in_faults(after);
 
 	for (size_t i = 0; i < h->n_workloads; i++)
 		if (h->workloads[i].closed ||
-		    (h->workloads[i].command.exists && fmax(a, b) > 1.25 * fmin(a, b)))
+		    (h->workloads[i].command.exists && load_differs_in_a_fault(before, after)))
 			return true;
 	return false;
 }
@@ -1147,7 +1162,8 @@ static void check_failing_fast(const struct compare_rows *rows, const struct com
 static void check_omission(const struct compare_rows *rows, const struct compare_side *before,
 			   const struct compare_side *after, struct comparison *c)
 {
-	const double a = requests_in_faults(before), b = requests_in_faults(after);
+	const double a = requests_in_faults(before, ALL_PHASES),
+		     b = requests_in_faults(after, ALL_PHASES);
 
 	if (!has_closed_loop(before, after) || fmax(a, b) <= 2 * fmin(a, b))
 		return;
