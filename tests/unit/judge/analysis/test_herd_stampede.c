@@ -433,8 +433,8 @@ static void misses_with_several_calls_are_no_retries(void **state)
 			request(&e, i, 0, 50 * i, 50 * i, 50 * i + 5,
 				i >= 200 && i < 400 ? "fail" : "ok", "");
 		s = ev__until(&e, 30000, "end");
-		assert_int_equal(any_contains(at(s, "findings"), NULL, "Retry storm"),
-				 calls_in_cut > 3);
+		assert_false(any_contains(at(s, "findings"), NULL, "Retry storm"));
+		assert_null_at(s, "herd.kind");
 	}
 }
 

@@ -17,7 +17,7 @@
  *   - without a second connection over the other IP version, which belongs to the same attempt (RFC 8305)
  *   - clients that did not merely speed up because their requests failed fast
  *   - more than one attempt for each request of the workloads, which cache misses or a failover
- *     would explain too; behind a cache or persistent connections, more than HERD_FAN_OUT_MAX
+ *     would explain too; on persistent connections, more than HERD_FAN_OUT_MAX. Behind a cache, no number is enough
  *
  * With only the first, the kind of herd is unknown. So it is if the attempts grew that much only
  * after those of the workloads are subtracted, because the record does not say which port they use.
@@ -393,7 +393,9 @@ static double most_misses(const struct own_load *own, const struct service_rates
 	const bool may_pipeline =
 		own->all > own->direct && 10 * before->of[BINS_SYN] < before->requests;
 
-	return (is_cached || may_pipeline ? HERD_FAN_OUT_MAX : RECORDED_STORM) *
+	if (is_cached)
+		return INFINITY;
+	return (may_pipeline ? HERD_FAN_OUT_MAX : RECORDED_STORM) *
 	       (own->all + own->sampling + own->backlog);
 }
 
