@@ -156,6 +156,36 @@ static void a_slow_handshake_hides_no_stampede(void **state)
 	assert_string_at(s, "herd.kind", "cache stampede");
 }
 
+static int parts(int i)
+{
+	return i == 150 ? 8 : upstream(i);
+}
+
+static int parts_end(int i)
+{
+	return i == 160 ? 8 : i == 152 ? 0 : upstream_end(i);
+}
+
+/* Eight fetches take a second, in which all clients wait. They are a stampede only if each client has one. */
+static void the_parts_of_a_page_in_a_closed_loop(void **state)
+{
+	(void)state;
+	for (int clients = 8; clients <= 20; clients += 12) {
+		_cleanup_json_ json_t *s = NULL;
+		struct ev_record e;
+
+		ev__run(&e, (struct ev_run){.faults = "", .workloads = HTTP});
+		bins(&e, (struct herd_series){"n1", "n2", 80, 100, 300, downstream, downstream,
+					      downstream});
+		bins(&e, (struct herd_series){"n2", "n3", 8080, 100, 300, parts, parts, parts_end});
+		for (int i = 0; i < clients; i++)
+			request(&e, i, 0, 15010, 15010, 16050, "ok", ",\"key\":0");
+		s = ev__until(&e, 30000, "end");
+		assert_int_equal(any_contains(at(s, "herd.evidence"), "words", "open at once"),
+				 clients == 8);
+	}
+}
+
 static int first_peak;
 
 static int two_peaks(int i)
@@ -939,6 +969,7 @@ int main(void)
 		cmocka_unit_test(deferred_calls_are_no_stampede),
 		cmocka_unit_test(a_series_of_fetches_is_no_stampede),
 		cmocka_unit_test(retries_are_no_stampede),
+		cmocka_unit_test(the_parts_of_a_page_in_a_closed_loop),
 		cmocka_unit_test(a_slow_handshake_hides_no_stampede),
 		cmocka_unit_test(an_earlier_peak_hides_no_stampede),
 		cmocka_unit_test(reports_of_slow_requests_are_no_stampede),

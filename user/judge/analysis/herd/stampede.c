@@ -625,6 +625,13 @@ static bool may_be_fan_out(const struct history *h, const struct conn_series *up
 	}
 	if (end - first <= 2)
 		return !too_many;
+	/* All clients of a closed loop may be waiting. In a stampede, each then has a fetch. */
+	if (!requests[1])
+		return !too_many &&
+		       5 * (c->open - c->min) <
+			       4 * most_reads_waiting(h,
+						      (struct window){(int64_t)first * up->width_ns,
+								      (int64_t)end * up->width_ns});
 	return 2 * (double)sum(up->opened, middle, end, up->n) * requests[0] <
 	       (double)sum(up->opened, first, middle, up->n) * requests[1];
 }
