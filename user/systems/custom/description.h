@@ -64,8 +64,8 @@ struct sql_server {
 struct custom_exchange {
 	const char *check;  /* "set" ...: static */
 	const char *action; /* "add" ...: static */
-	const char
-		*needs[2]; /* the variables that its check needs in the request, or NULL: static */
+	/* The variables that its check needs in the request: static, or NULL. */
+	const char *needs[2];
 	enum custom_via via;
 	char *text; /* the command line, URL or request, with C escapes unresolved */
 	bool sh;    /* VIA_COMMAND: run it with /bin/sh -c instead of splitting it into argv */

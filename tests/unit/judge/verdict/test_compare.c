@@ -365,16 +365,19 @@ static void errors_and_small_changes(void **state)
 	}
 }
 
+#define ONE_CLIENT \
+	"{\"name\":\"web\",\"system\":\"http\",\"check\":\"none\",\"nodes\":[\"n1\"],\"clients\":1,\"mode\":\"closed\"}"
+#define ONE_COMMAND \
+	"{\"name\":\"web\",\"system\":\"command\",\"check\":\"none\",\"nodes\":[\"n1\"],\"command\":true}"
+
 /* One client in a closed loop. From 10 to 20 s its requests take @fail_ms, and fail by @cause if that is set. */
-static void add_closed_loop(struct compared_runs *r, int fail_ms, const char *cause)
+static void add_closed_loop(struct compared_runs *r, bool is_command, int fail_ms,
+			    const char *cause)
 {
 	struct ev_record e;
 
-	ev__run(&e,
-		(struct ev_run){
-			.resources = "",
-			.workloads =
-				"{\"name\":\"web\",\"system\":\"http\",\"check\":\"none\",\"nodes\":[\"n1\"],\"clients\":1,\"mode\":\"closed\"}"});
+	ev__run(&e, (struct ev_run){.resources = "",
+				    .workloads = is_command ? ONE_COMMAND : ONE_CLIENT});
 	ev__armed(&e, "cut", 10000);
 	ev__cleared(&e, "cut", 20000, 5);
 	for (long long ms = 0, return_ms; ms < 30000; ms = return_ms) {
@@ -389,6 +392,11 @@ static void add_closed_loop(struct compared_runs *r, int fail_ms, const char *ca
 			 fails && cause ? "fail\",\"cause\":\"" : "ok",
 			 fails && cause ? cause : "");
 	}
+	if (is_command)
+		ev__line(
+			&e,
+			"{\"t_ns\":30000000000,\"type\":\"command\",\"workload\":\"web\",\"status\":0,"
+			"\"interrupted\":false,\"from_ns\":0,\"to_ns\":30000000000}");
 	ev__end(&e, 30000, "complete", 0);
 	r->h[r->n] = ev__history(&e);
 	r->s[r->n] = judge__summary_with_phases(r->h[r->n]);
@@ -401,12 +409,24 @@ static void failing_fast_is_no_regression(void **state)
 	_cleanup_json_ json_t *c = NULL;
 
 	(void)state;
-	add_closed_loop(&hangs, 2000, "timeout");
-	add_closed_loop(&fails_fast, 50, "error_response");
+	add_closed_loop(&hangs, false, 2000, "timeout");
+	add_closed_loop(&fails_fast, false, 50, "error_response");
 	c = compare(&hangs, &fails_fast);
 	assert_outcome(c, "requests.error_rate", "unknown", "closed loop");
 	assert_true(json_is_true(at(metric_of(c, "requests.error_rate"), "fraction")));
 	assert_string_at(metric_of(c, "latency.intended_ms.max"), "before_bound", "at least");
+}
+
+static void a_command_may_be_a_closed_loop(void **state)
+{
+	_cleanup_(cleanup_runs) struct compared_runs hangs = {0}, fails_fast = {0};
+	_cleanup_json_ json_t *c = NULL;
+
+	(void)state;
+	add_closed_loop(&hangs, true, 2000, "timeout");
+	add_closed_loop(&fails_fast, true, 50, "error_response");
+	c = compare(&hangs, &fails_fast);
+	assert_outcome(c, "requests.error_rate", "unknown", "closed loop");
 }
 
 /* 20 requests a second. From 10 to 20 s they fail at once, or wait for the heal for at most 4 s. */
@@ -667,8 +687,8 @@ static void a_fallback_is_no_regression(void **state)
 	_cleanup_json_ json_t *c = NULL;
 
 	(void)state;
-	add_closed_loop(&hangs, 10000, NULL);
-	add_closed_loop(&falls_back, 200, NULL);
+	add_closed_loop(&hangs, false, 10000, NULL);
+	add_closed_loop(&falls_back, false, 200, NULL);
 	c = compare(&hangs, &falls_back);
 	assert_outcome(c, "latency.intended_ms.p95", "unknown", "far fewer requests");
 }
@@ -836,6 +856,7 @@ int main(void)
 		cmocka_unit_test(one_outage_is_not_noise),
 		cmocka_unit_test(errors_and_small_changes),
 		cmocka_unit_test(failing_fast_is_no_regression),
+		cmocka_unit_test(a_command_may_be_a_closed_loop),
 		cmocka_unit_test(failing_fast_is_no_regression_in_an_open_loop),
 		cmocka_unit_test(one_timeout_hides_no_regression),
 		cmocka_unit_test(a_worse_run_hides_no_regression),

@@ -574,7 +574,8 @@ static struct bin_counts on_port(const struct history *h, const struct herd_metr
 
 /*
  * A pool that has lost its connections opens one for each request, until it is full again. Returns whether
- * the @peak may be no more than that, and makes the kind unknown then. It lacks those of chaos's own clients.
+ * the @peak may be no more than that, and makes the kind unknown then. The connections of chaos's own clients
+ * are not in @peak, so their requests do not count either.
  */
 static bool check_usual_requests(const struct history *h, struct herd *x,
 				 const struct connections *c, double peak)
