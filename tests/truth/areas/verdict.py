@@ -172,6 +172,12 @@ def expectations_follow_the_rules(t, run):
     # Whatever makes a default unknown in the run without expectations also makes a met expectation unknown.
     uncertain = any(d['verdict'] != 'pass' and d['reason'] for d in plain['defaults']) or plain['verdict'] == 'unknown'
     for (e, value), result in zip(drawn, s['expectations']):
+        # The summary names one kind of herd. Another is found if a finding has it too, and may be unknown if not.
+        if e.path == 'herd.kind' and value not in (None, 'none') and e.limit not in (value, 'none'):
+            if any(f['id'] == 'herd.other_kind' and e.limit in f['text'] for f in s['finding_details']):
+                value = e.limit
+            elif result['value'] is None:
+                value = None
         if not e.window and not e.row['any_percentile'] and result['value'] != value:
             yield f"`{e.text}` is judged by {result['value']}, but summary.json has {value}"
         # The end of the run may cut a failover short.
