@@ -550,7 +550,7 @@ static void cleanup_evaluation(struct evaluation *j)
 	json_decref(j->shared);
 }
 
-/* The summary has room for one choice, so the one that the expectation names takes its place if it is true too. */
+/* The summary holds only one choice, so the one that the expectation names takes its place if it is true too. */
 static void find_choice(const struct analysis *a, struct evaluation *j, struct error *why)
 {
 	const char *reason = NULL;
