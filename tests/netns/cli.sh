@@ -152,14 +152,14 @@ chmod 700 /run/chaos
 
 # --- the SSH session survives ---------------------------------------------------------------------
 
-# The caller is in $b, logged in from $a, port 40000 to 22.
+# The caller is in $b, logged in from $a, port 20000 to 22.
 ip netns exec "$b" socat TCP-LISTEN:2222,fork,reuseaddr EXEC:cat >/dev/null 2>&1 &
 mkfifo "$tmp/in"
 exec {in}<>"$tmp/in" # so that neither end waits for the other
-ip netns exec "$a" socat -u "PIPE:$tmp/in" TCP:192.0.2.2:2222,sourceport=40000,retry=1200,interval=0.05 >/dev/null 2>&1 &
+ip netns exec "$a" socat -u "PIPE:$tmp/in" TCP:192.0.2.2:2222,sourceport=20000,retry=1200,interval=0.05 >/dev/null 2>&1 &
 session=$!
-wait_until 60 sh -c "ip netns exec $b ss -Htn state established sport = :2222 | grep -q 40000"
-SSH_CONNECTION="192.0.2.1 40000 192.0.2.2 2222" ip netns exec "$b" "$CHAOS" inject partition --isolate netns:"$b" --allow-host --for 300s >"$tmp/out" 2>&1 &
+wait_until 60 sh -c "ip netns exec $b ss -Htn state established sport = :2222 | grep -q 20000"
+SSH_CONNECTION="192.0.2.1 20000 192.0.2.2 2222" ip netns exec "$b" "$CHAOS" inject partition --isolate netns:"$b" --allow-host --for 300s >"$tmp/out" 2>&1 &
 inject=$!
 check "the caller's own namespace can be isolated with --allow-host" wait_until 60 is_blocked
 echo hello >&"$in"

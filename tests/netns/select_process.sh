@@ -277,14 +277,15 @@ check "check --json" jq -ne 'input[0].endpoints[0].members[0] | .processes[0].co
 
 # --- the caller's SSH session ------------------------------------------------------------------------
 
-# The server of the caller's session is itself selected. The session, from 127.0.0.1 port 40000, must stay open.
+# The server of the caller's session is itself selected. The session, from 127.0.0.1 port 20000, must stay open.
+# That is no ephemeral port, so no earlier connection has left it in TIME_WAIT.
 serve $b 2222
 mkfifo "$tmp/in"
 exec {in}<>"$tmp/in"
-"${in_ns[@]}" socat -u -T 600 "PIPE:$tmp/in" TCP:127.0.0.1:2222,sourceport=40000,retry=1200,interval=0.05 >/dev/null 2>&1 &
+"${in_ns[@]}" socat -u -T 600 "PIPE:$tmp/in" TCP:127.0.0.1:2222,sourceport=20000,retry=1200,interval=0.05 >/dev/null 2>&1 &
 bg+=($!)
-wait_until 60 eval '"${in_ns[@]}" ss -Htn state established sport = :2222 | grep -q 40000'
-export SSH_CONNECTION="127.0.0.1 40000 127.0.0.1 2222"
+wait_until 60 eval '"${in_ns[@]}" ss -Htn state established sport = :2222 | grep -q 20000'
+export SSH_CONNECTION="127.0.0.1 20000 127.0.0.1 2222"
 start "${in_ns[@]}" "$CHAOS" inject partition --isolate comm:$b --for 10m
 check "a socket fault in the caller's own namespace needs no --allow-host" is_blocked 7002
 echo hello >&"$in"

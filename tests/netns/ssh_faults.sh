@@ -127,7 +127,8 @@ pid=$!
 wait_until 60 eval '! from_floating m2'
 move_floating m2 m3
 check "the receiver learns that it has moved" wait_until 20 grep -q 'm3 at 10.77.0.100 joined' "$d/inject"
-check "and the fault follows it to another endpoint" eval '! from_floating m3'
+# The message precedes the update of the maps.
+check "and the fault follows it to another endpoint" wait_until 20 eval '! from_floating m3'
 on m2 ip addr add 10.77.0.100/24 dev eth0
 check "two holders are reported" wait_until 20 grep -q 'several machines have the address 10.77.0.100' "$d/inject" || diag "$(cat "$d/inject")"
 kill -TERM $pid
