@@ -24,6 +24,7 @@
 #include "lib/owner.h"
 #include "lib/parse.h"
 #include "lib/record.h"
+#include "lib/record_reads.h"
 #include "lib/record_dropped.h"
 #include "lib/request.h"
 #include "lib/rule_hook.h"
@@ -117,7 +118,7 @@ static __always_inline int packet__handle(struct __sk_buff *skb, const struct ch
 	    meta->direction == CHAOS_EGRESS && (hook->flags & CHAOS_HOOK_OWNERS))
 		owner__find_local_receiver(skb, ctl->owners_epoch);
 	if (constants.traffic_bin_ns)
-		record__packet(skb, t0_ns);
+		reads__sent(skb, record__packet(skb, t0_ns), t0_ns);
 	pair = pair__of(meta);
 	if (constants.use_flow_cache && new)
 		flow_cache__store(new, pair, ctl->n_exempt);
@@ -234,6 +235,14 @@ static __always_inline int hook__redirect(struct __sk_buff *skb, const struct ch
 	return TC_VERDICT_PASS;
 }
 
+/* A response ends a read only when no fault holds it any longer. */
+static __always_inline int hook__pass(struct __sk_buff *skb, __u32 direction, bool is_parsed)
+{
+	if (constants.traffic_bin_ns && direction == CHAOS_INGRESS)
+		reads__received(skb, is_parsed);
+	return TC_VERDICT_PASS;
+}
+
 static __always_inline int hook__run(struct __sk_buff *skb, __u32 direction)
 {
 	__u32 number = skb->cb[CHAOS_CB_HOOK];
@@ -248,7 +257,7 @@ static __always_inline int hook__run(struct __sk_buff *skb, __u32 direction)
 	if (!ctl || !hook)
 		return TC_VERDICT_PASS;
 	if (hook__already_processed(skb, hook, number, direction))
-		return TC_VERDICT_PASS;
+		return hook__pass(skb, direction, false);
 	if (skb->pkt_type == PKT_TYPE_OTHERHOST && direction == CHAOS_INGRESS &&
 	    (hook->flags & CHAOS_HOOK_SKIP_OTHERHOST))
 		return TC_VERDICT_PASS;
@@ -284,7 +293,7 @@ static __always_inline int hook__run(struct __sk_buff *skb, __u32 direction)
 	if (redirect ||
 	    (run__has_faults(CHAOS_SEGMENTS_FAULTS) && result == RULE_APPLIED && p->behind))
 		return hook__redirect(skb, hook, number, p, result, !redirect);
-	return result == RULE_DROP ? verdict__drop(direction) : TC_VERDICT_PASS;
+	return result == RULE_DROP ? verdict__drop(direction) : hook__pass(skb, direction, true);
 }
 
 /* One program serves both directions, because verifying a second would double the startup time. */

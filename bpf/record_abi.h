@@ -17,14 +17,16 @@
  * count is lost. If user space falls behind by a whole ring, counts end up in a later bin, and user
  * space can detect that this may have happened.
  *
- * Memory is bounded: 14 KiB for each of at most 1,024 series, 64 KiB for ports, and about 4 MiB for
- * connection attempts.
+ * Memory is bounded: 17 KiB for each of at most 1,024 series, 64 KiB for ports, about 4 MiB for
+ * connection attempts, and at most 2 MiB for reads in flight.
  */
 enum {
 	CHAOS_BINS = 128,
 	CHAOS_SERIES_OVERFLOW = 0, /* collects the traffic for which no series is left */
 	CHAOS_CONNS_MAX = 32768,   /* connection attempts that are tracked */
 	CHAOS_PORTS_ALL = 1 << 16,
+	/* Counters of reads in flight, by their hash. There are many more than reads, so few collide. */
+	CHAOS_READ_SLOTS = 1 << 16,
 };
 
 struct chaos_series {
@@ -64,8 +66,13 @@ struct chaos_bin {
 	__u32 data_packets; /* TCP packets with payload; a GSO packet counts once */
 	__u32 reply_data_packets;
 	__u32 syn_ipv6; /* the part of @syn */
+	/* These are from record_reads.h. The maxima are taken whenever a read is sent. */
+	__u32 gets;
+	__u32 same_url_max;
+	__u32 identical_max;
+	__u32 pad;
 };
-_Static_assert(sizeof(struct chaos_bin) == 120, "ABI");
+_Static_assert(sizeof(struct chaos_bin) == 136, "ABI");
 
 struct chaos_bins {
 	struct chaos_bin bin[CHAOS_BINS];
@@ -83,12 +90,13 @@ struct chaos_recording {
 	/* Packets and connections that were counted in an aggregate because no series was left. */
 	__u32 overflows;
 	__u64 last_syn_ns; /* CLOCK_MONOTONIC of the last SYN of any connection */
+	__u64 has_reads;   /* 1 once a client has sent a read */
 	/*
 	 * A Bloom filter of netns_endpoints: the entry of each key modulo CHAOS_NETNS_FILTER is 1.
 	 */
 	__u8 netns_filter[CHAOS_NETNS_FILTER];
 };
-_Static_assert(sizeof(struct chaos_recording) == 24 + CHAOS_NETNS_FILTER, "ABI");
+_Static_assert(sizeof(struct chaos_recording) == 32 + CHAOS_NETNS_FILTER, "ABI");
 
 /* services[0], mmapped by user space: 1 for each port of a service. */
 struct chaos_services {

@@ -88,6 +88,12 @@ struct neighbour {
 	struct chaos_ident ident;
 };
 
+/* A read that a client has sent (record_reads.h). */
+struct pending_read {
+	__u32 seq;		   /* of its packet */
+	__u32 identical, same_url; /* its slots in read_counts, or CHAOS_READ_SLOTS */
+};
+
 /* This is a separate map because a spin lock cannot be in an mmapable one. */
 struct series_lock {
 	struct bpf_spin_lock lock;

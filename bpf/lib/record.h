@@ -4,7 +4,8 @@
  *
  * Each counted packet costs one hash lookup and two array lookups. SYNs, SYN-ACKs and, for a minute
  * after any SYN, payload from a server need one more, to measure connect time and time to first
- * byte. If endpoints are processes, so does every TCP packet. There is no cost if recording is off.
+ * byte. If endpoints are processes, so does every TCP packet. Once a client has sent an HTTP or SQL
+ * read, so does all payload. There is no cost if recording is off.
  */
 #ifndef RECORD_H
 #define RECORD_H
@@ -196,10 +197,11 @@ static __always_inline bool packet__may_be_response(const struct packet *pkt)
 	       ((pkt->tcp_flags & TCP_FLAG_SYN) || packet__has_payload(pkt));
 }
 
-static __always_inline void record__counts(struct __sk_buff *skb, const struct packet *pkt,
-					   const struct packet_meta *meta,
-					   struct chaos_series *series, bool to_server,
-					   __u64 now_ns, __u64 run_ns)
+/* Returns the same as record__packet(). */
+static __always_inline __u32 record__counts(struct __sk_buff *skb, const struct packet *pkt,
+					    const struct packet_meta *meta,
+					    struct chaos_series *series, bool to_server,
+					    __u64 now_ns, __u64 run_ns)
 {
 	bool in_conn = (pkt->flags & PACKET_TCP_FLAGS) && !packet__is_syn(pkt);
 	__u32 id = constants.have_owners && in_conn ? conn__series(pkt, to_server, series)
@@ -207,7 +209,7 @@ static __always_inline void record__counts(struct __sk_buff *skb, const struct p
 	struct chaos_bin *bin = bin__get(id, run_ns);
 
 	if (!bin)
-		return;
+		return 0;
 	if (to_server) {
 		record__add(bin->packets, meta->segs);
 		record__add(bin->bytes, meta->bytes);
@@ -216,7 +218,7 @@ static __always_inline void record__counts(struct __sk_buff *skb, const struct p
 		record__add(bin->reply_bytes, meta->bytes);
 	}
 	if (!(pkt->flags & PACKET_TCP_FLAGS))
-		return;
+		return 0;
 	record__tcp(pkt, bin, to_server);
 	if (packet__has_payload(pkt)) {
 		if (to_server)
@@ -228,9 +230,10 @@ static __always_inline void record__counts(struct __sk_buff *skb, const struct p
 		record__syn(pkt, bin, id, now_ns);
 	else if (meta->direction == CHAOS_EGRESS)
 		record__rtt(skb, bin);
+	return to_server && meta->direction == CHAOS_EGRESS ? id : 0;
 }
 
-/* Records the packet in scratch[0]. */
+/* Records the packet in scratch[0]. Returns its series if a TCP client is sending it, otherwise 0. */
 __global_func int record__packet(struct __sk_buff *skb, __u64 t0_ns)
 {
 	struct scratch *p = scratch__get(0);
@@ -243,6 +246,7 @@ __global_func int record__packet(struct __sk_buff *skb, __u64 t0_ns)
 	struct chaos_series series;
 	bool to_server, counts_here;
 	__u64 now_ns;
+	__u32 id = 0;
 
 	if (!p || !constants.traffic_bin_ns || !p->pkt.version)
 		return 0;
@@ -256,11 +260,12 @@ __global_func int record__packet(struct __sk_buff *skb, __u64 t0_ns)
 		service__add(p->pkt.dport);
 	to_server = series__of(&p->pkt, &p->meta, &series);
 	if (counts_here)
-		record__counts(skb, &p->pkt, &p->meta, &series, to_server, now_ns, now_ns - t0_ns);
+		id = record__counts(skb, &p->pkt, &p->meta, &series, to_server, now_ns,
+				    now_ns - t0_ns);
 	if (!to_server && packet__may_be_response(&p->pkt) &&
 	    packet__may_be_timed(&p->pkt, &p->meta, loopback, now_ns))
 		record__response(&p->pkt, now_ns, now_ns - t0_ns);
-	return 0;
+	return (int)id;
 }
 
 #endif

@@ -22,7 +22,7 @@ check "few fetches with a second cache" test "$guarded" -ge 3 -a "$guarded" -le 
 check "many times more without it" test "$plain" -ge $((3 * guarded))
 holds "a cache stampede" '.herd.kind == "cache stampede"' .herd
 holds "at the origin; connections to memcached do not count as fetches" \
-	'.herd.evidence[0].words | test("^web had [0-9]+ connections to origin:8081 open at once")' .herd.evidence
+	'.herd.evidence[0].words | test("^web had [0-9]+ identical requests to origin:8081 in flight")' .herd.evidence
 holds "nothing failed: only the origin is affected" '.requests | .sent > 0 and .failed == 0' .requests
 
 finish

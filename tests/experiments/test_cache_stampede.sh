@@ -21,8 +21,7 @@ diag "$plain fetches without the lock, $locked with it"
 check "one fetch per key with the lock" test "$locked" -ge 6 -a "$locked" -le 21
 check "many times more without it" test "$plain" -ge $((3 * locked))
 holds "a cache stampede" '.herd.kind == "cache stampede"' .herd
-holds "from the cache without the lock" '.herd.evidence[0].words | test("^cache had [0-9]+ connections to origin:8081 open at once")' .herd.evidence
-holds "for the three keys of each workload" '.herd.evidence[0].words | test("requested (at most [2-6] distinct keys|1 key)")' .herd.evidence
+holds "from the cache without the lock" '.herd.evidence[0].words | test("^cache had [0-9]+ identical requests to origin:8081 in flight")' .herd.evidence
 holds "no retry storm: nobody retried" '[.herd.evidence[].kind] | index("retry storm") == null' .herd.evidence
 holds "it is the first finding" '.findings[0] | test("^Cache stampede")' .findings
 holds "the 5 s key rotation is not mistaken for a retry period" '.findings | any(test("clients retry")) | not' .findings

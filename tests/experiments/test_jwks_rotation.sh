@@ -23,7 +23,7 @@ check "single flight: about one fetch per key" test "$single" -ge 4 -a "$single"
 check "without: a storm" test "$each" -ge $((5 * single))
 holds "a cache stampede" '.herd.kind == "cache stampede"' .herd
 holds "from the service that fetches for every request" \
-	'.herd.evidence[0].words | test("^service had [0-9]+ connections to issuer:8081 open at once")' .herd.evidence
+	'.herd.evidence[0].words | test("^service had [0-9]+ identical requests to issuer:8081 in flight")' .herd.evidence
 first='.finding_details[0]'
 if ! jq -e "$first.text | test(\"^Cache stampede\")" "$run/summary.json" >/dev/null && was_stalled "$run"; then
 	flaky "a stall of the host has caused another finding"

@@ -174,7 +174,7 @@ static int disable_prealloc(const struct dp_plan *plan, enum dp_map which, struc
 }
 
 enum {
-	/* Each series takes 14 KiB of kernel memory. */
+	/* Each series takes 17 KiB of kernel memory. */
 	SERIES_MIN = 128,
 	SERIES_PER_ENDPOINT = 16,
 	/* An agent has many runs, most of which have few pods on its node. */
@@ -248,6 +248,10 @@ static int size_map(const struct loader_input *in, const struct dp_maps *maps, e
 		[DP_MAP_conns] = !traced     ? 1
 				 : n_dynamic ? CHAOS_CONNS_MAX / 16
 					     : CHAOS_CONNS_MAX,
+		[DP_MAP_pending_reads] = !traced     ? 1
+					 : n_dynamic ? CHAOS_CONNS_MAX / 16
+						     : 0,
+		[DP_MAP_read_counts] = !traced,
 		[DP_MAP_drops] = traced ? reasons_needed(in) : 1,
 		[DP_MAP_resets] = traced ? reasons_needed(in) : 1,
 		[DP_MAP_netns_endpoints] = traced ? HEADROOM(in->n_netns) + n_dynamic : 1,

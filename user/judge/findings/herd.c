@@ -11,7 +11,7 @@ static void herd_kind(struct finding *f)
 	const struct herd *x = &f->a->herd;
 	static const char *const what[] = {
 		[HERD_STAMPEDE] =
-			"Cache stampede: many requests from a cache to its origin were in flight at once",
+			"Cache stampede: a cache fetched one object from its origin many times at once",
 		[HERD_FLOOD] =
 			"Reconnect flood: a burst of new connections followed a failure or a mass close",
 		[HERD_CONNECTIONS] =

@@ -1777,7 +1777,7 @@ const struct metric metric_table[] = {
 	 .good = "none",
 	 .choices = CHOICES("none", "cache stampede", "reconnect flood", "connection storm",
 			    "retry storm"),
-	 .help = "The kind of thundering herd, or none. If there were several, the summary has the first, and an expectation finds the one that it names. A retry storm is load that grows because requests fail; only in a workload are the attempts known to be retries. On a server that calls the origin for most requests anyway, a stampede that adds less than half to those calls, or fewer than chance would, is not seen. Between services, only connections and packets are seen: calls that share a TCP segment, as those that a cut has queued in a socket, count once.",
+	 .help = "The kind of thundering herd, or none. If there were several, the summary has the first, and an expectation finds the one that it names. A retry storm is load that grows because requests fail; only in a workload are the attempts known to be retries. A cache stampede is five or more identical reads in flight, which are seen for HTTP GET and SQL SELECT without TLS. With other calls, or on a server that calls the origin for most requests anyway, a burst makes the kind unknown, and a stampede that adds fewer calls than chance would is not seen. Of other calls between services, only connections and packets are seen: calls that share a TCP segment, as those that a cut has queued in a socket, count once.",
 	 .why = OF(herd.kind_unknown)},
 	/* This precedes the rows of herd.metrics, so that herd.metastable means the whole run. */
 	{.path = "herd.metastable",

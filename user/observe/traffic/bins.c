@@ -44,6 +44,9 @@ static const struct bin_column columns[] = {
 	COLUMN(rtt_n),
 	COLUMN(data_packets),
 	COLUMN_AS("back_data_packets", reply_data_packets),
+	COLUMN(gets),
+	COLUMN(same_url_max),
+	COLUMN(identical_max),
 };
 
 static uint64_t value(const struct chaos_bin *b, const struct bin_column *c)

@@ -490,7 +490,10 @@ struct history_traffic {
 	X(RTT_N, "rtt_n")                          \
 	X(DATA_PACKETS, "data_packets")            \
 	X(REPLY_DATA_PACKETS, "back_data_packets") \
-	X(SYN_IPV6, "syn_ipv6")
+	X(SYN_IPV6, "syn_ipv6")                    \
+	X(GETS, "gets")                            \
+	X(SAME_URL_MAX, "same_url_max")            \
+	X(IDENTICAL_MAX, "identical_max")
 
 enum bins_count {
 #define X(count, name) BINS_##count,

@@ -77,7 +77,7 @@
 
 	// --- herd ---
 	const KIND = {
-		'cache stampede': 'A cache sent many fetches to its origin at once.',
+		'cache stampede': 'A cache fetched one object from its origin many times at once.',
 		'retry storm': 'Clients retried failed operations, so the servers got several attempts per operation.',
 		'reconnect flood': 'Clients re-established their broken connections all at once.',
 		'connection storm': 'A surge of new connections filled an accept queue.'
