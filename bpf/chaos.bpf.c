@@ -236,10 +236,11 @@ static __always_inline int hook__redirect(struct __sk_buff *skb, const struct ch
 }
 
 /* A response ends a read only when no fault holds it any longer. */
-static __always_inline int hook__pass(struct __sk_buff *skb, __u32 direction, bool is_parsed)
+static __always_inline int hook__pass(struct __sk_buff *skb, __u32 direction, bool is_parsed,
+				      __u64 t0_ns)
 {
 	if (constants.traffic_bin_ns && direction == CHAOS_INGRESS)
-		reads__received(skb, is_parsed);
+		reads__received(skb, is_parsed, t0_ns);
 	return TC_VERDICT_PASS;
 }
 
@@ -257,7 +258,7 @@ static __always_inline int hook__run(struct __sk_buff *skb, __u32 direction)
 	if (!ctl || !hook)
 		return TC_VERDICT_PASS;
 	if (hook__already_processed(skb, hook, number, direction))
-		return hook__pass(skb, direction, false);
+		return hook__pass(skb, direction, false, *(volatile __u64 *)&ctl->t0_ns);
 	if (skb->pkt_type == PKT_TYPE_OTHERHOST && direction == CHAOS_INGRESS &&
 	    (hook->flags & CHAOS_HOOK_SKIP_OTHERHOST))
 		return TC_VERDICT_PASS;
@@ -293,7 +294,8 @@ static __always_inline int hook__run(struct __sk_buff *skb, __u32 direction)
 	if (redirect ||
 	    (run__has_faults(CHAOS_SEGMENTS_FAULTS) && result == RULE_APPLIED && p->behind))
 		return hook__redirect(skb, hook, number, p, result, !redirect);
-	return result == RULE_DROP ? verdict__drop(direction) : hook__pass(skb, direction, true);
+	return result == RULE_DROP ? verdict__drop(direction)
+				   : hook__pass(skb, direction, true, t0_ns);
 }
 
 /* One program serves both directions, because verifying a second would double the startup time. */

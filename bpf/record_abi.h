@@ -18,7 +18,7 @@
  * space can detect that this may have happened.
  *
  * Memory is bounded: 17 KiB for each of at most 1,024 series, 64 KiB for ports, about 4 MiB for
- * connection attempts, and at most 2 MiB for reads in flight.
+ * connection attempts, and about 2 MiB for reads in flight.
  */
 enum {
 	CHAOS_BINS = 128,
@@ -66,7 +66,7 @@ struct chaos_bin {
 	__u32 data_packets; /* TCP packets with payload; a GSO packet counts once */
 	__u32 reply_data_packets;
 	__u32 syn_ipv6; /* the part of @syn */
-	/* These are from record_reads.h. The maxima are taken whenever a read is sent. */
+	/* These are from record_reads.h. */
 	__u32 gets;
 	__u32 same_url_max;
 	__u32 identical_max;

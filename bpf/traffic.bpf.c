@@ -16,6 +16,7 @@
 #include "chaos_abi.h"
 #include "lib/kernel.h"
 #include "lib/identity.h"
+#include "lib/pending_read.h"
 #include "lib/record_series.h"
 #include "lib/window.h"
 #include "lib/uapi.h"
@@ -155,6 +156,16 @@ static __always_inline bool ends_connection(int from, int to)
 	       from != STATE_LAST_ACK;
 }
 
+/* A connection that times out ends without a packet. */
+static __always_inline void ends__abort_read(const struct conn_ends *e)
+{
+	__u64 key = connection__one_way(&e->local, e->local_port, &e->remote, e->remote_port, 0);
+	const struct pending_read *r = bpf_map_lookup_elem(&pending_reads, &key);
+
+	if (r)
+		read__end(key, r);
+}
+
 SEC("tp_btf/inet_sock_set_state")
 int traffic_state(__u64 *ctx)
 {
@@ -174,6 +185,8 @@ int traffic_state(__u64 *ctx)
 	run_ns = run_time__now();
 	if (!run_ns || !ends__of(&sk->__sk_common, ns, sock__port(sk), &e))
 		return 0;
+	if (to == STATE_CLOSE)
+		ends__abort_read(&e);
 	/* Both ends may be local. Count at the server, or at the client if the server is remote. */
 	if (opened)
 		e.server = from == STATE_SYN_RECV;

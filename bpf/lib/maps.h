@@ -92,6 +92,14 @@ struct neighbour {
 struct pending_read {
 	__u32 seq;		   /* of its packet */
 	__u32 identical, same_url; /* its slots in read_counts, or CHAOS_READ_SLOTS */
+	__u32 started_before;	   /* read_count.started of @same_url */
+	__u32 series;
+};
+
+/* The reads with one hash. */
+struct read_count {
+	__s32 in_flight;
+	__u32 started;
 };
 
 /* This is a separate map because a spin lock cannot be in an mmapable one. */

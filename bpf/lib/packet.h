@@ -164,9 +164,16 @@ struct scratch {
 	__u32 n_verdicts; /* verdicts that this CPU has passed to the delay line */
 	/* By a hash of the addresses: whether the last UDP packet with ports was a response (match.h). */
 	__u8 was_response[256];
-	/* The part of a read that is being hashed, and the hash so far (record_reads.h). */
-	__u64 chunk[32];
-	__u64 read_hash;
+	/* The chunk of a read that is being hashed, and the results so far (record_reads.h). */
+	struct {
+		union {
+			__u8 text[256];
+			__u64 words[32];
+		};
+		__u64 hash;
+		__u32 last; /* its last four bytes */
+		__u8 has_from, has_for;
+	} read;
 };
 
 /* Prepare for a new packet. */

@@ -1,32 +1,39 @@
 /* SPDX-License-Identifier: (GPL-2.0-only OR BSD-2-Clause) */
 /*
  * record_reads.h: counts how many equal reads a client has in flight, which is what a cache stampede
- * is. A read is a packet that starts with an HTTP GET, or with a SELECT for PostgreSQL or MySQL, in
+ * is. A read is a packet that starts with an HTTP GET, or with a SELECT FROM for PostgreSQL or MySQL, in
  * cleartext. Only hashes of it are kept, and they stay in the kernel.
  *
  * The packets do not show whether a header selects the object. So there are two counts, between which
  * the true one lies: reads whose bytes and server are identical, and GETs with the same request line
  * and port. A read is in flight until its response has passed all faults, or until either side closes
- * the connection, or the client sends something else.
+ * the connection (traffic.bpf.c also sees an abort without a packet), or the client sends something else.
+ *
+ * The end of a response is not known, only that each packet of it came before that. So at those after
+ * the first, all GETs of that URL since this one may still be in flight.
  */
 #ifndef RECORD_READS_H
 #define RECORD_READS_H
 
-#include "connection.h"
 #include "content.h"
-#include "record_series.h"
+#include "pending_read.h"
 
 enum read_kind { READ_NONE, READ_GET, READ_SELECT };
 
 enum {
-	/* This excludes the SELECT 1 with which pools test their connections. */
-	READ_LEN_MIN = 18,
-	READ_CHUNK_LEN = sizeof(((struct scratch *)0)->chunk),
+	READ_LEN_MIN = 16,
+	READ_CHUNK_LEN = sizeof(((struct scratch *)0)->read.text),
 	READ_CHUNKS_MAX = 8, /* longer reads are never identical */
 	/* The type and the length of a PostgreSQL message, or MySQL's header and command. */
 	SQL_HEADER_LEN = 5,
 	MYSQL_COM_QUERY = 3,
+	/* Four bytes of a statement in lower case, the first in the highest bits. */
+	SQL_FROM = 'f' << 24 | 'r' << 16 | 'o' << 8 | 'm',
+	SQL_FOR = ' ' << 24 | 'f' << 16 | 'o' << 8 | 'r',
 };
+
+/* The bits in which a tab or a line break differs from the space of SQL_FOR, with 0x20 set. */
+#define SQL_ANY_SPACE (0x0fU << 24)
 
 static __always_inline bool text__is_select(const __u8 *s)
 {
@@ -58,87 +65,109 @@ __global_func int read__kind(struct __sk_buff *skb)
 	return next == 'B' ? READ_SELECT : READ_NONE;
 }
 
-/*
- * Mixes the chunk at payload offset @at into read_hash of scratch[0]; with @is_line, only up to the
- * end of the line. Returns 0 if it cannot be read.
- */
-__global_func int read__hash_chunk(struct __sk_buff *skb, __u32 at, __u32 is_line)
+/* Copies the chunk at payload offset @at to read of scratch[0], and hashes it. Returns 0 on failure. */
+__global_func int read__hash_chunk(struct __sk_buff *skb, __u32 at)
+{
+	struct scratch *p = scratch__get(0);
+	__u32 i;
+
+	if (!p || !content__copy(skb, &p->pkt, at, p->read.text, READ_CHUNK_LEN))
+		return 0;
+	for (i = 0; i < READ_CHUNK_LEN / sizeof(*p->read.words); i++)
+		p->read.hash = rng__mix(p->read.hash ^ p->read.words[i]);
+	return 1;
+}
+
+/* Returns the slot for the first line of the chunk in scratch[0]. */
+__global_func int read__url_slot(void)
 {
 	struct scratch *p = scratch__get(0);
 	__u64 hash;
 	__u32 i;
 
-	if (!p || !content__copy(skb, &p->pkt, at, (__u8 *)p->chunk, READ_CHUNK_LEN))
-		return 0;
-	hash = p->read_hash;
-	for (i = 0; is_line && i < READ_CHUNK_LEN && ((__u8 *)p->chunk)[i] >= ' '; i++)
-		hash = (hash ^ ((__u8 *)p->chunk)[i]) * RNG_STEP;
-	for (i = 0; !is_line && i < READ_CHUNK_LEN / sizeof(*p->chunk); i++)
-		hash = rng__mix(hash ^ p->chunk[i]);
-	p->read_hash = rng__mix(hash);
-	return 1;
+	if (!p)
+		return CHAOS_READ_SLOTS;
+	hash = connection__end(&p->pkt.src, p->pkt.dport);
+	for (i = 0; i < READ_CHUNK_LEN && p->read.text[i] >= ' '; i++)
+		hash = (hash ^ p->read.text[i]) * RNG_STEP;
+	return (int)(rng__mix(hash) % CHAOS_READ_SLOTS);
 }
 
-/* Hashes the whole payload. Returns false if that is not possible. */
-static __always_inline bool read__hash_payload(struct __sk_buff *skb, struct scratch *p)
+/* Searches the chunk in scratch[0] for FROM and FOR. It has no branch, which keeps the verifier's work linear. */
+__global_func int read__find_keywords(void)
+{
+	struct scratch *p = scratch__get(0);
+	__u64 from = 0, lock = 0, x;
+	__u32 i, last;
+
+	if (!p)
+		return 0;
+	last = p->read.last;
+	for (i = 0; i < READ_CHUNK_LEN; i++) {
+		last = last << 8 | p->read.text[i] | 0x20;
+		x = last ^ SQL_FROM;
+		barrier_var(x);
+		from |= x - 1;
+		x = (last ^ SQL_FOR) & ~SQL_ANY_SPACE;
+		barrier_var(x);
+		lock |= x - 1;
+	}
+	p->read.last = last;
+	p->read.has_from |= from >> 63;
+	p->read.has_for |= lock >> 63;
+	return 0;
+}
+
+/*
+ * Sets the slots of @r for the read in @p. A SELECT without FROM calls a function, such as one that
+ * takes a lock or sets a variable, and one with FOR takes locks. Neither fetches an object.
+ */
+static __always_inline void read__find_slots(struct __sk_buff *skb, struct scratch *p, bool is_get,
+					     struct pending_read *r)
 {
 	__u32 i, len = packet__payload_len(&p->pkt);
 
-	p->read_hash = connection__one_way(&p->pkt.src, 0, &p->pkt.dst, p->pkt.dport, len);
-	for (i = 0; i < READ_CHUNKS_MAX && i * READ_CHUNK_LEN < len; i++)
-		if (!read__hash_chunk(skb, i * READ_CHUNK_LEN, 0))
-			return false;
-	return i * READ_CHUNK_LEN >= len;
+	p->read.hash = connection__one_way(&p->pkt.src, 0, &p->pkt.dst, p->pkt.dport, len);
+	p->read.last = 0;
+	p->read.has_from = p->read.has_for = 0;
+	for (i = 0; i < READ_CHUNKS_MAX && i * READ_CHUNK_LEN < len; i++) {
+		if (!read__hash_chunk(skb, i * READ_CHUNK_LEN))
+			return;
+		if (!is_get)
+			read__find_keywords();
+		else if (!i)
+			r->same_url = read__url_slot();
+	}
+	if (i * READ_CHUNK_LEN >= len && (is_get || (p->read.has_from && !p->read.has_for)))
+		r->identical = p->read.hash % CHAOS_READ_SLOTS;
 }
 
-/* Adds @n to the reads in flight with the hash of @slot. Returns their number, or 0 without a slot. */
-static __always_inline __u32 read__count(__u32 slot, __s64 n)
+/* Another CPU may overwrite a maximum with one that was true a moment earlier. */
+static __always_inline void record__max(__u32 *max, __u32 n)
 {
-	__s64 *count = bpf_map_lookup_elem(&read_counts, &slot);
-
-	if (!count)
-		return 0;
-	record__add(*count, n);
-	n = *(volatile __s64 *)count;
-	return n > 0 ? (__u32)n : 0;
-}
-
-static __always_inline void read__end(__u64 key, struct pending_read r)
-{
-	/* The response and a FIN may be on two CPUs, of which only one deletes the entry. */
-	if (bpf_map_delete_elem(&pending_reads, &key))
-		return;
-	read__count(r.identical, -1);
-	read__count(r.same_url, -1);
+	if (n > *max)
+		*max = n;
 }
 
 /* Starts the read in scratch[0] of the connection @key, and counts it in the bin of @series at @run_ns. */
 __global_func int read__start(struct __sk_buff *skb, __u64 key, __u32 is_get, __u32 series,
 			      __u64 run_ns)
 {
-	struct pending_read r = {0, CHAOS_READ_SLOTS, CHAOS_READ_SLOTS};
+	struct pending_read r = {
+		.series = series, .identical = CHAOS_READ_SLOTS, .same_url = CHAOS_READ_SLOTS};
 	struct chaos_bin *bin = bin__get(series, run_ns);
 	struct scratch *p = scratch__get(0);
-	__u32 n;
 
 	if (!p || !bin)
 		return 0;
 	r.seq = p->pkt.seq;
-	if (read__hash_payload(skb, p))
-		r.identical = p->read_hash % CHAOS_READ_SLOTS;
-	p->read_hash = connection__end(&p->pkt.src, p->pkt.dport);
-	if (is_get && read__hash_chunk(skb, 0, 1))
-		r.same_url = p->read_hash % CHAOS_READ_SLOTS;
+	read__find_slots(skb, p, is_get, &r);
+	r.started_before = reads__started(r.same_url);
 	if (bpf_map_update_elem(&pending_reads, &key, &r, BPF_NOEXIST))
 		return 0;
-	/* Another CPU may overwrite a maximum with one that was true a moment earlier. */
-	n = read__count(r.identical, 1);
-	if (n > bin->identical_max)
-		bin->identical_max = n;
-	n = read__count(r.same_url, 1);
-	if (n > bin->same_url_max)
-		bin->same_url_max = n;
-	if (n)
+	record__max(&bin->identical_max, read__count(r.identical, 1));
+	record__max(&bin->same_url_max, read__count(r.same_url, 1));
+	if (r.same_url != CHAOS_READ_SLOTS)
 		record__add(bin->gets, 1);
 	return 0;
 }
@@ -174,20 +203,24 @@ __global_func int reads__sent(struct __sk_buff *skb, __u32 series, __u64 t0_ns)
 	else if (r && r->seq == p->pkt.seq && packet__payload_len(&p->pkt))
 		return 0;
 	if (r)
-		read__end(key, *r);
+		read__end(key, r);
+	/* Unlike a lookup, a deletion takes a lock. */
+	if (bpf_map_lookup_elem(&answered_reads, &key))
+		bpf_map_delete_elem(&answered_reads, &key);
 	return kind ? read__start(skb, key, kind == READ_GET, series, bpf_ktime_get_ns() - t0_ns)
 		    : 0;
 }
 
 /* Handles a packet that an ingress hook passes. Unless it @is_parsed, it overwrites scratch[0]. */
-__global_func int reads__received(struct __sk_buff *skb, __u32 is_parsed)
+__global_func int reads__received(struct __sk_buff *skb, __u32 is_parsed, __u64 t0_ns)
 {
 	const struct chaos_recording *rec = recording__get();
 	struct scratch *p = scratch__get(0);
 	const struct pending_read *r;
+	struct chaos_bin *bin;
 	__u64 key;
 
-	if (!rec || !p || !rec->has_reads)
+	if (!t0_ns || !rec || !p || !rec->has_reads)
 		return 0;
 	if (!is_parsed) {
 		scratch__clear(p);
@@ -197,8 +230,16 @@ __global_func int reads__received(struct __sk_buff *skb, __u32 is_parsed)
 		return 0;
 	key = connection__one_way(&p->pkt.dst, p->pkt.dport, &p->pkt.src, p->pkt.sport, 0);
 	r = bpf_map_lookup_elem(&pending_reads, &key);
-	if (r)
-		read__end(key, *r);
+	if (r) {
+		if (r->same_url != CHAOS_READ_SLOTS && packet__payload_len(&p->pkt))
+			bpf_map_update_elem(&answered_reads, &key, r, BPF_ANY);
+		read__end(key, r);
+		return 0;
+	}
+	r = packet__payload_len(&p->pkt) ? bpf_map_lookup_elem(&answered_reads, &key) : NULL;
+	bin = r ? bin__get(r->series, bpf_ktime_get_ns() - t0_ns) : NULL;
+	if (r && bin)
+		record__max(&bin->same_url_max, reads__started(r->same_url) - r->started_before);
 	return 0;
 }
 

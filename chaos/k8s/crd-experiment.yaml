@@ -4336,7 +4336,7 @@ spec:
                                 minimum: 0
                                 maximum: 10
                                 x-kubernetes-preserve-unknown-fields: true
-                                description: "Exponent of the Zipf distribution of keys; 0 is uniform. Default: 0."
+                                description: "Exponent of the Zipf distribution of keys. Without it, they are uniform."
                             required: [count]
                             minimum: 1
                             maximum: 1000000

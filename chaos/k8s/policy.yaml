@@ -1183,7 +1183,7 @@ spec:
     - expression: "variables.t52.all(self, [\"zipf\"].all(k, !(k in self) || self[k] == null || [string(self[k]).split('..').map(s, double(s.find('[0-9.]+')) * {'': 1.0}[s.find('[a-zA-Z%/]+').lowerAscii()])].all(n, n.all(x, x >= 0.0 && x <= 10.0))))"
       message: "spec.observe.workloads.keys: `zipf` is out of range; expected 0 to 10"
     - expression: "variables.t52.all(self, [\"zipf\"].all(k, !(k in self) || self[k] == null || [self[k]].all(v, type(v) != map && type(v) != list && (type(v) == double && v < 0.001 || string(v).matches(r'^ *[0-9]+(\\.[0-9]+)? *$')) && (!string(v).matches('^[0-9]+$') || double(v) >= 0.0 && double(v) <= 10.0))))"
-      message: "spec.observe.workloads.keys: `zipf` has an invalid value; expected e.g. 0"
+      message: "spec.observe.workloads.keys: `zipf` has an invalid value"
     - expression: "variables.t52.all(self, double(self.zipf) > 0.0)"
       message: "spec.observe.workloads.keys: `zipf` is out of range; expected more than 0 and at most 10"
     - expression: "variables.t53.all(self, [\"endpoints\"].all(k, !(k in self) || self[k] == null || self[k] != [] && (type(self[k]) == list ? self[k] : [self[k]]).all(v, type(v) != map && type(v) != list && v != '')))"

@@ -50,7 +50,7 @@ static struct chaos_bin bin_of(struct fixture *b, uint32_t client, uint32_t serv
 
 		for (int k = 0; k < 5; k++)
 			to[k] += from[k];
-		for (int k = 0; k < 20; k++)
+		for (int k = 0; k < 23; k++)
 			(&sum.packets)[k] += (&v.bin[i].packets)[k];
 	}
 	return sum;
@@ -319,15 +319,162 @@ static void test_not_armed(void **state)
 	assert_int_equal(bin_of(&b, HERE, THERE, IPPROTO_TCP, PORT).packets, 0);
 }
 
+/* Passes a segment of connection @n with the @len bytes of @text. */
+static void pass_text(struct fixture *b, bool to_server, int n, uint8_t flags, uint32_t seq,
+		      const char *text, size_t len)
+{
+	const uint16_t port = (uint16_t)(CLIENT_PORT + n);
+	struct frame f = to_server ? tcp_frame(here, port, there, PORT, TCP_ACK | flags)
+				   : tcp_frame(there, PORT, here, port, TCP_ACK | flags);
+
+	frame__seq(&f, seq, 0);
+	frame__bytes(&f, text, len);
+	frame__finish(&f);
+	fixture__run(b, to_server ? CHAOS_EGRESS : CHAOS_INGRESS, &f);
+}
+
+#define SEND(b, n, seq, text) pass_text(b, true, n, 0, seq, text, sizeof(text) - 1)
+#define GET_A "GET /a HTTP/1.1\r\nHost: origin\r\n\r\n"
+
+static void assert_reads(struct fixture *b, uint32_t gets, uint32_t same_url, uint32_t identical)
+{
+	const struct chaos_bin bin = bin_of(b, HERE, THERE, IPPROTO_TCP, PORT);
+
+	assert_int_equal(bin.gets, gets);
+	assert_int_equal(bin.same_url_max, same_url);
+	assert_int_equal(bin.identical_max, identical);
+}
+
+static void test_equal_reads(void **state)
+{
+	_fixture_ struct fixture b;
+
+	(void)state;
+	open_fixture(&b);
+	SEND(&b, 0, 1, GET_A);
+	SEND(&b, 0, 1, GET_A); /* a retransmission */
+	SEND(&b, 1, 1, "GET /b HTTP/1.1\r\nHost: origin\r\n\r\n");
+	SEND(&b, 2, 1, "PUT /a HTTP/1.1\r\nHost: origin\r\n\r\n");
+	assert_reads(&b, 2, 1, 1);
+	SEND(&b, 3, 1, "GET /a HTTP/1.1\r\nHost: others\r\n\r\n");
+	assert_reads(&b, 3, 2, 1);
+	SEND(&b, 4, 1, GET_A);
+	assert_reads(&b, 4, 3, 2);
+}
+
+static void test_end_of_a_read(void **state)
+{
+	const struct chaos_rule partition = {.types = CHAOS_BIT_PARTITION};
+	_fixture_ struct fixture b;
+
+	(void)state;
+	open_fixture(&b);
+	SEND(&b, 0, 1, GET_A);
+	pass_text(&b, false, 0, 0, 1, "HTTP", 4);
+	SEND(&b, 1, 1, GET_A);
+	pass_text(&b, false, 1, TCP_RST, 1, "", 0);
+	SEND(&b, 2, 1, GET_A);
+	pass_text(&b, true, 2, TCP_FIN, 100, "", 0);
+	SEND(&b, 3, 1, GET_A);
+	SEND(&b, 3, 100, "a body");
+	SEND(&b, 4, 1, GET_A);
+	assert_reads(&b, 5, 1, 1);
+
+	/* An acknowledgement is no response, and the client does not get one that is dropped. */
+	pass_text(&b, false, 4, 0, 1, "", 0);
+	fixture__rule_on(&b, GROUP_B, GROUP_A, CHAOS_INGRESS, &partition);
+	pass_text(&b, false, 4, 0, 1, "HTTP", 4);
+	SEND(&b, 5, 1, GET_A);
+	assert_reads(&b, 6, 2, 2);
+}
+
+/* Each response begins at once, and may take until its last packet. */
+static void test_streamed_responses(void **state)
+{
+	_fixture_ struct fixture b;
+
+	(void)state;
+	open_fixture(&b);
+	for (int i = 0; i < 3; i++) {
+		SEND(&b, i, 1, GET_A);
+		pass_text(&b, false, i, 0, 1, "HTTP", 4);
+	}
+	SEND(&b, 0, 100, "PUT /a HTTP/1.1\r\n\r\n");
+	pass_text(&b, false, 0, 0, 5, "HTTP", 4);
+	assert_reads(&b, 3, 1, 1);
+	pass_text(&b, false, 1, 0, 5, "body", 4);
+	assert_reads(&b, 3, 2, 1);
+}
+
+static void test_sql_reads(void **state)
+{
+#define QUERY(is_read, text)                    \
+	{                                       \
+		is_read, text, sizeof(text) - 1 \
+	}
+	static const struct {
+		bool is_read;
+		const char *text;
+		size_t len;
+	} v[] = {
+		QUERY(true, "Q\0\0\0\x14SELECT * FROM t\0"),
+		QUERY(true, "P\0\0\0\x17\0select * from t\0\0\0B"),
+		QUERY(true, "\x10\0\0\0\x03SELECT * FROM t"),
+		QUERY(true, "\x12\0\0\0\x03\0\x01SELECT * FROM t"),
+		QUERY(false, "Q\0\0\0\x1fSELECT pg_advisory_lock(1)\0"),
+		QUERY(false, "Q\0\0\0\x1fSELECT * FROM t\nFOR UPDATE\0"),
+		QUERY(false, "Q\0\0\0\x12\104ELETE FROM t\0"),
+		/* These only prepare a statement, which may then get different parameters. */
+		QUERY(false, "P\0\0\0\x17\0select * from t\0\0\0D"),
+		QUERY(false, "\x10\0\0\0\x16SELECT * FROM t"),
+	};
+
+	(void)state;
+	for (size_t i = 0; i < sizeof(v) / sizeof(v[0]); i++) {
+		_fixture_ struct fixture b;
+
+		open_fixture(&b);
+		pass_text(&b, true, 0, 0, 1, v[i].text, v[i].len);
+		pass_text(&b, true, 1, 0, 1, v[i].text, v[i].len);
+		assert_reads(&b, 0, 0, v[i].is_read ? 2 : 0);
+	}
+}
+
+/* Reads that differ only in their last byte, which is not in the first chunk. */
+static void test_long_reads(void **state)
+{
+	_fixture_ struct fixture b;
+	char text[700] = GET_A;
+
+	(void)state;
+	open_fixture(&b);
+	for (int i = 0; i < 3; i++) {
+		text[sizeof(text) - 1] = (char)(i % 2);
+		pass_text(&b, true, i, 0, 1, text, sizeof(text));
+	}
+	assert_reads(&b, 3, 3, 2);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		bpf_test(test_connection), bpf_test(test_tuple_reuse),
-		bpf_test(test_resets),	   bpf_test(test_high_service),
-		bpf_test(test_once),	   bpf_test(test_other_protocols),
-		bpf_test(test_ipv6),	   bpf_test(test_gso),
-		bpf_test(test_dropped),	   bpf_test(test_dropped_on_delay_line),
-		bpf_test(test_too_many),   bpf_test(test_not_armed),
+		bpf_test(test_connection),
+		bpf_test(test_tuple_reuse),
+		bpf_test(test_resets),
+		bpf_test(test_high_service),
+		bpf_test(test_once),
+		bpf_test(test_other_protocols),
+		bpf_test(test_ipv6),
+		bpf_test(test_gso),
+		bpf_test(test_dropped),
+		bpf_test(test_dropped_on_delay_line),
+		bpf_test(test_too_many),
+		bpf_test(test_not_armed),
+		bpf_test(test_equal_reads),
+		bpf_test(test_end_of_a_read),
+		bpf_test(test_streamed_responses),
+		bpf_test(test_sql_reads),
+		bpf_test(test_long_reads),
 	};
 
 	return harness__main("record", tests, sizeof(tests) / sizeof(tests[0]));

@@ -15,7 +15,7 @@ tmp=$(mktemp -d "${TMPDIR:-/tmp}/stampede-test-XXXXXX") || exit 1
 trap 'rm -rf "$tmp"' EXIT
 trap 'exit 1' HUP INT TERM
 
-# start MODE KEYS [DIRECTION]
+# start MODE KEYS [FAULT]
 start()
 {
 	mkdir "$tmp/$1"
@@ -26,7 +26,7 @@ spec:
   duration: 9s
   lab:
     nodes:
-      origin: {run: /usr/bin/python3 $cache origin, ready: {tcp: 8081, within: 60s}}
+      origin: {run: /usr/bin/python3 $cache origin-$1, ready: {tcp: 8081, within: 60s}}
       app:
         depends_on: [origin]
         sh: true
@@ -34,7 +34,7 @@ spec:
         ready: {tcp: 8080, within: 60s}
       client: {}
   faults:
-    - {at: 4s, for: 4s, ${3:-from: origin, to: app}, delay: 1s}
+    - {at: 4s, for: 4s, ${3:-from: origin, to: app, delay: 1s}}
     - {at: 4.5s, to: app, command: touch $tmp/$1/flush}
   observe:
     traffic: {bin: 100ms}
@@ -61,14 +61,16 @@ counted()
 }
 
 start plain 1
-start pool 1 'from: app, to: origin'
+start pool 1 'from: app, to: origin, delay: 1s'
 start sql-pool 1
 start id-pool 1
+start stream 1 'from: client, to: app, delay: 1ms'
 wait
 start lock 20
 start lock-parts-pool 1
 start opaque-pool 1
 start uncached-pool 1
+start lock-pool-abort 1 'partition: {isolate: origin}'
 wait
 
 for mode in plain pool sql-pool; do
@@ -79,8 +81,9 @@ for mode in lock lock-parts-pool; do
 	kind $mode '"none"'
 	counted $mode same_url_max
 done
-for mode in id-pool opaque-pool uncached-pool; do
+for mode in id-pool opaque-pool uncached-pool stream; do
 	kind $mode null
 done
 counted id-pool same_url_max
+counted lock-pool-abort identical_max
 finish

@@ -1,12 +1,14 @@
 # SPDX-License-Identifier: GPL-2.0-only
 """
-cache.py origin | cache.py MODE ORIGIN: an origin on port 8081, or a server on port 8080 that fetches from it.
+cache.py origin-MODE | cache.py MODE ORIGIN: an origin on port 8081, or a server on port 8080 that fetches from it.
 
 The server's cache is emptied when the file `flush` appears. It writes to the file `most` the most
 fetches of one object that it had in flight since then. MODE is a list of words, joined by dashes:
 
   lock       one fetch for each object at a time
   pool       connections are reused
+  stream     the origin sends the end of each response a second after its start
+  abort      the kernel aborts a connection whose fetch is not acknowledged within 200 ms
   parts      each key needs eight objects
   id         each fetch has a header with a request ID
   sql, opaque  the fetch is a PostgreSQL query, or has an unknown format
@@ -16,6 +18,7 @@ import asyncio
 import collections
 import itertools
 import os
+import socket
 import struct
 import sys
 
@@ -35,14 +38,18 @@ def encode(name):
 async def fetch(name):
     global most
     reader, writer = idle.pop(0) if idle else await asyncio.open_connection(sys.argv[2], 8081)
+    if 'abort' in mode:
+        writer.get_extra_info('socket').setsockopt(socket.IPPROTO_TCP, socket.TCP_USER_TIMEOUT, 200)
     in_flight[name] += 1
     if in_flight[name] > most and flushed:
         most = in_flight[name]
         with open('most', 'w') as f:
             print(most, file=f)
     writer.write(encode(name))
-    await reader.readuntil(b'\r\n\r\n')
-    in_flight[name] -= 1
+    try:
+        await reader.readuntil(b'\r\n\r\n')
+    finally:
+        in_flight[name] -= 1
     if 'pool' in mode:
         idle.append((reader, writer))
     else:
@@ -72,13 +79,18 @@ async def serve(reader, writer):
         while request := await reader.readuntil(b'\r\n\r\n'):
             if 'origin' not in mode:
                 await respond(request.split()[1].decode())
-            writer.write(b'HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n')
+            response = b'HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n'
+            if {'origin', 'stream'} <= set(mode):
+                writer.write(response[:8])
+                await asyncio.sleep(1)
+                response = response[8:]
+            writer.write(response)
     except (asyncio.IncompleteReadError, OSError):
         writer.close()
 
 
 async def main():
-    if 'pool' in mode:
+    if 'pool' in mode and 'origin' not in mode:
         idle.extend([await asyncio.open_connection(sys.argv[2], 8081) for _ in range(100)])
     if 'origin' not in mode and 'uncached' not in mode:
         await asyncio.gather(*(respond(f'/{key}') for key in range(20)))

@@ -105,7 +105,8 @@ static void test_commands(void **state)
 	assert_string_equal(resp.error, "exit status 3: partly");
 	assert_int_equal(CAUSE_TIMEOUT,
 			 command("timeout 0.01 sleep 5", NULL, NULL, TIMEOUT_NS).cause);
-	assert_int_equal(CAUSE_ERROR_RESPONSE, command("exit 124", NULL, NULL, TIMEOUT_NS).cause);
+	assert_int_equal(CAUSE_TIMEOUT, command("exit 28", NULL, NULL, TIMEOUT_NS).cause);
+	assert_int_equal(CAUSE_ERROR_RESPONSE, command("exit 123", NULL, NULL, TIMEOUT_NS).cause);
 	assert_int_equal(OUTCOME_UNKNOWN,
 			 command("echo done; exit 1", "done", NULL, TIMEOUT_NS).outcome);
 	assert_int_equal(OUTCOME_UNKNOWN, command("echo what", "done", NULL, TIMEOUT_NS).outcome);

@@ -270,8 +270,8 @@ static const struct option_def keys_options[] = {
 	FIELD("count", UINT, http_workload, keys, .required = true, .lo = 1, .hi = KEYS_MAX,
 	      .help = "Number of keys. ${key} ranges from 0 to one less than this."),
 	FIELD("zipf", CUSTOM, http_workload, zipf, .parse = read_zipf, .value_type = OPTION_NUMBER,
-	      .hi = 10, .pattern = "^ *[0-9]+(\\.[0-9]+)? *$", .def = "0",
-	      .help = "Exponent of the Zipf distribution of keys; 0 is uniform."),
+	      .hi = 10, .pattern = "^ *[0-9]+(\\.[0-9]+)? *$",
+	      .help = "Exponent of the Zipf distribution of keys. Without it, they are uniform."),
 };
 
 /* clang-format off */

@@ -462,11 +462,11 @@ static bool reads_output(const struct matcher *matcher)
 
 #define TIMEOUT_EXIT_STATUS 124
 
-/* Returns whether the wait @status of @command is that of `curl --max-time` or of timeout(1). */
-static bool has_timed_out(const char *command, int status)
+/* Returns whether the wait @status is that of `curl --max-time` or of timeout(1), which a script may pass on. */
+static bool has_timed_out(int status)
 {
-	return (status == W_EXITCODE(CURLE_OPERATION_TIMEDOUT, 0) && strstr(command, "curl ")) ||
-	       (status == W_EXITCODE(TIMEOUT_EXIT_STATUS, 0) && strstr(command, "timeout "));
+	return status == W_EXITCODE(CURLE_OPERATION_TIMEDOUT, 0) ||
+	       status == W_EXITCODE(TIMEOUT_EXIT_STATUS, 0);
 }
 
 static void exchange_command(struct custom_store *s, const struct custom_exchange *x,
@@ -501,7 +501,7 @@ static void exchange_command(struct custom_store *s, const struct custom_exchang
 	if (r)
 		return response__errno(resp, r, true);
 	classify_output(matcher, status, text, len, match, resp);
-	if (resp->outcome == OUTCOME_UNKNOWN && has_timed_out(x->text, status))
+	if (resp->outcome == OUTCOME_UNKNOWN && has_timed_out(status))
 		resp->cause = CAUSE_TIMEOUT;
 }
 

@@ -83,6 +83,7 @@ struct herd_series {
 	/* Connections with a first byte; NULL: all, if there is @first_us. */
 	int (*first_bytes)(int i);
 	int (*syn_ipv6)(int i);
+	int (*gets)(int i), (*same_url)(int i), (*identical)(int i);
 };
 
 static inline void array(struct ev_record *e, const char *name, int n, int (*of)(int i))
@@ -109,6 +110,9 @@ static inline void bins(struct ev_record *e, struct herd_series s)
 	array(e, "packets", s.n, s.packets);
 	array(e, "data_packets", s.n, s.data);
 	array(e, "back_data_packets", s.n, s.responses);
+	array(e, "gets", s.n, s.gets);
+	array(e, "same_url_max", s.n, s.same_url);
+	array(e, "identical_max", s.n, s.identical);
 	array(e, "rst", s.n, s.rst);
 	array(e, "first_byte_us", s.n, s.first_us);
 	array(e, "first_byte_n", s.n, s.first_bytes ?: s.first_us ? s.syn : NULL);

@@ -129,11 +129,14 @@ static void sort_evidence(struct herd *x)
 void herd__classify(const struct history *h, const struct timing *t, struct herd *x)
 {
 	bool recorded = false, exposed = !x->run.active.n;
+	const char *doubt;
 
 	metastable__find(h, x);
-	stampede__find(h, t, x);
+	doubt = stampede__find(h, t, x);
 	connections__find(h, t, x);
 	retries__find(h, t, x);
+	/* This says more than a burst does. */
+	x->kind_unknown = doubt ?: x->kind_unknown;
 	sort_evidence(x);
 	find_periodic(h, x);
 	for (size_t i = 0; i < x->n; i++) {

@@ -314,7 +314,10 @@ static double normal_calls(const struct link *l, typeof(all_calls) *count, int64
 	return 1.25 * most;
 }
 
-/* Returns whether any @length_ns have a burst of the calls that @count counts. */
+/*
+ * Returns whether any @length_ns have a burst of the calls that @count counts. Those of a server that
+ * forwards follow its requests, so if many were equal, chance is no reason to disregard a small one.
+ */
 static bool has_burst(const struct link *l, const struct timing *t, typeof(all_calls) *count,
 		      int64_t length_ns)
 {
@@ -323,12 +326,14 @@ static bool has_burst(const struct link *l, const struct timing *t, typeof(all_c
 	for (int64_t ns = l->observed.start_ns; ns < l->observed.end_ns; ns += l->calls.width_ns) {
 		const struct window w = {ns, ns + length_ns};
 		const struct window *fault = last_fault(t, w.end_ns);
+		const double expected = normal * (l->forwards ? growth(l, w) : 1);
 		double deferred = 0;
 
 		if (l->forwards && fault && w.end_ns > fault->end_ns)
 			deferred = fmax(0, usual(l, &l->calls, window__length(*fault)) -
 						   totals__in(&l->calls, *fault));
-		if (exceeds(count(l, w) - deferred, normal * (l->forwards ? growth(l, w) : 1)))
+		if (count == all_calls ? count(l, w) - deferred >= expected + FETCHES_MIN
+				       : exceeds(count(l, w) - deferred, expected))
 			return true;
 	}
 	return false;
@@ -340,22 +345,21 @@ static bool has_any_burst(const struct link *l, const struct timing *t, typeof(a
 	       has_burst(l, t, count, MAX(BRIEF_NS, l->calls.width_ns));
 }
 
-/* The members of a cluster call each other, or serve their clients on the same port. */
+/* The members of a cluster call each other, and serve the same ports. */
 static bool are_peers(const struct link *l)
 {
 	const struct history *h = l->h;
 	_cleanup_free_ bool *serves = xcalloc(UINT16_MAX + 1, sizeof(*serves));
+	bool calls_back = false;
 
-	for (const struct history_bins *b = h->bins; b < h->bins + h->n_bins; b++) {
-		if (!is_to_cache(l, b) || b->proto != IPPROTO_TCP)
-			continue;
-		if (b->client == l->edge->server && b->client != b->server)
-			return true;
-		serves[(uint16_t)b->port] = true;
-	}
 	for (const struct history_bins *b = h->bins; b < h->bins + h->n_bins; b++)
-		if (b->server == l->edge->server && b->server != l->edge->client &&
-		    b->client != l->edge->client && serves[(uint16_t)b->port])
+		if (is_to_cache(l, b) && b->proto == IPPROTO_TCP && b->client != b->server) {
+			calls_back |= b->client == l->edge->server;
+			serves[(uint16_t)b->port] = true;
+		}
+	for (const struct history_bins *b = h->bins; calls_back && b < h->bins + h->n_bins; b++)
+		if (b->server == l->edge->server && b->proto == IPPROTO_TCP &&
+		    serves[(uint16_t)b->port])
 			return true;
 	return false;
 }
@@ -363,9 +367,10 @@ static bool are_peers(const struct link *l)
 /* Returns why there may have been a stampede that was not measured, or NULL. */
 static const char *may_hide_stampede(const struct link *l, const struct timing *t)
 {
-	if (find_peak(l, BINS_SAME_URL_MAX, l->observed).reads >= FETCHES_MIN) {
+	if (find_peak(l, BINS_SAME_URL_MAX, l->observed).reads >= FETCHES_MIN ||
+	    find_peak(l, BINS_IDENTICAL_MAX, l->observed).reads >= FETCHES_MIN) {
 		if (!l->forwards)
-			return "a server had several requests for one URL in flight, but their headers or servers differed, so they may have been for different objects";
+			return "a server may have fetched one URL several times at once, but the requests differed in their headers or servers, or overlapped only while their responses arrived";
 		if (has_any_burst(l, t, all_calls))
 			return "a server that calls a service for most requests made a burst of calls, and the traffic does not show whether they were retries or the fetches of a cache";
 	}
@@ -377,15 +382,14 @@ static const char *may_hide_stampede(const struct link *l, const struct timing *
 
 struct stampede {
 	const struct history_bins *edge;
-	const char *origin;
 	struct peak peak;
 	double usual_per_s, requests_per_s;
 	int64_t usual_reads;
+	const char *doubt; /* about the identical reads of any link */
 };
 
 static void check_link(const struct history *h, const struct timing *t, struct herd *x,
-		       const struct herd_metric *origin, const struct history_bins *edge,
-		       struct stampede *best)
+		       const struct history_bins *edge, struct stampede *best)
 {
 	/* The cold start of a cache, before the baseline, is no effect of the run. */
 	_cleanup_(link__free) struct link l = {
@@ -408,46 +412,47 @@ static void check_link(const struct history *h, const struct timing *t, struct h
 	p = find_peak(&l, BINS_IDENTICAL_MAX, l.observed);
 	if (p.reads < FETCHES_MIN || (l.forwards && 10 * totals__in(&l.calls, typical) >=
 							    totals__in(&l.same_port, typical))) {
-		doubt = may_hide_stampede(&l, t);
+		x->kind_unknown = x->kind_unknown ?: may_hide_stampede(&l, t);
 	} else {
 		doubt = doubt_about(&l, t, x, &p);
+		best->doubt = best->doubt ?: doubt;
 		if (!doubt && p.reads > best->peak.reads)
 			*best = (struct stampede){
-				edge,
-				origin->service,
-				p,
-				usual(&l, &l.calls, NS_PER_S),
+				edge, p, usual(&l, &l.calls, NS_PER_S),
 				usual(&l, &l.requests, NS_PER_S),
 				find_peak(&l, BINS_IDENTICAL_MAX, l.baseline).reads};
 	}
-	x->kind_unknown = x->kind_unknown ?: doubt;
 }
 
-void stampede__find(const struct history *h, const struct timing *t, struct herd *x)
+const char *stampede__find(const struct history *h, const struct timing *t, struct herd *x)
 {
+	_cleanup_free_ struct service_bins *services = NULL;
+	const size_t n = services__find(h, BINS_SYN, SIZE_MAX, &services);
+	_cleanup_free_ char *origin = NULL;
 	struct stampede best = {0};
 	struct text text = {0};
 
-	for (const struct herd_metric *m = x->v; m < x->v + x->n; m++) {
+	for (const struct service_bins *s = services; s < services + n; s++) {
 		_cleanup_free_ bool *seen = xcalloc(h->nodes.n + 1, sizeof(*seen));
 
-		for (size_t i = m->bins.first; m->is_first && i < m->bins.last; i++) {
-			const struct history_bins *edge = &h->bins[i];
-
-			if (edge->client < 0 || edge->proto != IPPROTO_TCP || seen[edge->client])
+		for (const struct history_bins *b = h->bins + s->first; b < h->bins + s->last;
+		     b++) {
+			if (b->client < 0 || b->proto != IPPROTO_TCP || seen[b->client])
 				continue;
-			seen[edge->client] = true;
-			check_link(h, t, x, m, edge, &best);
+			seen[b->client] = true;
+			check_link(h, t, x, b, &best);
 		}
 	}
 	if (!best.edge)
-		return;
+		return best.doubt;
+	origin = bins__service_name(h, best.edge);
 	text__add(
 		&text,
 		"%s had %lld identical requests to %s in flight at %s; before the faults it made %s calls/s to it, for %s requests/s",
-		history__node(h, best.edge->client), (long long)best.peak.reads, best.origin,
+		history__node(h, best.edge->client), (long long)best.peak.reads, origin,
 		as_time(best.peak.bin.start_ns).v, as_rate(best.usual_per_s).v,
 		as_rate(best.requests_per_s).v);
 	herd__add_evidence(x, SIGN_CONCURRENT_FETCHES, (double)best.peak.reads,
 			   (double)best.usual_reads, &text);
+	return NULL;
 }

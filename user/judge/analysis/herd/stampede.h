@@ -7,7 +7,10 @@
 #include "judge/analysis/timing.h"
 #include "record/reader/history.h"
 
-/* Adds to @x the evidence, if any, that a cache sent concurrent fetches for one key. */
-void stampede__find(const struct history *h, const struct timing *t, struct herd *x);
+/*
+ * Adds to @x the evidence, if any, that a cache had several fetches of one object in flight. Returns why
+ * identical reads that were measured are no such evidence, or NULL.
+ */
+const char *stampede__find(const struct history *h, const struct timing *t, struct herd *x);
 
 #endif
