@@ -95,6 +95,44 @@ static void too_few_clients_prove_no_lasting_outage(void **state)
 	}
 }
 
+/*
+ * These times are from a server whose responses take 3 or 600 ms at random. In the second round, the slow ones
+ * after the heal take 1.6 s, which is no latency tail.
+ */
+static void a_small_baseline_may_miss_a_tail(void **state)
+{
+	static const long long due_ms[] = {
+		270,	360,	1120,  1250,  1770,  2530,   3190,   3700,   3750,  4730,  5340,
+		6060,	6470,	7380,  -7790, -8620, -10310, -10450, -10890, 10990, 11400, -11620,
+		-11700, -11750, 11840, 12600, 14550, 14820,  15310,  15390}; /* negative: slow */
+
+	(void)state;
+	for (int slow_ms = 600; slow_ms <= 1600; slow_ms += 1000) {
+		_cleanup_json_ json_t *s = NULL;
+		struct ev_record e;
+
+		ev__run(&e, (struct ev_run){.resources = "", .expect = "\"recovery.time <= 3s\""});
+		ev__armed(&e, "cut", 4000);
+		ev__cleared(&e, "cut", 7000, 5);
+		for (size_t i = 0; i < 2 * ARRAY_SIZE(due_ms); i++) {
+			const bool recorded = i < ARRAY_SIZE(due_ms);
+			const long long due =
+				recorded ? llabs(due_ms[i])
+					 : 16000 + 460 * (long long)(i - ARRAY_SIZE(due_ms));
+
+			ev__line(
+				&e,
+				"{\"t_ns\":%lld,\"type\":\"op\",\"workload\":\"set\",\"client\":%zu,\"node\":\"n2\",\"op\":\"add\",\"value\":%zu,\"intended_ns\":%lld,\"invoke_ns\":%lld,\"outcome\":\"%s\"}",
+				(due + (recorded && due_ms[i] < 0 ? slow_ms : 3)) * NS_PER_MS,
+				i % 10, i, due * NS_PER_MS, due * NS_PER_MS,
+				due > 4000 && due < 7000 ? "fail" : "ok");
+		}
+		s = ev__until(&e, 30000, "final");
+		assert_int_equal(ev__has_finding(s, "only a bound is known for `recovery.time_s`"),
+				 slow_ms == 600);
+	}
+}
+
 /* The only client waits for its program from 11 s until 23 s, 3 s after the heal. Its timeout is 1 s. */
 static void a_restart_of_the_client_proves_no_outage(void **state)
 {
@@ -839,6 +877,7 @@ int main(void)
 		cmocka_unit_test(latencies_are_order_statistics),
 		cmocka_unit_test(a_phase_has_the_error_rate_of_its_own_requests),
 		cmocka_unit_test(too_few_clients_prove_no_lasting_outage),
+		cmocka_unit_test(a_small_baseline_may_miss_a_tail),
 		cmocka_unit_test(a_restart_of_the_client_proves_no_outage),
 		cmocka_unit_test(slow_failures_stay_in_their_phase),
 		cmocka_unit_test(a_read_that_hangs_in_a_closed_loop_is_a_gap),

@@ -22,6 +22,8 @@
 #define BIN_NS (10 * NS_PER_MS)
 /* A difference of this many standard errors is significant. */
 #define SIGNIFICANT 3
+/* Slow responses are more frequent than in the baseline below this p-value. */
+#define P_VALUE_SLOWER 0.001
 /* A response that takes this many times as long is significant, however few there are. */
 #define STUCK_FACTOR 10
 /* One or two requests that fail or are late prove nothing. */

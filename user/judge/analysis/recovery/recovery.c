@@ -166,6 +166,68 @@ static struct bounded_time review_backoff(const struct history *h, const struct 
 	return x;
 }
 
+/*
+ * A small baseline may have missed a latency tail. Returns until when series @i is proved to have been down in
+ * @w: until its last request that failed or was an outlier, unless the slow responses since are too many for chance.
+ */
+static int64_t proved_down_until(const struct history *h, const struct goodput_bins *b, size_t i,
+				 struct window w)
+{
+	const int64_t slow_ns =
+		2 * (int64_t)b->outcomes->series[i].response_ns + IN_FLIGHT_MARGIN_NS;
+	struct error_count before = {0}, after = {0};
+	int64_t until_ns = w.start_ns;
+	struct history_op o;
+
+	for (size_t at = 0; before.n < SHORT_BASELINE && baseline__next(h, b->outcomes, i, &at, &o);
+	     before.n++)
+		before.failed += o.return_ns - o.scheduled_ns > slow_ns;
+	if (!before.n || before.n >= SHORT_BASELINE || h->workloads[i / 2].command.exists)
+		return w.end_ns;
+	for (size_t k = LOWER_BOUND(h->n_ops, n, history__op(h, n).return_ns < w.start_ns);
+	     k < h->n_ops; k++) {
+		o = history__op(h, k);
+		if (request__series(&o) != i || o.scheduled_ns >= w.end_ns)
+			continue;
+		if (b->outcomes->result[k] != REQUEST_SUCCEEDED || b->writes->op_lost[k] ||
+		    request__is_rejected(&o) ||
+		    o.return_ns - o.scheduled_ns > slow_ns + DOWN_MIN_NS) {
+			until_ns = o.return_ns;
+			after = (struct error_count){0};
+			continue;
+		}
+		after.n++;
+		after.failed += o.return_ns - o.scheduled_ns > slow_ns;
+	}
+	return after.failed && after.failed < after.n && w.end_ns - until_ns > DOWN_MIN_NS &&
+			       fisher__test(after, before) >= P_VALUE_SLOWER
+		       ? until_ns
+		       : w.end_ns;
+}
+
+/* Lowers the low end of @x, the result of the heal before @seen, to what is proved. */
+static struct bounded_time review_small_baseline(const struct history *h,
+						 const struct goodput_bins *b, size_t i,
+						 struct window seen, struct bounded_time x)
+{
+	const int64_t low_ns = x.ns == HISTORY_NEVER ? window__length(seen) : time__low(x);
+	struct bounded_time wider;
+	int64_t proved_ns;
+
+	if (x.ns == HISTORY_NONE || low_ns <= DOWN_MIN_NS)
+		return x;
+	proved_ns =
+		proved_down_until(h, b, i, (struct window){seen.start_ns, seen.start_ns + low_ns}) -
+		seen.start_ns;
+	if (proved_ns == low_ns)
+		return x;
+	if (!recovery__is_complete(x))
+		return time__open(proved_ns);
+	wider = x.at_least ? time__at_least(proved_ns) : time__between(proved_ns, x.ns);
+	wider.over_ns = x.over_ns;
+	return wider;
+}
+
 static void analyze_heal(const struct history *h, const struct timing *t,
 			 const struct goodput_bins *b, size_t k, struct recovery *r)
 {
@@ -192,7 +254,7 @@ static void analyze_heal(const struct history *h, const struct timing *t,
 		x = cusum__recovery(h, t, b, i, seen, ends);
 		x = closed ? closed_loop__review(h, t, b, i, seen, ends, x)
 			   : open_loop__review(h, b, i, seen, ends, x);
-		x = review_backoff(h, b, i, seen, x);
+		x = review_backoff(h, b, i, seen, review_small_baseline(h, b, i, seen, x));
 		stall = command_rate__stall(h, t, b, i, seen);
 		r->stall_ns = MAX(r->stall_ns, stall.at_least ? time__low(stall) : stall.ns);
 		if (stall.ns && recovery__is_complete(x))
