@@ -55,7 +55,7 @@
 	X(services, ARRAY, BPF_F_MMAPABLE, 1, __u32, struct chaos_services)                     \
 	X(conns, LRU_HASH, 0, CHAOS_CONNS_MAX, struct chaos_conn_key, struct chaos_conn)        \
 	X(pending_reads, HASH, 0, 8192, __u64, struct pending_read)                             \
-	X(answered_reads, LRU_HASH, 0, 8192, __u64, struct pending_read)                        \
+	X(ended_reads, LRU_HASH, 0, 8192, __u64, struct pending_read)                           \
 	X(read_counts, ARRAY, 0, CHAOS_READ_SLOTS, __u32, struct read_count)                    \
 	X(marks, LRU_HASH, 0, 4096, struct chaos_conn_key, __u32)                               \
 	X(senders, LRU_HASH, 0, 1, struct sender_key, __u32)                                    \

@@ -21,16 +21,6 @@
 #include "lib/window.h"
 #include "lib/uapi.h"
 
-enum tcp_state {
-	STATE_ESTABLISHED = 1,
-	STATE_SYN_SENT = 2,
-	STATE_SYN_RECV = 3,
-	STATE_CLOSE = 7,
-	STATE_CLOSE_WAIT = 8,
-	STATE_LAST_ACK = 9,
-	STATE_LISTEN = 10,
-};
-
 /* The two ends of a socket's connection. */
 struct conn_ends {
 	struct chaos_addr local, remote;
@@ -156,7 +146,7 @@ static __always_inline bool ends_connection(int from, int to)
 	       from != STATE_LAST_ACK;
 }
 
-/* A connection that times out ends without a packet. */
+/* A connection may time out without a packet, and its FIN may wait behind a request that is lost. */
 static __always_inline void ends__abort_read(const struct conn_ends *e)
 {
 	__u64 key = connection__one_way(&e->local, e->local_port, &e->remote, e->remote_port, 0);
@@ -175,18 +165,21 @@ int traffic_state(__u64 *ctx)
 	struct conn_ends e = {};
 	struct chaos_bin *bin;
 	__u64 run_ns;
-	bool opened;
+	bool opened, counts;
 
 	if (!ns || sk->sk_protocol != IPPROTO_TCP)
 		return 0;
 	opened = to == STATE_ESTABLISHED && (from == STATE_SYN_RECV || from == STATE_SYN_SENT);
-	if (!opened && !ends_connection(from, to))
+	counts = opened || ends_connection(from, to);
+	if (!counts && from != STATE_ESTABLISHED)
 		return 0;
 	run_ns = run_time__now();
 	if (!run_ns || !ends__of(&sk->__sk_common, ns, sock__port(sk), &e))
 		return 0;
-	if (to == STATE_CLOSE)
+	if (from == STATE_ESTABLISHED)
 		ends__abort_read(&e);
+	if (!counts)
+		return 0;
 	/* Both ends may be local. Count at the server, or at the client if the server is remote. */
 	if (opened)
 		e.server = from == STATE_SYN_RECV;

@@ -6,6 +6,18 @@
 #include "connection.h"
 #include "record_series.h"
 
+enum tcp_state {
+	STATE_ESTABLISHED = 1,
+	STATE_SYN_SENT = 2,
+	STATE_SYN_RECV = 3,
+	STATE_FIN_WAIT1 = 4,
+	STATE_CLOSE = 7,
+	STATE_CLOSE_WAIT = 8,
+	STATE_LAST_ACK = 9,
+	STATE_LISTEN = 10,
+	STATE_CLOSING = 11,
+};
+
 /* Adds @n to the reads in flight in @slot. Returns their number, or 0 without a slot. */
 static __always_inline __u32 read__count(__u32 slot, __s32 n)
 {
@@ -31,6 +43,9 @@ static __always_inline void read__end(__u64 key, const struct pending_read *entr
 {
 	const __u32 identical = entry->identical, same_url = entry->same_url;
 
+	/* More of the response may come, also after the client has shut down its side. */
+	if (same_url != CHAOS_READ_SLOTS)
+		bpf_map_update_elem(&ended_reads, &key, entry, BPF_ANY);
 	/* The response and a FIN may be on two CPUs, of which only one deletes the entry. */
 	if (bpf_map_delete_elem(&pending_reads, &key))
 		return;

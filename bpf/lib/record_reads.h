@@ -4,10 +4,10 @@
  * is. A read is a packet that starts with an HTTP GET, or with a SELECT FROM for PostgreSQL or MySQL, in
  * cleartext. Only hashes of it are kept, and they stay in the kernel.
  *
- * The packets do not show whether a header selects the object. So there are two counts, between which
- * the true one lies: reads whose bytes and server are identical, and GETs with the same request line
- * and port. A read is in flight until its response has passed all faults, or until either side closes
- * the connection (traffic.bpf.c also sees an abort without a packet), or the client sends something else.
+ * The packets do not show whether a header or the query string selects the object. So there are two counts, between which
+ * the true one lies: reads whose bytes and server are identical, and GETs with the same path and
+ * port. A read is in flight until its response has passed all faults, or until either side closes
+ * the connection (traffic.bpf.c also sees that without a packet), or the client sends something else.
  *
  * The end of a response is not known, only that each packet of it came before that. So at those after
  * the first, all GETs of that URL since this one may still be in flight.
@@ -78,7 +78,7 @@ __global_func int read__hash_chunk(struct __sk_buff *skb, __u32 at)
 	return 1;
 }
 
-/* Returns the slot for the first line of the chunk in scratch[0]. */
+/* Returns the slot for the path of the GET in the chunk of scratch[0]. */
 __global_func int read__url_slot(void)
 {
 	struct scratch *p = scratch__get(0);
@@ -88,7 +88,8 @@ __global_func int read__url_slot(void)
 	if (!p)
 		return CHAOS_READ_SLOTS;
 	hash = connection__end(&p->pkt.src, p->pkt.dport);
-	for (i = 0; i < READ_CHUNK_LEN && p->read.text[i] >= ' '; i++)
+	for (i = sizeof("GET");
+	     i < READ_CHUNK_LEN && p->read.text[i] > ' ' && p->read.text[i] != '?'; i++)
 		hash = (hash ^ p->read.text[i]) * RNG_STEP;
 	return (int)(rng__mix(hash) % CHAOS_READ_SLOTS);
 }
@@ -172,6 +173,12 @@ __global_func int read__start(struct __sk_buff *skb, __u64 key, __u32 is_get, __
 	return 0;
 }
 
+/* In these states, a socket that the application has closed may still have data to send. */
+static __always_inline bool state__is_closing(__u32 state)
+{
+	return state == STATE_FIN_WAIT1 || state == STATE_CLOSING || state == STATE_LAST_ACK;
+}
+
 static __always_inline bool packet__may_end_read(const struct packet *pkt)
 {
 	return (pkt->flags & PACKET_TCP_FLAGS) &&
@@ -185,6 +192,7 @@ __global_func int reads__sent(struct __sk_buff *skb, __u32 series, __u64 t0_ns)
 	struct chaos_recording *rec = recording__get();
 	struct scratch *p = scratch__get(0);
 	const struct pending_read *r;
+	const struct bpf_sock *sk;
 	__u32 kind;
 	__u64 key;
 
@@ -197,16 +205,17 @@ __global_func int reads__sent(struct __sk_buff *skb, __u32 series, __u64 t0_ns)
 		rec->has_reads = 1;
 	key = connection__one_way(&p->pkt.src, p->pkt.sport, &p->pkt.dst, p->pkt.dport, 0);
 	r = bpf_map_lookup_elem(&pending_reads, &key);
-	/* A retransmission may include the FIN of a client that has given up. */
-	if (p->pkt.tcp_flags & TCP_FLAG_FIN)
+	/* The kernel retransmits the request of a client that has given up, with or without its FIN. */
+	sk = skb->sk;
+	if ((p->pkt.tcp_flags & TCP_FLAG_FIN) || (sk && state__is_closing(sk->state)))
 		kind = READ_NONE;
 	else if (r && r->seq == p->pkt.seq && packet__payload_len(&p->pkt))
 		return 0;
 	if (r)
 		read__end(key, r);
 	/* Unlike a lookup, a deletion takes a lock. */
-	if (bpf_map_lookup_elem(&answered_reads, &key))
-		bpf_map_delete_elem(&answered_reads, &key);
+	if (!(p->pkt.tcp_flags & TCP_FLAG_FIN) && bpf_map_lookup_elem(&ended_reads, &key))
+		bpf_map_delete_elem(&ended_reads, &key);
 	return kind ? read__start(skb, key, kind == READ_GET, series, bpf_ktime_get_ns() - t0_ns)
 		    : 0;
 }
@@ -231,12 +240,10 @@ __global_func int reads__received(struct __sk_buff *skb, __u32 is_parsed, __u64 
 	key = connection__one_way(&p->pkt.dst, p->pkt.dport, &p->pkt.src, p->pkt.sport, 0);
 	r = bpf_map_lookup_elem(&pending_reads, &key);
 	if (r) {
-		if (r->same_url != CHAOS_READ_SLOTS && packet__payload_len(&p->pkt))
-			bpf_map_update_elem(&answered_reads, &key, r, BPF_ANY);
 		read__end(key, r);
 		return 0;
 	}
-	r = packet__payload_len(&p->pkt) ? bpf_map_lookup_elem(&answered_reads, &key) : NULL;
+	r = packet__payload_len(&p->pkt) ? bpf_map_lookup_elem(&ended_reads, &key) : NULL;
 	bin = r ? bin__get(r->series, bpf_ktime_get_ns() - t0_ns) : NULL;
 	if (r && bin)
 		record__max(&bin->same_url_max, reads__started(r->same_url) - r->started_before);

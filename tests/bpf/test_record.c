@@ -360,6 +360,8 @@ static void test_equal_reads(void **state)
 	assert_reads(&b, 3, 2, 1);
 	SEND(&b, 4, 1, GET_A);
 	assert_reads(&b, 4, 3, 2);
+	SEND(&b, 5, 1, "GET /a?time=1 HTTP/1.1\r\nHost: origin\r\n\r\n");
+	assert_reads(&b, 5, 4, 2);
 }
 
 static void test_end_of_a_read(void **state)

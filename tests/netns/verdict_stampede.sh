@@ -71,6 +71,7 @@ start lock-parts-pool 1
 start opaque-pool 1
 start uncached-pool 1
 start lock-pool-abort 1 'partition: {isolate: origin}'
+start lock-pool-timeout 1 'partition: {isolate: origin}'
 wait
 
 for mode in plain pool sql-pool; do
@@ -86,4 +87,5 @@ for mode in id-pool opaque-pool uncached-pool stream; do
 done
 counted id-pool same_url_max
 counted lock-pool-abort identical_max
+counted lock-pool-timeout identical_max
 finish

@@ -606,7 +606,7 @@ static const struct field_spec bins[] = {
 	{"back_data_packets", BINS, SINCE(2), MERGE(AT_SERVER), .help = "The server's TCP packets with payload."},
 	{"gets", BINS, SINCE(2), MERGE(AT_CLIENT), .help = "The client's HTTP GET requests in cleartext, if it is on this host."},
 	{"same_url_max", BINS, SINCE(2), MERGE(AT_CLIENT),
-	 .help = "An upper bound of those with one request line that were in flight at once."},
+	 .help = "An upper bound of those with one path that were in flight at once."},
 	{"identical_max", BINS, SINCE(2), MERGE(AT_CLIENT),
 	 .help = "When a GET or an SQL SELECT FROM was sent, the most identical ones that awaited their response."},
 	{"syn", BINS, MERGE(AT_CLIENT), .help = "The SYNs with a new tuple and sequence number."},

@@ -9,6 +9,7 @@ fetches of one object that it had in flight since then. MODE is a list of words,
   pool       connections are reused
   stream     the origin sends the end of each response a second after its start
   abort      the kernel aborts a connection whose fetch is not acknowledged within 200 ms
+  timeout    the server closes a connection whose fetch has taken 500 ms
   parts      each key needs eight objects
   id         each fetch has a header with a request ID
   sql, opaque  the fetch is a PostgreSQL query, or has an unknown format
@@ -47,7 +48,10 @@ async def fetch(name):
             print(most, file=f)
     writer.write(encode(name))
     try:
-        await reader.readuntil(b'\r\n\r\n')
+        await asyncio.wait_for(reader.readuntil(b'\r\n\r\n'), 0.5 if 'timeout' in mode else None)
+    except OSError:
+        writer.close()
+        raise
     finally:
         in_flight[name] -= 1
     if 'pool' in mode:

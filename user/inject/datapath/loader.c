@@ -251,9 +251,9 @@ static int size_map(const struct loader_input *in, const struct dp_maps *maps, e
 		[DP_MAP_pending_reads] = !traced     ? 1
 					 : n_dynamic ? CHAOS_CONNS_MAX / 16
 						     : 0,
-		[DP_MAP_answered_reads] = !traced     ? 1
-					  : n_dynamic ? CHAOS_CONNS_MAX / 16
-						      : 0,
+		[DP_MAP_ended_reads] = !traced	   ? 1
+				       : n_dynamic ? CHAOS_CONNS_MAX / 16
+						   : 0,
 		[DP_MAP_read_counts] = !traced,
 		[DP_MAP_drops] = traced ? reasons_needed(in) : 1,
 		[DP_MAP_resets] = traced ? reasons_needed(in) : 1,

@@ -19,7 +19,8 @@ static struct stampede_case {
 	bool no_burst;		 /* the reads in flight are the usual calls */
 	bool is_peer;		 /* n3 calls n2 too */
 	bool writes, late;	 /* the workload of the requests at the peak */
-	bool no_workload;
+	bool no_workload, busy;
+	int cold_start; /* more calls at 3 s */
 } now;
 
 static int requests(int i)
@@ -31,7 +32,7 @@ static int requests(int i)
 static int calls(int i)
 {
 	return (i + 1) * now.usual_per_s / 10 - i * now.usual_per_s / 10 +
-	       (i == PEAK && !now.no_burst ? FETCHES : 0);
+	       (i == PEAK && !now.no_burst ? FETCHES : 0) + (i == 30 ? now.cold_start : 0);
 }
 
 static int same_url(int i)
@@ -70,6 +71,8 @@ static void workloads(struct ev_record *e)
 			now.failed_from_ms && 25 * i >= now.failed_from_ms && i < 600 ? "fail"
 										      : "ok",
 			"");
+	for (int i = 0; i < FETCHES && now.busy; i++)
+		request(e, 2000 + i, 0, 15000 + 5 * i, 15000 + 5 * i, 15002 + 5 * i, "ok", "");
 	for (int i = 0; i < FETCHES && wait_ms > 0; i++)
 		attempt(e, "peak", "request", i, 0, "null", 15200 - wait_ms, 15200 - wait_ms, 15250,
 			"ok", "");
@@ -140,9 +143,11 @@ static void all_else_is_unknown(void **state)
 	CHECK("those of failed requests come late", NULL, .usual_per_s = 5,
 	      .failed_from_ms = 11000);
 	CHECK("the same without a workload", NULL, .usual_per_s = 5, .no_workload = true);
+	CHECK("a larger burst in the baseline", NULL, .cold_start = 300);
 	CHECK("a failover", NULL, .other_port = 5432, .fault_on_other = true);
 	CHECK("a standby in a pool", NULL, .other_port = 8080);
 	CHECK("background work", NULL, .wait_ms = -1);
+	CHECK("the same beside many brief requests", NULL, .wait_ms = -1, .busy = true);
 	CHECK("writes", NULL, .writes = true);
 	CHECK("a new kind of request", NULL, .late = true);
 }

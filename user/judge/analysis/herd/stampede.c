@@ -4,12 +4,12 @@
  * measures that for cleartext HTTP and SQL (bpf/lib/record_reads.h). The kind is named only if
  *
  *   - a server had FETCHES_MIN identical reads in flight to another service, the origin
- *   - it is a cache: in the baseline, it called the origin for less than half of its requests
+ *   - it is a cache: in the baseline, it did not steadily call the origin for most requests
  *   - the reads are more than its usual calls, even if all of those were held up (Little's law) or
  *     have failed over from other servers
  *   - about as many requests were waiting for them
  *
- * There was no stampede if the reads of each URL were fewer, and the other calls, whose content is
+ * There was no stampede if the GETs of each path were fewer, and the other calls, whose content is
  * not known, had no burst. A server that calls the origin for most requests has many equal reads in
  * flight whenever that is slow, so there they must come with a burst too. All else is unknown.
  */
@@ -226,7 +226,7 @@ static bool is_to_origin_or_pool(const struct link *l, const struct history_bins
 
 /* The requests of the workloads at a peak. */
 struct waiting {
-	int64_t reads;
+	double reads;	   /* the most at one time, beyond the mean of the baseline */
 	int64_t new_reads; /* of workloads that the baseline does not have */
 	/* When the first was due whose call may still be in flight, because it waits or has failed. */
 	int64_t since_ns;
@@ -234,25 +234,40 @@ struct waiting {
 
 static struct waiting find_waiting(const struct link *l, const struct timing *t, struct window bin)
 {
+	enum { STEPS = 8 };
 	const struct window *fault = last_fault(t, bin.end_ns);
 	const int64_t fault_ns = fault ? fault->start_ns : l->baseline.start_ns;
 	struct waiting w = {.since_ns = l->h->n_attempts ? bin.start_ns : fault_ns};
+	double at[STEPS + 1] = {0}, usual_ns = 0;
 	struct history_op a;
 
 	for (size_t i = 0; i < l->h->n_attempts; i++) {
 		const struct history_workload *of;
+		struct window pending;
 		bool waits;
 
 		if (!history__attempt(l->h, i, &a) || a.invoke_ns >= bin.end_ns)
 			continue;
 		of = &l->h->workloads[a.workload];
+		pending = (struct window){a.invoke_ns, a.return_ns};
 		waits = a.return_ns >= bin.start_ns;
 		if (waits || (a.outcome != OP_OK && a.return_ns >= fault_ns))
 			w.since_ns = MIN(w.since_ns, a.scheduled_ns);
-		w.reads += waits && !of->writes;
+		if (of->writes)
+			continue;
+		if (!waits)
+			usual_ns += (double)window__length(window__intersect(pending, l->baseline));
+		for (int k = 0; waits && k <= STEPS; k++) {
+			const int64_t ns = bin.start_ns + window__length(bin) / STEPS * k;
+
+			at[k] += pending.start_ns <= ns && ns <= pending.end_ns;
+		}
 		w.new_reads +=
 			waits && of->active.start_ns > l->baseline.end_ns - HERD_BASELINE_MIN_NS;
 	}
+	for (int k = 0; k <= STEPS; k++)
+		w.reads = fmax(w.reads, at[k]);
+	w.reads -= usual_ns / (double)MAX(window__length(l->baseline), 1);
 	return w;
 }
 
@@ -273,7 +288,7 @@ static const char *doubt_about(const struct link *l, const struct timing *t, con
 		return HERD_NO_BASELINE;
 	if (!exceeds(fmin((double)p->reads, totals__in(&l->calls, rise)), expected))
 		return "a server had several identical reads in flight, but no more than its usual calls explain if those were slow, held up or sent to a standby";
-	if (2 * (l->h->n_attempts ? (double)waiting.reads : totals__in(&l->requests, rise)) <
+	if (2 * (l->h->n_attempts ? waiting.reads : totals__in(&l->requests, rise)) <
 	    (double)p->reads)
 		return "a server had several identical reads in flight, but few requests were waiting for them, so they may not be the fetches of a cache";
 	if (2 * waiting.new_reads >= p->reads)
@@ -297,21 +312,19 @@ static double unread_calls(const struct link *l, struct window w)
 		    l->forwards ? 0 : totals__in(&l->syn, w) - totals__in(&l->opened, connecting));
 }
 
-/*
- * Returns the most calls in @length_ns that are normal. A cache's bursts in the baseline may be
- * stampedes too, so only its mean counts. One server of a pool may get the calls of all.
- */
-static double normal_calls(const struct link *l, typeof(all_calls) *count, int64_t length_ns)
+/* Returns the calls that are normal in @w. Bursts in the baseline may be stampedes too, so only its mean counts. */
+static double normal_calls(const struct link *l, typeof(all_calls) *count, struct window w)
 {
-	double most = usual(l, &l->same_port, length_ns);
+	double most = 1;
 
 	if (!l->forwards)
-		return count(l, l->baseline) * (double)length_ns /
+		return count(l, l->baseline) * (double)window__length(w) /
 		       (double)MAX(window__length(l->baseline), 1);
-	for (int64_t ns = l->baseline.start_ns; ns + length_ns <= l->baseline.end_ns;
-	     ns += l->calls.width_ns)
-		most = fmax(most, all_calls(l, (struct window){ns, ns + length_ns}));
-	return 1.25 * most;
+	/* The calls may follow their requests late, and one server of a pool may get those of all. */
+	for (int64_t lag_ns = 0; lag_ns <= HANDSHAKE_MAX_NS; lag_ns += HERD_BIN_NS)
+		most = fmax(most,
+			    growth(l, (struct window){w.start_ns - lag_ns, w.end_ns - lag_ns}));
+	return 1.25 * most * usual(l, &l->same_port, window__length(w));
 }
 
 /*
@@ -321,19 +334,19 @@ static double normal_calls(const struct link *l, typeof(all_calls) *count, int64
 static bool has_burst(const struct link *l, const struct timing *t, typeof(all_calls) *count,
 		      int64_t length_ns)
 {
-	const double normal = normal_calls(l, count, length_ns);
-
 	for (int64_t ns = l->observed.start_ns; ns < l->observed.end_ns; ns += l->calls.width_ns) {
 		const struct window w = {ns, ns + length_ns};
 		const struct window *fault = last_fault(t, w.end_ns);
-		const double expected = normal * (l->forwards ? growth(l, w) : 1);
-		double deferred = 0;
+		double calls = count(l, w), expected;
 
+		/* A fault may have deferred them. */
 		if (l->forwards && fault && w.end_ns > fault->end_ns)
-			deferred = fmax(0, usual(l, &l->calls, window__length(*fault)) -
-						   totals__in(&l->calls, *fault));
-		if (count == all_calls ? count(l, w) - deferred >= expected + FETCHES_MIN
-				       : exceeds(count(l, w) - deferred, expected))
+			calls -= fmax(0, usual(l, &l->calls, window__length(*fault)) -
+						 totals__in(&l->calls, *fault));
+		if (calls < FETCHES_MIN)
+			continue;
+		expected = normal_calls(l, count, w);
+		if (count == all_calls ? calls >= expected + FETCHES_MIN : exceeds(calls, expected))
 			return true;
 	}
 	return false;
@@ -370,14 +383,28 @@ static const char *may_hide_stampede(const struct link *l, const struct timing *
 	if (find_peak(l, BINS_SAME_URL_MAX, l->observed).reads >= FETCHES_MIN ||
 	    find_peak(l, BINS_IDENTICAL_MAX, l->observed).reads >= FETCHES_MIN) {
 		if (!l->forwards)
-			return "a server may have fetched one URL several times at once, but the requests differed in their headers or servers, or overlapped only while their responses arrived";
+			return "a server may have fetched one URL several times at once, but the requests differed in their headers, query strings or servers, or overlapped only while their responses arrived";
 		if (has_any_burst(l, t, all_calls))
 			return "a server that calls a service for most requests made a burst of calls, and the traffic does not show whether they were retries or the fetches of a cache";
 	}
 	/* Replication has bursts after each heal. */
 	if (!are_peers(l) && has_any_burst(l, t, unread_calls))
-		return "a server made a burst of calls, and the traffic does not show whether they were for one object, as it does for HTTP GET without TLS";
+		return "a server made a burst of calls, and the traffic does not show whether they were for one object, as it does without TLS for an HTTP GET, or for a SELECT FROM that is sent with its parameters and without a comment before it";
 	return NULL;
+}
+
+/* A cache may make as many calls in its stampedes, but hardly any between them. */
+static bool forwards_most(const struct link *l, struct window w)
+{
+	for (int64_t ns = w.start_ns; ns + NS_PER_S <= w.end_ns; ns += l->calls.width_ns) {
+		const struct window second = {ns, ns + NS_PER_S};
+		const double requests = totals__in(&l->requests, second);
+
+		if (ns >= l->baseline.start_ns && second.end_ns <= l->baseline.end_ns &&
+		    requests >= FETCHES_MIN && 4 * totals__in(&l->same_port, second) < requests)
+			return false;
+	}
+	return 2 * totals__in(&l->same_port, w) > totals__in(&l->requests, w);
 }
 
 struct stampede {
@@ -408,8 +435,11 @@ static void check_link(const struct history *h, const struct timing *t, struct h
 	l.same_port = totals__of(&l, is_to_same_port, BINS_DATA_PACKETS);
 	typical = totals__in(&l.requests, l.baseline) < BASELINE_REQUESTS_MIN ? l.observed
 									      : l.baseline;
-	l.forwards = 2 * totals__in(&l.same_port, typical) > totals__in(&l.requests, typical);
-	p = find_peak(&l, BINS_IDENTICAL_MAX, l.observed);
+	l.forwards = forwards_most(&l, typical);
+	/* A cold start may reach into the baseline, so the effect of a fault is preferred. */
+	p = find_peak(&l, BINS_IDENTICAL_MAX, (struct window){l.baseline.end_ns, t->end_ns});
+	if (p.reads < FETCHES_MIN)
+		p = find_peak(&l, BINS_IDENTICAL_MAX, l.observed);
 	if (p.reads < FETCHES_MIN || (l.forwards && 10 * totals__in(&l.calls, typical) >=
 							    totals__in(&l.same_port, typical))) {
 		x->kind_unknown = x->kind_unknown ?: may_hide_stampede(&l, t);
@@ -448,7 +478,7 @@ const char *stampede__find(const struct history *h, const struct timing *t, stru
 	origin = bins__service_name(h, best.edge);
 	text__add(
 		&text,
-		"%s had %lld identical requests to %s in flight at %s; before the faults it made %s calls/s to it, for %s requests/s",
+		"%s had %lld identical requests to %s in flight at %s; in the baseline it made %s calls/s to it, for %s requests/s",
 		history__node(h, best.edge->client), (long long)best.peak.reads, origin,
 		as_time(best.peak.bin.start_ns).v, as_rate(best.usual_per_s).v,
 		as_rate(best.requests_per_s).v);
