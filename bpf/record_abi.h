@@ -80,6 +80,7 @@ struct chaos_bins {
 
 /* The kernel gives a namespace the lowest free inode number, so few of them collide. */
 enum { CHAOS_NETNS_FILTER = 2048 };
+enum { CHAOS_SERVER_FILTER = 1024 };
 
 /* recording[0], mmapped by user space. */
 struct chaos_recording {
@@ -95,8 +96,11 @@ struct chaos_recording {
 	 * A Bloom filter of netns_endpoints: the entry of each key modulo CHAOS_NETNS_FILTER is 1.
 	 */
 	__u8 netns_filter[CHAOS_NETNS_FILTER];
+	/* Likewise of the endpoints that are the server of a series. Only those can be caches. */
+	__u8 server_filter[CHAOS_SERVER_FILTER];
 };
-_Static_assert(sizeof(struct chaos_recording) == 32 + CHAOS_NETNS_FILTER, "ABI");
+_Static_assert(sizeof(struct chaos_recording) == 32 + CHAOS_NETNS_FILTER + CHAOS_SERVER_FILTER,
+	       "ABI");
 
 /* services[0], mmapped by user space: 1 for each port of a service. */
 struct chaos_services {

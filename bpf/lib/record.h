@@ -4,7 +4,7 @@
  *
  * Each counted packet costs one hash lookup and two array lookups. SYNs, SYN-ACKs and, for a minute
  * after any SYN, payload from a server need one more, to measure connect time and time to first
- * byte. If endpoints are processes, so does every TCP packet. Once a client has sent an HTTP or SQL
+ * byte. If endpoints are processes, so does every TCP packet. Once a server has sent an HTTP or SQL
  * read, so does all payload. There is no cost if recording is off.
  */
 #ifndef RECORD_H
@@ -197,6 +197,13 @@ static __always_inline bool packet__may_be_response(const struct packet *pkt)
 	       ((pkt->tcp_flags & TCP_FLAG_SYN) || packet__has_payload(pkt));
 }
 
+static __always_inline bool may_serve(__u32 endpoint)
+{
+	const struct chaos_recording *rec = recording__get();
+
+	return rec && rec->server_filter[endpoint % CHAOS_SERVER_FILTER];
+}
+
 /* Returns the same as record__packet(). */
 static __always_inline __u32 record__counts(struct __sk_buff *skb, const struct packet *pkt,
 					    const struct packet_meta *meta,
@@ -230,10 +237,10 @@ static __always_inline __u32 record__counts(struct __sk_buff *skb, const struct 
 		record__syn(pkt, bin, id, now_ns);
 	else if (meta->direction == CHAOS_EGRESS)
 		record__rtt(skb, bin);
-	return to_server && meta->direction == CHAOS_EGRESS ? id : 0;
+	return to_server && meta->direction == CHAOS_EGRESS && may_serve(series->client) ? id : 0;
 }
 
-/* Records the packet in scratch[0]. Returns its series if a TCP client is sending it, otherwise 0. */
+/* Records the packet in scratch[0]. Returns its series if a server is sending it as a TCP client, otherwise 0. */
 __global_func int record__packet(struct __sk_buff *skb, __u64 t0_ns)
 {
 	struct scratch *p = scratch__get(0);

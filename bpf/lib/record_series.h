@@ -102,6 +102,8 @@ static __always_inline __u32 series__create(struct chaos_recording *rec,
 
 	if (!id)
 		return 0;
+	if (s->proto == IPPROTO_TCP)
+		rec->server_filter[s->server % CHAOS_SERVER_FILTER] = 1;
 	bpf_map_update_elem(&series_keys, &id, s, BPF_ANY);
 	/* This fails if another CPU won the race. Its series is used then, and ours stays empty. */
 	bpf_map_update_elem(&series_ids, s, &id, BPF_NOEXIST);

@@ -336,6 +336,16 @@ static void pass_text(struct fixture *b, bool to_server, int n, uint8_t flags, u
 #define SEND(b, n, seq, text) pass_text(b, true, n, 0, seq, text, sizeof(text) - 1)
 #define GET_A "GET /a HTTP/1.1\r\nHost: origin\r\n\r\n"
 
+/* Only the reads of a server are counted. */
+static void open_server(struct fixture *b)
+{
+	struct frame f = tcp_frame(there, CLIENT_PORT, here, PORT, TCP_SYN);
+
+	open_fixture(b);
+	SEND(b, 99, 1, GET_A);
+	fixture__run(b, CHAOS_INGRESS, &f);
+}
+
 static void assert_reads(struct fixture *b, uint32_t gets, uint32_t same_url, uint32_t identical)
 {
 	const struct chaos_bin bin = bin_of(b, HERE, THERE, IPPROTO_TCP, PORT);
@@ -350,7 +360,7 @@ static void test_equal_reads(void **state)
 	_fixture_ struct fixture b;
 
 	(void)state;
-	open_fixture(&b);
+	open_server(&b);
 	SEND(&b, 0, 1, GET_A);
 	SEND(&b, 0, 1, GET_A); /* a retransmission */
 	SEND(&b, 1, 1, "GET /b HTTP/1.1\r\nHost: origin\r\n\r\n");
@@ -370,7 +380,7 @@ static void test_end_of_a_read(void **state)
 	_fixture_ struct fixture b;
 
 	(void)state;
-	open_fixture(&b);
+	open_server(&b);
 	SEND(&b, 0, 1, GET_A);
 	pass_text(&b, false, 0, 0, 1, "HTTP", 4);
 	SEND(&b, 1, 1, GET_A);
@@ -396,7 +406,7 @@ static void test_streamed_responses(void **state)
 	_fixture_ struct fixture b;
 
 	(void)state;
-	open_fixture(&b);
+	open_server(&b);
 	for (int i = 0; i < 3; i++) {
 		SEND(&b, i, 1, GET_A);
 		pass_text(&b, false, i, 0, 1, "HTTP", 4);
@@ -435,7 +445,7 @@ static void test_sql_reads(void **state)
 	for (size_t i = 0; i < sizeof(v) / sizeof(v[0]); i++) {
 		_fixture_ struct fixture b;
 
-		open_fixture(&b);
+		open_server(&b);
 		pass_text(&b, true, 0, 0, 1, v[i].text, v[i].len);
 		pass_text(&b, true, 1, 0, 1, v[i].text, v[i].len);
 		assert_reads(&b, 0, 0, v[i].is_read ? 2 : 0);
@@ -449,7 +459,7 @@ static void test_long_reads(void **state)
 	char text[700] = GET_A;
 
 	(void)state;
-	open_fixture(&b);
+	open_server(&b);
 	for (int i = 0; i < 3; i++) {
 		text[sizeof(text) - 1] = (char)(i % 2);
 		pass_text(&b, true, i, 0, 1, text, sizeof(text));

@@ -604,7 +604,7 @@ static const struct field_spec bins[] = {
 	{"data_packets", BINS, SINCE(2), MERGE(AT_CLIENT),
 	 .help = "The client's TCP packets with payload; a GSO packet counts once."},
 	{"back_data_packets", BINS, SINCE(2), MERGE(AT_SERVER), .help = "The server's TCP packets with payload."},
-	{"gets", BINS, SINCE(2), MERGE(AT_CLIENT), .help = "The client's HTTP GET requests in cleartext, if it is on this host."},
+	{"gets", BINS, SINCE(2), MERGE(AT_CLIENT), .help = "The client's HTTP GET requests in cleartext, if it is on this host and is a server too."},
 	{"same_url_max", BINS, SINCE(2), MERGE(AT_CLIENT),
 	 .help = "An upper bound of those with one path that were in flight at once."},
 	{"identical_max", BINS, SINCE(2), MERGE(AT_CLIENT),

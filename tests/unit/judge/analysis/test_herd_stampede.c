@@ -20,6 +20,9 @@ static struct stampede_case {
 	bool is_peer;		 /* n3 calls n2 too */
 	bool writes, late;	 /* the workload of the requests at the peak */
 	bool no_workload, busy;
+	int burst;	/* calls at the peak */
+	bool many_keys; /* each request at the peak has its own */
+	int spread;	/* the calls of the peak are spread over this many bins */
 	int cold_start; /* more calls at 3 s */
 } now;
 
@@ -31,8 +34,13 @@ static int requests(int i)
 
 static int calls(int i)
 {
-	return (i + 1) * now.usual_per_s / 10 - i * now.usual_per_s / 10 +
-	       (i == PEAK && !now.no_burst ? FETCHES : 0) + (i == 30 ? now.cold_start : 0);
+	const int usual = (i + 1) * now.usual_per_s / 10 - i * now.usual_per_s / 10;
+
+	if (now.spread)
+		return usual + (i >= PEAK && i < PEAK + now.spread && i % 4 == 0);
+	if (i == PEAK && !now.no_burst)
+		return usual + (now.burst ?: FETCHES);
+	return usual + (i == 30 ? now.cold_start : 0);
 }
 
 static int same_url(int i)
@@ -73,9 +81,12 @@ static void workloads(struct ev_record *e)
 			"");
 	for (int i = 0; i < FETCHES && now.busy; i++)
 		request(e, 2000 + i, 0, 15000 + 5 * i, 15000 + 5 * i, 15002 + 5 * i, "ok", "");
-	for (int i = 0; i < FETCHES && wait_ms > 0; i++)
+	for (int i = 0; i < FETCHES && wait_ms > 0; i++) {
+		_cleanup_free_ char *key = xasprintf(",\"key\":%d", now.many_keys ? i : 0);
+
 		attempt(e, "peak", "request", i, 0, "null", 15200 - wait_ms, 15200 - wait_ms, 15250,
-			"ok", "");
+			"ok", key);
+	}
 }
 
 static void check(struct stampede_case c)
@@ -113,6 +124,7 @@ static void identical_reads_prove_a_stampede(void **state)
 	(void)state;
 	CHECK("an idle origin", STAMPEDE);
 	CHECK("a few misses", STAMPEDE, .usual_per_s = 5);
+	CHECK("one URL for many keys", STAMPEDE, .many_keys = true);
 	CHECK("SQL", STAMPEDE, .same_url = -1);
 	CHECK("clients other than chaos's", STAMPEDE, .no_workload = true);
 	CHECK("an origin that purges the cache", STAMPEDE, .is_peer = true);
@@ -144,6 +156,12 @@ static void all_else_is_unknown(void **state)
 	      .failed_from_ms = 11000);
 	CHECK("the same without a workload", NULL, .usual_per_s = 5, .no_workload = true);
 	CHECK("a larger burst in the baseline", NULL, .cold_start = 300);
+	CHECK("SQL for many tenants", NULL, .same_url = -1, .many_keys = true);
+	CHECK("a few slow calls of another form", NULL, .same_url = -1, .identical = -1,
+	      .spread = 30);
+	CHECK("each usual call is hedged", NULL, .usual_per_s = 10, .wait_ms = 850,
+	      .identical = 22);
+	CHECK("two for each request", NULL, .identical = 2 * FETCHES, .burst = 2 * FETCHES);
 	CHECK("a failover", NULL, .other_port = 5432, .fault_on_other = true);
 	CHECK("a standby in a pool", NULL, .other_port = 8080);
 	CHECK("background work", NULL, .wait_ms = -1);

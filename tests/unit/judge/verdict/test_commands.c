@@ -472,9 +472,23 @@ static void a_redirection_or_a_rerun_may_hide_a_gap(void **state)
 	}
 }
 
+static json_t *fails_to_the_end(const char *more)
+{
+	struct ev_record e;
+
+	start_expecting(&e, COMMAND(""), "\"recovery.time < 3s\"", "", 20000);
+	operations(&e, 0, 10000, 500, NULL);
+	operations(&e, 10000, 29000, 500, "timeout");
+	return finish(&e, 0, 29000, 1, more);
+}
+
 static void junit_has_no_phases(void **state)
 {
+	_cleanup_json_ json_t *timed = fails_to_the_end(""), *estimated = fails_to_the_end(JUNIT);
+
 	(void)state;
+	assert_string_at(timed, "expectations.0.verdict", "fail");
+	assert_string_at(estimated, "expectations.0.verdict", "unknown");
 	assert_verdict(fails_early("", ""), "fail", "before the first fault");
 	assert_verdict(fails_early("", JUNIT), "pass", "are not judged");
 	assert_verdict(fails_early("\"requests.failed in baseline == 0\"", JUNIT), "unknown",

@@ -135,7 +135,7 @@ void herd__classify(const struct history *h, const struct timing *t, struct herd
 	doubt = stampede__find(h, t, x);
 	connections__find(h, t, x);
 	retries__find(h, t, x);
-	/* This says more than a burst does. */
+	/* A burst from a cache is more likely its fetches than retries. */
 	x->kind_unknown = doubt ?: x->kind_unknown;
 	sort_evidence(x);
 	find_periodic(h, x);

@@ -5,9 +5,9 @@
  *
  *   - a server had FETCHES_MIN identical reads in flight to another service, the origin
  *   - it is a cache: in the baseline, it did not steadily call the origin for most requests
- *   - the reads are more than its usual calls, even if all of those were held up (Little's law) or
- *     have failed over from other servers
- *   - about as many requests were waiting for them
+ *   - the reads are more than its usual calls, even if all of those were held up (Little's law),
+ *     were hedged, or have failed over from other servers
+ *   - about as many requests were waiting for them; with SQL, which has sessions, for one key
  *
  * There was no stampede if the GETs of each path were fewer, and the other calls, whose content is
  * not known, had no burst. A server that calls the origin for most requests has many equal reads in
@@ -18,8 +18,10 @@
 #include "judge/analysis/herd/evidence.h"
 #include "judge/analysis/intervals.h"
 #include "judge/analysis/traffic.h"
+#include "lib/array.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
+#include "lib/compare.h"
 #include "lib/memory.h"
 #include "lib/window.h"
 
@@ -30,7 +32,9 @@
 
 /* Fewer may be one from each of a few worker processes, or a hedged request. */
 #define FETCHES_MIN 5
-#define BRIEF_NS (3 * HERD_BIN_NS) /* a stampede lasts only as long as one fetch */
+#define HEDGED_MAX 3 /* copies of one call */
+#define BRIEF_NS (3 * HERD_BIN_NS)
+#define LONG_NS (10 * NS_PER_S)
 #define HANDSHAKE_MAX_NS (3 * NS_PER_S)
 #define BINS_MAX 1000000
 #define REDIS_PORT 6379
@@ -53,8 +57,7 @@ struct link {
 	struct totals requests;	   /* to the server */
 	struct totals calls, gets; /* to the service */
 	struct totals syn, opened; /* likewise */
-	struct totals same_port;   /* calls to all servers on its port, as in a pool */
-	bool forwards;		   /* those were made for most requests */
+	bool forwards;		   /* it calls the service for most requests */
 };
 
 static void link__free(struct link *l)
@@ -64,7 +67,6 @@ static void link__free(struct link *l)
 	free(l->gets.v);
 	free(l->syn.v);
 	free(l->opened.v);
-	free(l->same_port.v);
 }
 
 static bool is_to_origin(const struct link *l, const struct history_bins *b)
@@ -75,11 +77,6 @@ static bool is_to_origin(const struct link *l, const struct history_bins *b)
 static bool is_to_cache(const struct link *l, const struct history_bins *b)
 {
 	return b->server == l->edge->client && !bins__same_service(b, l->edge);
-}
-
-static bool is_to_same_port(const struct link *l, const struct history_bins *b)
-{
-	return b->client == l->edge->client && b->port == l->edge->port;
 }
 
 static double count_in(const struct history_bins *b, enum bins_count c, size_t i)
@@ -221,16 +218,33 @@ static bool is_to_any_server(const struct link *l, const struct history_bins *b)
 
 static bool is_to_origin_or_pool(const struct link *l, const struct history_bins *b)
 {
-	return is_to_same_port(l, b) || (is_to_any_server(l, b) && b->server == l->edge->server);
+	return is_to_any_server(l, b) && (b->port == l->edge->port || b->server == l->edge->server);
 }
 
 /* The requests of the workloads at a peak. */
 struct waiting {
-	double reads;	   /* the most at one time, beyond the mean of the baseline */
-	int64_t new_reads; /* of workloads that the baseline does not have */
+	double reads;	    /* the most at one time, beyond the mean of the baseline */
+	int64_t of_one_key; /* the most that one workload has sent for one key */
+	int64_t new_reads;  /* of workloads that the baseline does not have */
 	/* When the first was due whose call may still be in flight, because it waits or has failed. */
 	int64_t since_ns;
 };
+
+ORDER_VALUES(by_int, int64_t);
+
+/* Sorts the @n values @v, and returns how often the most frequent one occurs. */
+static int64_t most_equal(int64_t *v, size_t n)
+{
+	int64_t most = 0, run = 0;
+
+	if (n)
+		qsort(v, n, sizeof(*v), by_int);
+	for (size_t i = 0; i < n; i++) {
+		run = i && v[i] == v[i - 1] ? run + 1 : 1;
+		most = MAX(most, run);
+	}
+	return most;
+}
 
 static struct waiting find_waiting(const struct link *l, const struct timing *t, struct window bin)
 {
@@ -239,6 +253,8 @@ static struct waiting find_waiting(const struct link *l, const struct timing *t,
 	const int64_t fault_ns = fault ? fault->start_ns : l->baseline.start_ns;
 	struct waiting w = {.since_ns = l->h->n_attempts ? bin.start_ns : fault_ns};
 	double at[STEPS + 1] = {0}, usual_ns = 0;
+	_cleanup_free_ int64_t *keys = NULL;
+	size_t n_keys = 0;
 	struct history_op a;
 
 	for (size_t i = 0; i < l->h->n_attempts; i++) {
@@ -262,9 +278,13 @@ static struct waiting find_waiting(const struct link *l, const struct timing *t,
 
 			at[k] += pending.start_ns <= ns && ns <= pending.end_ns;
 		}
+		if (waits)
+			*ARRAY_ADD(keys, n_keys) =
+				(int64_t)a.key * (int64_t)l->h->n_workloads + a.workload;
 		w.new_reads +=
 			waits && of->active.start_ns > l->baseline.end_ns - HERD_BASELINE_MIN_NS;
 	}
+	w.of_one_key = most_equal(keys, n_keys);
 	for (int k = 0; k <= STEPS; k++)
 		w.reads = fmax(w.reads, at[k]);
 	w.reads -= usual_ns / (double)MAX(window__length(l->baseline), 1);
@@ -281,16 +301,19 @@ static const char *doubt_about(const struct link *l, const struct timing *t, con
 		totals__of(l, spares_other_servers(l) ? is_to_origin_or_pool : is_to_any_server,
 			   BINS_DATA_PACKETS);
 	const double expected = usual(l, &others, window__length(rise)) * growth(l, rise);
+	const double fetches = fmin((double)p->reads, totals__in(&l->calls, rise));
 
 	free(others.v);
 	if (window__length(l->baseline) < HERD_BASELINE_MIN_NS || x->censored_baseline ||
 	    totals__in(&l->requests, l->baseline) < BASELINE_REQUESTS_MIN)
 		return HERD_NO_BASELINE;
-	if (!exceeds(fmin((double)p->reads, totals__in(&l->calls, rise)), expected))
-		return "a server had several identical reads in flight, but no more than its usual calls explain if those were slow, held up or sent to a standby";
-	if (2 * (l->h->n_attempts ? waiting.reads : totals__in(&l->requests, rise)) <
-	    (double)p->reads)
-		return "a server had several identical reads in flight, but few requests were waiting for them, so they may not be the fetches of a cache";
+	if (!exceeds(fetches, expected) || fetches < HEDGED_MAX * expected)
+		return "a server had several identical reads in flight, but no more than its usual calls explain if those were slow, held up, hedged or sent to a standby";
+	if ((l->h->n_attempts ? waiting.reads : totals__in(&l->requests, rise)) <
+	    0.75 * (double)p->reads)
+		return "a server had several identical reads in flight, but fewer requests were waiting for them, so they may not be the fetches of a cache";
+	if (!totals__in(&l->gets, rise) && 2 * waiting.of_one_key < p->reads)
+		return "a server had several identical queries in flight, but no workload was waiting for one key as many times, and a query's result also depends on the database and the settings of its session";
 	if (2 * waiting.new_reads >= p->reads)
 		return "a server had several identical reads in flight while a workload ran that began too late to show whether a cache serves its requests";
 	return NULL;
@@ -320,11 +343,11 @@ static double normal_calls(const struct link *l, typeof(all_calls) *count, struc
 	if (!l->forwards)
 		return count(l, l->baseline) * (double)window__length(w) /
 		       (double)MAX(window__length(l->baseline), 1);
-	/* The calls may follow their requests late, and one server of a pool may get those of all. */
+	/* The calls may follow their requests late. */
 	for (int64_t lag_ns = 0; lag_ns <= HANDSHAKE_MAX_NS; lag_ns += HERD_BIN_NS)
 		most = fmax(most,
 			    growth(l, (struct window){w.start_ns - lag_ns, w.end_ns - lag_ns}));
-	return 1.25 * most * usual(l, &l->same_port, window__length(w));
+	return 1.25 * most * usual(l, &l->calls, window__length(w));
 }
 
 /*
@@ -354,8 +377,11 @@ static bool has_burst(const struct link *l, const struct timing *t, typeof(all_c
 
 static bool has_any_burst(const struct link *l, const struct timing *t, typeof(all_calls) *count)
 {
-	return has_burst(l, t, count, MAX(NS_PER_S, l->calls.width_ns)) ||
-	       has_burst(l, t, count, MAX(BRIEF_NS, l->calls.width_ns));
+	/* A stampede lasts as long as one fetch, which may take any time. */
+	for (int64_t ns = BRIEF_NS; ns <= LONG_NS; ns *= 3)
+		if (has_burst(l, t, count, MAX(ns, l->calls.width_ns)))
+			return true;
+	return false;
 }
 
 /* The members of a cluster call each other, and serve the same ports. */
@@ -401,10 +427,10 @@ static bool forwards_most(const struct link *l, struct window w)
 		const double requests = totals__in(&l->requests, second);
 
 		if (ns >= l->baseline.start_ns && second.end_ns <= l->baseline.end_ns &&
-		    requests >= FETCHES_MIN && 4 * totals__in(&l->same_port, second) < requests)
+		    requests >= FETCHES_MIN && 4 * totals__in(&l->calls, second) < requests)
 			return false;
 	}
-	return 2 * totals__in(&l->same_port, w) > totals__in(&l->requests, w);
+	return 2 * totals__in(&l->calls, w) > totals__in(&l->requests, w);
 }
 
 struct stampede {
@@ -412,7 +438,7 @@ struct stampede {
 	struct peak peak;
 	double usual_per_s, requests_per_s;
 	int64_t usual_reads;
-	const char *doubt; /* about the identical reads of any link */
+	const char *doubt; /* about a server that may be a cache */
 };
 
 static void check_link(const struct history *h, const struct timing *t, struct herd *x,
@@ -432,26 +458,23 @@ static void check_link(const struct history *h, const struct timing *t, struct h
 	l.gets = totals__of(&l, is_to_origin, BINS_GETS);
 	l.syn = totals__of(&l, is_to_origin, BINS_SYN);
 	l.opened = totals__of(&l, is_to_origin, BINS_OPENED);
-	l.same_port = totals__of(&l, is_to_same_port, BINS_DATA_PACKETS);
 	typical = totals__in(&l.requests, l.baseline) < BASELINE_REQUESTS_MIN ? l.observed
 									      : l.baseline;
 	l.forwards = forwards_most(&l, typical);
+	if (l.forwards) {
+		x->kind_unknown = x->kind_unknown ?: may_hide_stampede(&l, t);
+		return;
+	}
 	/* A cold start may reach into the baseline, so the effect of a fault is preferred. */
 	p = find_peak(&l, BINS_IDENTICAL_MAX, (struct window){l.baseline.end_ns, t->end_ns});
 	if (p.reads < FETCHES_MIN)
 		p = find_peak(&l, BINS_IDENTICAL_MAX, l.observed);
-	if (p.reads < FETCHES_MIN || (l.forwards && 10 * totals__in(&l.calls, typical) >=
-							    totals__in(&l.same_port, typical))) {
-		x->kind_unknown = x->kind_unknown ?: may_hide_stampede(&l, t);
-	} else {
-		doubt = doubt_about(&l, t, x, &p);
-		best->doubt = best->doubt ?: doubt;
-		if (!doubt && p.reads > best->peak.reads)
-			*best = (struct stampede){
-				edge, p, usual(&l, &l.calls, NS_PER_S),
-				usual(&l, &l.requests, NS_PER_S),
-				find_peak(&l, BINS_IDENTICAL_MAX, l.baseline).reads};
-	}
+	doubt = p.reads < FETCHES_MIN ? may_hide_stampede(&l, t) : doubt_about(&l, t, x, &p);
+	best->doubt = best->doubt ?: doubt;
+	if (!doubt && p.reads >= FETCHES_MIN && p.reads > best->peak.reads)
+		*best = (struct stampede){edge, p, usual(&l, &l.calls, NS_PER_S),
+					  usual(&l, &l.requests, NS_PER_S),
+					  find_peak(&l, BINS_IDENTICAL_MAX, l.baseline).reads};
 }
 
 const char *stampede__find(const struct history *h, const struct timing *t, struct herd *x)

@@ -9,7 +9,7 @@
 
 /*
  * Adds to @x the evidence, if any, that a cache had several fetches of one object in flight. Returns why
- * identical reads that were measured are no such evidence, or NULL.
+ * a server that may be a cache may have had one without that evidence, or NULL.
  */
 const char *stampede__find(const struct history *h, const struct timing *t, struct herd *x);
 

@@ -259,6 +259,11 @@ static void analyze_heal(const struct history *h, const struct timing *t,
 		r->stall_ns = MAX(r->stall_ns, stall.at_least ? time__low(stall) : stall.ns);
 		if (stall.ns && recovery__is_complete(x))
 			time__raise(&x, stall);
+		/* The times of these tests are estimates, so any failure may have come late. */
+		if (h->workloads[i / 2].command.junit && x.ns != HISTORY_NONE &&
+		    goodput_bins__has_failures(b, i, (struct window){0, t->end_ns}))
+			x = recovery__is_complete(x) ? time__between(0, window__length(seen))
+						     : time__open(0);
 		if (lacks_baseline(b, i, seen, x)) {
 			r->censored |= !recovery__is_complete(x);
 			x.under_ns = x.ns;
