@@ -110,7 +110,7 @@ const struct finding_type herd_findings[] = {
 	{"herd.synchrony", SEVERITY_WARNING, "Load arrived in periodic bursts.", synchrony,
 	 .metrics = {".synchrony_period_s"}, .each = "herd.metrics"},
 	{"herd.observation", SEVERITY_INFO,
-	 "Connections rose or an accept queue filled, without the evidence for a kind of herd.",
+	 "Connections rose, an accept queue filled or identical reads overlapped, without the evidence for a kind of herd.",
 	 observation, .each = "herd.observations"},
 	{0},
 };

@@ -20,6 +20,7 @@ static struct stampede_case {
 	bool is_peer;		 /* n3 calls n2 too */
 	bool writes, late;	 /* the workload of the requests at the peak */
 	bool no_workload, busy;
+	bool is_worker; /* n2 gets no requests */
 	int burst;	/* calls at the peak */
 	bool many_keys; /* each request at the peak has its own */
 	int spread;	/* the calls of the peak are spread over this many bins */
@@ -55,8 +56,8 @@ static int identical(int i)
 
 static void traffic(struct ev_record *e)
 {
-	bins(e, (struct herd_series){"n1", "n2", 80, 100, BINS, .packets = requests,
-				     .data = requests, .responses = requests});
+	bins(e, (struct herd_series){"n1", now.is_worker ? "n4" : "n2", 80, 100, BINS,
+				     .packets = requests, .data = requests, .responses = requests});
 	bins(e, (struct herd_series){"n2", "n3", 8080, 100, BINS, .packets = calls, .data = calls,
 				     .responses = calls, .gets = now.same_url < 0 ? NULL : calls,
 				     .same_url = now.same_url < 0 ? NULL : same_url,
@@ -114,6 +115,9 @@ static void check(struct stampede_case c)
 	kind = json_string_value(at(s, "herd.kind")) ?: "unknown";
 	if (strcmp(kind, c.kind ?: "unknown") != 0)
 		fail_msg("%s: the kind is %s", c.name, kind);
+	if (!c.kind && !c.identical && c.usual_per_s < 20)
+		assert_true(any_contains(at(s, "findings"), NULL,
+					 "Load: n2 had 20 identical requests"));
 }
 
 #define CHECK(...) check((struct stampede_case){__VA_ARGS__})
@@ -126,7 +130,6 @@ static void identical_reads_prove_a_stampede(void **state)
 	CHECK("a few misses", STAMPEDE, .usual_per_s = 5);
 	CHECK("one URL for many keys", STAMPEDE, .many_keys = true);
 	CHECK("SQL", STAMPEDE, .same_url = -1);
-	CHECK("clients other than chaos's", STAMPEDE, .no_workload = true);
 	CHECK("an origin that purges the cache", STAMPEDE, .is_peer = true);
 	CHECK("another backend for each request", STAMPEDE, .other_port = 5432);
 	CHECK("a fault on Redis", STAMPEDE, .other_port = 6379, .fault_on_other = true);
@@ -154,7 +157,9 @@ static void all_else_is_unknown(void **state)
 	CHECK("they have waited for long", NULL, .usual_per_s = 5, .wait_ms = 4000);
 	CHECK("those of failed requests come late", NULL, .usual_per_s = 5,
 	      .failed_from_ms = 11000);
-	CHECK("the same without a workload", NULL, .usual_per_s = 5, .no_workload = true);
+	CHECK("clients other than chaos's", NULL, .no_workload = true);
+	CHECK("a worker", NULL, .is_worker = true, .other_port = 6379, .same_url = -1,
+	      .identical = -1);
 	CHECK("a larger burst in the baseline", NULL, .cold_start = 300);
 	CHECK("SQL for many tenants", NULL, .same_url = -1, .many_keys = true);
 	CHECK("a few slow calls of another form", NULL, .same_url = -1, .identical = -1,

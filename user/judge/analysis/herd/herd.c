@@ -573,7 +573,7 @@ static json_t *evidence_json(const struct herd_evidence *e)
 {
 	static const char *const signs[HERD_SIGNS] = {
 		"concurrent_fetches", "reconnects",	  "surge_fills_queue", "retries", "burst",
-		"full_queue",	      "more_connections",
+		"full_queue",	      "more_connections", "identical_reads",
 	};
 
 	return json_pack("{s:s*,s:s,s:o,s:o,s:o}", "kind", herd_kind__name(e->kind), "sign",

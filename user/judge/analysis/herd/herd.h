@@ -35,6 +35,7 @@ enum herd_sign {
 	SIGN_BURST,	       /* of connections after the heal, which need not be reconnects */
 	SIGN_FULL_QUEUE,       /* an accept queue, without a surge or while the server hung */
 	SIGN_MORE_CONNECTIONS, /* during the fault, which need not be retries */
+	SIGN_IDENTICAL_READS,  /* in flight at once, which need not be the fetches of a cache */
 	HERD_SIGNS
 };
 

@@ -7,7 +7,8 @@
  *   - it is a cache: in the baseline, it did not steadily call the origin for most requests
  *   - the reads are more than its usual calls, even if all of those were held up (Little's law),
  *     were hedged, or have failed over from other servers
- *   - about as many requests were waiting for them; with SQL, which has sessions, for one key
+ *   - about as many requests like those of the baseline were waiting; with SQL, in which
+ *     the fetches of different objects may share a statement, for at most half as many keys
  *
  * There was no stampede if the GETs of each path were fewer, and the other calls, whose content is
  * not known, had no burst. A server that calls the origin for most requests has many equal reads in
@@ -223,27 +224,34 @@ static bool is_to_origin_or_pool(const struct link *l, const struct history_bins
 
 /* The requests of the workloads at a peak. */
 struct waiting {
-	double reads;	    /* the most at one time, beyond the mean of the baseline */
-	int64_t of_one_key; /* the most that one workload has sent for one key */
-	int64_t new_reads;  /* of workloads that the baseline does not have */
+	double reads; /* the most at one time, beyond the mean of the baseline */
+	int64_t keys; /* the distinct ones of those reads; one key of two workloads counts twice */
 	/* When the first was due whose call may still be in flight, because it waits or has failed. */
 	int64_t since_ns;
 };
 
 ORDER_VALUES(by_int, int64_t);
 
-/* Sorts the @n values @v, and returns how often the most frequent one occurs. */
-static int64_t most_equal(int64_t *v, size_t n)
+/* Sorts the @n values @v, and returns how many differ. */
+static int64_t count_distinct(int64_t *v, size_t n)
 {
-	int64_t most = 0, run = 0;
+	int64_t distinct = 0;
 
 	if (n)
 		qsort(v, n, sizeof(*v), by_int);
-	for (size_t i = 0; i < n; i++) {
-		run = i && v[i] == v[i - 1] ? run + 1 : 1;
-		most = MAX(most, run);
-	}
-	return most;
+	for (size_t i = 0; i < n; i++)
+		distinct += !i || v[i] != v[i - 1];
+	return distinct;
+}
+
+/*
+ * Returns whether the baseline shows that a cache serves the requests of @w. A command may move on to
+ * other requests, which are never cached.
+ */
+static bool is_known_read(const struct link *l, const struct history_workload *w)
+{
+	return !w->writes && !w->command.exists &&
+	       w->active.start_ns <= l->baseline.end_ns - HERD_BASELINE_MIN_NS;
 }
 
 static struct waiting find_waiting(const struct link *l, const struct timing *t, struct window bin)
@@ -251,7 +259,7 @@ static struct waiting find_waiting(const struct link *l, const struct timing *t,
 	enum { STEPS = 8 };
 	const struct window *fault = last_fault(t, bin.end_ns);
 	const int64_t fault_ns = fault ? fault->start_ns : l->baseline.start_ns;
-	struct waiting w = {.since_ns = l->h->n_attempts ? bin.start_ns : fault_ns};
+	struct waiting w = {.since_ns = bin.start_ns};
 	double at[STEPS + 1] = {0}, usual_ns = 0;
 	_cleanup_free_ int64_t *keys = NULL;
 	size_t n_keys = 0;
@@ -269,7 +277,7 @@ static struct waiting find_waiting(const struct link *l, const struct timing *t,
 		waits = a.return_ns >= bin.start_ns;
 		if (waits || (a.outcome != OP_OK && a.return_ns >= fault_ns))
 			w.since_ns = MIN(w.since_ns, a.scheduled_ns);
-		if (of->writes)
+		if (!is_known_read(l, of))
 			continue;
 		if (!waits)
 			usual_ns += (double)window__length(window__intersect(pending, l->baseline));
@@ -281,10 +289,8 @@ static struct waiting find_waiting(const struct link *l, const struct timing *t,
 		if (waits)
 			*ARRAY_ADD(keys, n_keys) =
 				(int64_t)a.key * (int64_t)l->h->n_workloads + a.workload;
-		w.new_reads +=
-			waits && of->active.start_ns > l->baseline.end_ns - HERD_BASELINE_MIN_NS;
 	}
-	w.of_one_key = most_equal(keys, n_keys);
+	w.keys = count_distinct(keys, n_keys);
 	for (int k = 0; k <= STEPS; k++)
 		w.reads = fmax(w.reads, at[k]);
 	w.reads -= usual_ns / (double)MAX(window__length(l->baseline), 1);
@@ -308,14 +314,11 @@ static const char *doubt_about(const struct link *l, const struct timing *t, con
 	    totals__in(&l->requests, l->baseline) < BASELINE_REQUESTS_MIN)
 		return HERD_NO_BASELINE;
 	if (!exceeds(fetches, expected) || fetches < HEDGED_MAX * expected)
-		return "a server had several identical reads in flight, but no more than its usual calls explain if those were slow, held up, hedged or sent to a standby";
-	if ((l->h->n_attempts ? waiting.reads : totals__in(&l->requests, rise)) <
-	    0.75 * (double)p->reads)
-		return "a server had several identical reads in flight, but fewer requests were waiting for them, so they may not be the fetches of a cache";
-	if (!totals__in(&l->gets, rise) && 2 * waiting.of_one_key < p->reads)
-		return "a server had several identical queries in flight, but no workload was waiting for one key as many times, and a query's result also depends on the database and the settings of its session";
-	if (2 * waiting.new_reads >= p->reads)
-		return "a server had several identical reads in flight while a workload ran that began too late to show whether a cache serves its requests";
+		return "a server had several identical reads in flight, but not clearly more than its usual calls explain if those were slow, held up, hedged or sent to a standby";
+	if (waiting.reads < 0.75 * (double)p->reads)
+		return "a server had several identical reads in flight, but fewer requests of a kind that it had served without them were waiting; that needs a workload with `system: http` that reads, from the start of the run";
+	if (!totals__in(&l->gets, rise) && p->reads < 2 * waiting.keys)
+		return "a server had several identical queries in flight, but requests for about as many keys were waiting, so each may have set up a session, or used that of another tenant";
 	return NULL;
 }
 
@@ -433,57 +436,77 @@ static bool forwards_most(const struct link *l, struct window w)
 	return 2 * totals__in(&l->calls, w) > totals__in(&l->requests, w);
 }
 
-struct stampede {
-	const struct history_bins *edge;
-	struct peak peak;
-	double usual_per_s, requests_per_s;
-	int64_t usual_reads;
-	const char *doubt; /* about a server that may be a cache */
-};
+/* Returns whether the client of @edge may take its work from another service, as from a queue. */
+static bool may_be_worker(const struct history *h, const struct history_bins *edge)
+{
+	for (const struct history_workload *w = h->workloads;
+	     w && w < h->workloads + h->n_workloads; w++)
+		for (size_t i = 0; i < w->nodes.n; i++)
+			if (is_same_endpoint(h, w->nodes.v[i], edge->client))
+				return false;
+	for (const struct history_bins *b = h->bins; b < h->bins + h->n_bins; b++)
+		if (b->client == edge->client && b->proto == IPPROTO_TCP && b->port != edge->port)
+			return true;
+	return false;
+}
 
-static void check_link(const struct history *h, const struct timing *t, struct herd *x,
-		       const struct history_bins *edge, struct stampede *best)
+static void add_peak(const struct link *l, struct herd *x, const struct peak *p,
+		     enum herd_sign sign)
+{
+	_cleanup_free_ char *origin = bins__service_name(l->h, l->edge);
+	struct text t = {0};
+
+	text__add(&t, "%s had %lld identical requests to %s in flight at %s",
+		  history__node(l->h, l->edge->client), (long long)p->reads, origin,
+		  as_time(p->bin.start_ns).v);
+	if (window__length(l->baseline) >= HERD_BASELINE_MIN_NS)
+		text__add(&t, "; in the baseline it made %s calls/s to it, for %s requests/s",
+			  as_rate(usual(l, &l->calls, NS_PER_S)).v,
+			  as_rate(usual(l, &l->requests, NS_PER_S)).v);
+	herd__add_evidence(x, sign, (double)p->reads,
+			   (double)find_peak(l, BINS_IDENTICAL_MAX, l->baseline).reads, &t);
+}
+
+/* Returns the same as stampede__find(), for the calls of one client to one service. */
+static const char *check_link(const struct history *h, const struct timing *t, struct herd *x,
+			      const struct history_bins *edge)
 {
 	/* The cold start of a cache, before the baseline, is no effect of the run. */
 	_cleanup_(link__free) struct link l = {
 		h, edge, x->run.baseline, {MAX(x->run.baseline.start_ns, 0), t->end_ns}};
 	const char *doubt;
-	struct window typical;
 	struct peak p;
 
 	l.requests = totals__of(&l, is_to_cache, BINS_DATA_PACKETS);
-	if (totals__in(&l.requests, l.observed) < FETCHES_MIN)
-		return;
+	if (totals__in(&l.requests, l.observed) < FETCHES_MIN && !may_be_worker(h, edge))
+		return NULL;
 	l.calls = totals__of(&l, is_to_origin, BINS_DATA_PACKETS);
 	l.gets = totals__of(&l, is_to_origin, BINS_GETS);
 	l.syn = totals__of(&l, is_to_origin, BINS_SYN);
 	l.opened = totals__of(&l, is_to_origin, BINS_OPENED);
-	typical = totals__in(&l.requests, l.baseline) < BASELINE_REQUESTS_MIN ? l.observed
-									      : l.baseline;
-	l.forwards = forwards_most(&l, typical);
+	l.forwards = forwards_most(&l, totals__in(&l.requests, l.baseline) < BASELINE_REQUESTS_MIN
+					       ? l.observed
+					       : l.baseline);
 	if (l.forwards) {
 		x->kind_unknown = x->kind_unknown ?: may_hide_stampede(&l, t);
-		return;
+		return NULL;
 	}
 	/* A cold start may reach into the baseline, so the effect of a fault is preferred. */
 	p = find_peak(&l, BINS_IDENTICAL_MAX, (struct window){l.baseline.end_ns, t->end_ns});
 	if (p.reads < FETCHES_MIN)
 		p = find_peak(&l, BINS_IDENTICAL_MAX, l.observed);
-	doubt = p.reads < FETCHES_MIN ? may_hide_stampede(&l, t) : doubt_about(&l, t, x, &p);
-	best->doubt = best->doubt ?: doubt;
-	if (!doubt && p.reads >= FETCHES_MIN && p.reads > best->peak.reads)
-		*best = (struct stampede){edge, p, usual(&l, &l.calls, NS_PER_S),
-					  usual(&l, &l.requests, NS_PER_S),
-					  find_peak(&l, BINS_IDENTICAL_MAX, l.baseline).reads};
+	if (p.reads < FETCHES_MIN)
+		return may_hide_stampede(&l, t);
+	doubt = doubt_about(&l, t, x, &p);
+	add_peak(&l, x, &p, doubt ? SIGN_IDENTICAL_READS : SIGN_CONCURRENT_FETCHES);
+	return doubt;
 }
 
 const char *stampede__find(const struct history *h, const struct timing *t, struct herd *x)
 {
 	_cleanup_free_ struct service_bins *services = NULL;
 	const size_t n = services__find(h, BINS_SYN, SIZE_MAX, &services);
-	_cleanup_free_ char *origin = NULL;
-	struct stampede best = {0};
-	struct text text = {0};
+	const char *doubt = NULL;
 
 	for (const struct service_bins *s = services; s < services + n; s++) {
 		_cleanup_free_ bool *seen = xcalloc(h->nodes.n + 1, sizeof(*seen));
@@ -493,19 +516,8 @@ const char *stampede__find(const struct history *h, const struct timing *t, stru
 			if (b->client < 0 || b->proto != IPPROTO_TCP || seen[b->client])
 				continue;
 			seen[b->client] = true;
-			check_link(h, t, x, b, &best);
+			doubt = check_link(h, t, x, b) ?: doubt;
 		}
 	}
-	if (!best.edge)
-		return best.doubt;
-	origin = bins__service_name(h, best.edge);
-	text__add(
-		&text,
-		"%s had %lld identical requests to %s in flight at %s; in the baseline it made %s calls/s to it, for %s requests/s",
-		history__node(h, best.edge->client), (long long)best.peak.reads, origin,
-		as_time(best.peak.bin.start_ns).v, as_rate(best.usual_per_s).v,
-		as_rate(best.requests_per_s).v);
-	herd__add_evidence(x, SIGN_CONCURRENT_FETCHES, (double)best.peak.reads,
-			   (double)best.usual_reads, &text);
-	return NULL;
+	return doubt;
 }
