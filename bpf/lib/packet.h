@@ -172,7 +172,7 @@ struct scratch {
 		};
 		__u64 hash;
 		__u32 last; /* its last four bytes */
-		__u8 has_from, has_for;
+		__u8 has_from, is_excluded;
 	} read;
 };
 

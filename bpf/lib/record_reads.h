@@ -1,16 +1,17 @@
 /* SPDX-License-Identifier: (GPL-2.0-only OR BSD-2-Clause) */
 /*
- * record_reads.h: counts how many equal reads a client has in flight, which is what a cache stampede
- * is. A read is a packet that starts with an HTTP GET, or with a SELECT FROM for PostgreSQL or MySQL, in
- * cleartext. Only hashes of it are kept, and they stay in the kernel.
+ * record_reads.h: counts how many equal reads a client has in flight, which is what a cache
+ * stampede is. A read is a packet that starts with an HTTP GET, or with a SELECT FROM for
+ * PostgreSQL or MySQL, in cleartext. Only hashes of it are kept, and they stay in the kernel.
  *
- * The packets do not show whether a header or the query string selects the object. So there are two counts, between which
- * the true one lies: reads whose bytes and server are identical, and GETs with the same path and
- * port. A read is in flight until its response has passed all faults, or until either side closes
- * the connection (traffic.bpf.c also sees that without a packet), or the client sends something else.
+ * The packets do not show whether a header or the query string selects the object. So there are two
+ * counts, between which the true one lies: reads whose bytes and server are identical, and GETs
+ * with the same path, to any server. A read is in flight until its response has passed all faults, the
+ * client sends something else, or either side closes the connection. traffic.bpf.c sees a close
+ * without a packet.
  *
- * The end of a response is not known, only that each packet of it came before that. So at those after
- * the first, all GETs of that URL since this one may still be in flight.
+ * The end of a response is not known, only that each of its packets came before that. So at each
+ * packet after the first, all GETs of that path since this one count as in flight.
  */
 #ifndef RECORD_READS_H
 #define RECORD_READS_H
@@ -30,6 +31,8 @@ enum {
 	/* Four bytes of a statement in lower case, the first in the highest bits. */
 	SQL_FROM = 'f' << 24 | 'r' << 16 | 'o' << 8 | 'm',
 	SQL_FOR = ' ' << 24 | 'f' << 16 | 'o' << 8 | 'r',
+	SQL_FROM_PG = 'm' << 24 | ' ' << 16 | 'p' << 8 | 'g',
+	SQL_INFORMATION_SCHEMA = 'n' << 24 | ('_' | 0x20) << 16 | 's' << 8 | 'c',
 };
 
 /* The bits in which a tab or a line break differs from the space of SQL_FOR, with 0x20 set. */
@@ -78,6 +81,13 @@ __global_func int read__hash_chunk(struct __sk_buff *skb, __u32 at)
 	return 1;
 }
 
+/* Returns a hash of the client. Endpoints may share an address, and one may have several. */
+static __always_inline __u64 read__sender(const struct scratch *p)
+{
+	return connection__end(&p->pkt.src, 0) +
+	       rng__mix(owner__endpoint(p->meta.src_owner, p->meta.src));
+}
+
 /* Returns the slot for the path of the GET in the chunk of scratch[0]. */
 __global_func int read__url_slot(void)
 {
@@ -87,18 +97,27 @@ __global_func int read__url_slot(void)
 
 	if (!p)
 		return CHAOS_READ_SLOTS;
-	hash = connection__end(&p->pkt.src, p->pkt.dport);
+	hash = read__sender(p);
 	for (i = sizeof("GET");
 	     i < READ_CHUNK_LEN && p->read.text[i] > ' ' && p->read.text[i] != '?'; i++)
 		hash = (hash ^ p->read.text[i]) * RNG_STEP;
 	return (int)(rng__mix(hash) % CHAOS_READ_SLOTS);
 }
 
-/* Searches the chunk in scratch[0] for FROM and FOR. It has no branch, which keeps the verifier's work linear. */
+/* Returns a number whose highest bit says whether @x is 0. A branch would multiply the verifier's work. */
+static __always_inline __u64 sign_if_zero(__u32 x)
+{
+	__u64 wide = x;
+
+	barrier_var(wide);
+	return wide - 1;
+}
+
+/* Searches the chunk in scratch[0] for the keywords that read__find_slots() needs. */
 __global_func int read__find_keywords(void)
 {
 	struct scratch *p = scratch__get(0);
-	__u64 from = 0, lock = 0, x;
+	__u64 from = 0, excluded = 0;
 	__u32 i, last;
 
 	if (!p)
@@ -106,31 +125,31 @@ __global_func int read__find_keywords(void)
 	last = p->read.last;
 	for (i = 0; i < READ_CHUNK_LEN; i++) {
 		last = last << 8 | p->read.text[i] | 0x20;
-		x = last ^ SQL_FROM;
-		barrier_var(x);
-		from |= x - 1;
-		x = (last ^ SQL_FOR) & ~SQL_ANY_SPACE;
-		barrier_var(x);
-		lock |= x - 1;
+		from |= sign_if_zero(last ^ SQL_FROM);
+		excluded |= sign_if_zero((last ^ SQL_FOR) & ~SQL_ANY_SPACE) |
+			    sign_if_zero(last ^ SQL_FROM_PG) |
+			    sign_if_zero(last ^ SQL_INFORMATION_SCHEMA);
 	}
 	p->read.last = last;
 	p->read.has_from |= from >> 63;
-	p->read.has_for |= lock >> 63;
+	p->read.is_excluded |= excluded >> 63;
 	return 0;
 }
 
 /*
  * Sets the slots of @r for the read in @p. A SELECT without FROM calls a function, such as one that
- * takes a lock or sets a variable, and one with FOR takes locks. Neither fetches an object.
+ * takes a lock or sets a variable, and one with FOR takes locks. Drivers query the catalog on
+ * each new connection. None of these fetches an object.
  */
 static __always_inline void read__find_slots(struct __sk_buff *skb, struct scratch *p, bool is_get,
 					     struct pending_read *r)
 {
 	__u32 i, len = packet__payload_len(&p->pkt);
 
-	p->read.hash = connection__one_way(&p->pkt.src, 0, &p->pkt.dst, p->pkt.dport, len);
+	p->read.hash =
+		read__sender(p) + connection__end(&p->pkt.dst, p->pkt.dport) * RNG_STEP + len;
 	p->read.last = 0;
-	p->read.has_from = p->read.has_for = 0;
+	p->read.has_from = p->read.is_excluded = 0;
 	for (i = 0; i < READ_CHUNKS_MAX && i * READ_CHUNK_LEN < len; i++) {
 		if (!read__hash_chunk(skb, i * READ_CHUNK_LEN))
 			return;
@@ -139,7 +158,7 @@ static __always_inline void read__find_slots(struct __sk_buff *skb, struct scrat
 		else if (!i)
 			r->same_url = read__url_slot();
 	}
-	if (i * READ_CHUNK_LEN >= len && (is_get || (p->read.has_from && !p->read.has_for)))
+	if (i * READ_CHUNK_LEN >= len && (is_get || (p->read.has_from && !p->read.is_excluded)))
 		r->identical = p->read.hash % CHAOS_READ_SLOTS;
 }
 

@@ -436,6 +436,7 @@ static void test_sql_reads(void **state)
 		QUERY(false, "Q\0\0\0\x1fSELECT pg_advisory_lock(1)\0"),
 		QUERY(false, "Q\0\0\0\x1fSELECT * FROM t\nFOR UPDATE\0"),
 		QUERY(false, "Q\0\0\0\x12\104ELETE FROM t\0"),
+		QUERY(false, "Q\0\0\0\x1cSELECT oid FROM pg_type\0"),
 		/* These only prepare a statement, which may then get different parameters. */
 		QUERY(false, "P\0\0\0\x17\0select * from t\0\0\0D"),
 		QUERY(false, "\x10\0\0\0\x16SELECT * FROM t"),

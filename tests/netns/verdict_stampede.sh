@@ -64,6 +64,7 @@ start plain 1
 start pool 1 'from: app, to: origin, delay: 1s'
 start sql-pool 1
 start id-pool 1
+start connect 1 'partition: {isolate: origin}'
 start stream 1 'from: client, to: app, delay: 1ms'
 wait
 start lock 20
@@ -85,6 +86,7 @@ done
 for mode in id-pool opaque-pool uncached-pool stream; do
 	kind $mode null
 done
+check "connect: fetches that wait for a connection are not ruled out" jq -e '.herd.kind != "none"' "$tmp/connect/run/summary.json"
 counted id-pool same_url_max
 counted lock-pool-abort identical_max
 counted lock-pool-timeout identical_max

@@ -56,7 +56,7 @@ static void test_all_columns(void **state)
 	assert_string_equal(json_string_value(json_object_get(o, "proto")), "udp");
 	json_object_foreach(o, key, a)
 		arrays += json_is_array(a);
-	assert_int_equal(arrays, 5 + 20);
+	assert_int_equal(arrays, 5 + 23);
 	json_decref(o);
 }
 

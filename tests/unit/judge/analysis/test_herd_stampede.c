@@ -10,7 +10,7 @@ enum { FETCHES = 20, PEAK = 150, BINS = 300 };
 
 static struct stampede_case {
 	const char *name, *kind; /* NULL: unknown */
-	int usual_per_s;	 /* calls, up to 40 */
+	int usual_per_s;	 /* calls */
 	int same_url, identical; /* at the peak; -1: the calls are not read */
 	int wait_ms;		 /* of the requests at the peak; -1: there are none */
 	int other_port;		 /* of n4, which n2 calls for each request */
@@ -20,11 +20,14 @@ static struct stampede_case {
 	bool is_peer;		 /* n3 calls n2 too */
 	bool writes, late;	 /* the workload of the requests at the peak */
 	bool no_workload, busy;
-	bool is_worker; /* n2 gets no requests */
-	int burst;	/* calls at the peak */
-	bool many_keys; /* each request at the peak has its own */
-	int spread;	/* the calls of the peak are spread over this many bins */
-	int cold_start; /* more calls at 3 s */
+	bool follows;	      /* after the peak, it makes a call for each request */
+	bool long_polls;      /* as many are in flight in the baseline */
+	bool fault_on_client; /* the delay acts on n1 */
+	bool is_worker;	      /* n2 gets no requests */
+	int burst;	      /* calls at the peak */
+	bool many_keys;	      /* each request at the peak has its own */
+	int spread;	      /* the calls of the peak are spread over this many bins */
+	int cold_start;	      /* more calls at 3 s */
 } now;
 
 static int requests(int i)
@@ -37,6 +40,8 @@ static int calls(int i)
 {
 	const int usual = (i + 1) * now.usual_per_s / 10 - i * now.usual_per_s / 10;
 
+	if (now.follows && i > PEAK)
+		return requests(i);
 	if (now.spread)
 		return usual + (i >= PEAK && i < PEAK + now.spread && i % 4 == 0);
 	if (i == PEAK && !now.no_burst)
@@ -51,7 +56,7 @@ static int same_url(int i)
 
 static int identical(int i)
 {
-	return i == PEAK ? now.identical ?: FETCHES : !!calls(i);
+	return i == PEAK || (i == 50 && now.long_polls) ? now.identical ?: FETCHES : !!calls(i);
 }
 
 static void traffic(struct ev_record *e)
@@ -93,7 +98,9 @@ static void workloads(struct ev_record *e)
 static void check(struct stampede_case c)
 {
 	_cleanup_free_ char *faults = xasprintf("{\"name\":\"slow\",\"edges\":[[\"%s\",\"n2\"]]}",
-						c.fault_on_other ? "n4" : "n3");
+						c.fault_on_client  ? "n1"
+						: c.fault_on_other ? "n4"
+								   : "n3");
 	_cleanup_free_ char *both = xasprintf(
 		HTTP
 		",{\"name\":\"peak\",\"system\":\"http\",\"check\":\"none\",\"nodes\":[\"n1\"]%s%s}",
@@ -167,6 +174,10 @@ static void all_else_is_unknown(void **state)
 	CHECK("each usual call is hedged", NULL, .usual_per_s = 10, .wait_ms = 850,
 	      .identical = 22);
 	CHECK("two for each request", NULL, .identical = 2 * FETCHES, .burst = 2 * FETCHES);
+	CHECK("long polls", NULL, .long_polls = true);
+	CHECK("the requests wait for the network", NULL, .fault_on_client = true);
+	CHECK("a leader that has become a follower", NULL, .follows = true);
+	CHECK("among many other calls", NULL, .usual_per_s = 320, .same_url = -1);
 	CHECK("a failover", NULL, .other_port = 5432, .fault_on_other = true);
 	CHECK("a standby in a pool", NULL, .other_port = 8080);
 	CHECK("background work", NULL, .wait_ms = -1);

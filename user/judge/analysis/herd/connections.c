@@ -281,7 +281,7 @@ static bool is_server(const struct history *h, int node)
 }
 
 /*
- * When a pause ends, servers work off the requests that chaos has given up on. Returns whether those
+ * When a pause ends, servers work off the requests that chaos has sent in it. Returns whether those
  * can explain the burst in @w, and makes the kind unknown then.
  */
 static bool check_backlog(const struct history *h, struct herd *x, const struct connections *c,
@@ -298,7 +298,7 @@ static bool check_backlog(const struct history *h, struct herd *x, const struct 
 	if (2 * peak_in(&from_servers, w) < peak_in(&c->herd, w))
 		return false;
 	for (size_t i = 0; i < h->n_attempts; i++)
-		backlog += history__attempt(h, i, &a) && !a.attempt && a.cause == CAUSE_TIMEOUT &&
+		backlog += history__attempt(h, i, &a) && !a.attempt &&
 			   llabs(resumed_at(h, &a) - w.start_ns) < NS_PER_S;
 	if (HERD_FAN_OUT_MAX * backlog <
 		    sum_in(&c->herd, (struct window){w.start_ns, w.start_ns + SHORT_NS}) ||

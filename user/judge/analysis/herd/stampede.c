@@ -4,7 +4,7 @@
  * measures that for cleartext HTTP and SQL (bpf/lib/record_reads.h). The kind is named only if
  *
  *   - a server had FETCHES_MIN identical reads in flight to another service, the origin
- *   - it is a cache: in the baseline, it did not steadily call the origin for most requests
+ *   - it is a cache: in the baseline and at the end, it did not call the origin for most requests
  *   - the reads are more than its usual calls, even if all of those were held up (Little's law),
  *     were hedged, or have failed over from other servers
  *   - about as many requests like those of the baseline were waiting; with SQL, in which
@@ -33,10 +33,12 @@
 
 /* Fewer may be one from each of a few worker processes, or a hedged request. */
 #define FETCHES_MIN 5
-#define HEDGED_MAX 3 /* copies of one call */
+#define HEDGED_MAX 3		  /* copies of one call */
+#define CALLS_PER_REQUEST_MAX 1.5 /* of a proxy; a stampede could hide among more */
 #define BRIEF_NS (3 * HERD_BIN_NS)
 #define LONG_NS (10 * NS_PER_S)
 #define HANDSHAKE_MAX_NS (3 * NS_PER_S)
+#define END_NS (3 * NS_PER_S)
 #define BINS_MAX 1000000
 #define REDIS_PORT 6379
 #define MEMCACHED_PORT 11211
@@ -55,10 +57,10 @@ struct link {
 	const struct history *h;
 	const struct history_bins *edge; /* one of the bins from the server to that service */
 	struct window baseline, observed;
-	struct totals requests;	   /* to the server */
-	struct totals calls, gets; /* to the service */
-	struct totals syn, opened; /* likewise */
-	bool forwards;		   /* it calls the service for most requests */
+	struct totals requests;		    /* to the server */
+	struct totals calls, gets;	    /* to the service */
+	struct totals syn, opened, dropped; /* likewise */
+	bool forwards;			    /* it calls the service for most requests */
 };
 
 static void link__free(struct link *l)
@@ -68,6 +70,7 @@ static void link__free(struct link *l)
 	free(l->gets.v);
 	free(l->syn.v);
 	free(l->opened.v);
+	free(l->dropped.v);
 }
 
 static bool is_to_origin(const struct link *l, const struct history_bins *b)
@@ -166,6 +169,12 @@ static struct peak find_peak(const struct link *l, enum bins_count counter, stru
 	return p;
 }
 
+/* Returns the most identical reads of the baseline. Long polls are always in flight. */
+static int64_t usual_reads(const struct link *l)
+{
+	return find_peak(l, BINS_IDENTICAL_MAX, l->baseline).reads;
+}
+
 /* Returns the last window with a fault that began before @ns, or NULL. */
 static const struct window *last_fault(const struct timing *t, int64_t ns)
 {
@@ -254,6 +263,24 @@ static bool is_known_read(const struct link *l, const struct history_workload *w
 	       w->active.start_ns <= l->baseline.end_ns - HERD_BASELINE_MIN_NS;
 }
 
+/* Returns whether a fault kept @a from the cache, so that it need not have waited for a fetch. */
+static bool was_held_up(const struct link *l, const struct history_op *a)
+{
+	const struct history *h = l->h;
+
+	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++) {
+		bool holds = history_fault__has_edge(f, a->node, l->edge->client) ||
+			     history_fault__has_edge(f, l->edge->client, a->node);
+
+		for (size_t i = 0; f->pause && i < f->processes_of.n; i++)
+			holds |= is_same_endpoint(h, f->processes_of.v[i], l->edge->client);
+		if (holds &&
+		    windows__overlap(&f->actual, (struct window){a->invoke_ns, a->return_ns}))
+			return true;
+	}
+	return false;
+}
+
 static struct waiting find_waiting(const struct link *l, const struct timing *t, struct window bin)
 {
 	enum { STEPS = 8 };
@@ -277,7 +304,7 @@ static struct waiting find_waiting(const struct link *l, const struct timing *t,
 		waits = a.return_ns >= bin.start_ns;
 		if (waits || (a.outcome != OP_OK && a.return_ns >= fault_ns))
 			w.since_ns = MIN(w.since_ns, a.scheduled_ns);
-		if (!is_known_read(l, of))
+		if (!is_known_read(l, of) || (waits && was_held_up(l, &a)))
 			continue;
 		if (!waits)
 			usual_ns += (double)window__length(window__intersect(pending, l->baseline));
@@ -303,20 +330,25 @@ static const char *doubt_about(const struct link *l, const struct timing *t, con
 {
 	const struct waiting waiting = find_waiting(l, t, p->bin);
 	const struct window rise = {waiting.since_ns, p->bin.end_ns};
+	const struct window last = {l->observed.end_ns - END_NS, l->observed.end_ns};
 	const struct totals others =
 		totals__of(l, spares_other_servers(l) ? is_to_origin_or_pool : is_to_any_server,
 			   BINS_DATA_PACKETS);
 	const double expected = usual(l, &others, window__length(rise)) * growth(l, rise);
-	const double fetches = fmin((double)p->reads, totals__in(&l->calls, rise));
+	const double fetches =
+		fmin((double)(p->reads - (usual_reads(l) < FETCHES_MIN ? 0 : usual_reads(l))),
+		     totals__in(&l->calls, rise));
 
 	free(others.v);
 	if (window__length(l->baseline) < HERD_BASELINE_MIN_NS || x->censored_baseline ||
 	    totals__in(&l->requests, l->baseline) < BASELINE_REQUESTS_MIN)
 		return HERD_NO_BASELINE;
 	if (!exceeds(fetches, expected) || fetches < HEDGED_MAX * expected)
-		return "a server had several identical reads in flight, but not clearly more than its usual calls explain if those were slow, held up, hedged or sent to a standby";
+		return "a server had several identical reads in flight, but not clearly more than in the baseline, or than its usual calls explain if those were slow, held up, hedged or sent to a standby";
 	if (waiting.reads < 0.75 * (double)p->reads)
 		return "a server had several identical reads in flight, but fewer requests of a kind that it had served without them were waiting; that needs a workload with `system: http` that reads, from the start of the run";
+	if (2 * totals__in(&l->calls, last) > totals__in(&l->requests, last))
+		return "a server had several identical reads in flight, but went on calling their service for most requests, as one does that has become a follower; a cache would have been filled again";
 	if (!totals__in(&l->gets, rise) && p->reads < 2 * waiting.keys)
 		return "a server had several identical queries in flight, but requests for about as many keys were waiting, so each may have set up a session, or used that of another tenant";
 	return NULL;
@@ -329,13 +361,14 @@ static double all_calls(const struct link *l, struct window w)
 	return totals__in(&l->calls, w);
 }
 
-/* Returns the calls whose URL is not known. A cache may fail to connect for each of its fetches. */
+/* Returns the calls whose URL is not known. Fetches may fail to connect, or overlap only while they try. */
 static double unread_calls(const struct link *l, struct window w)
 {
 	const struct window connecting = {w.start_ns, w.end_ns + HANDSHAKE_MAX_NS};
+	const double opened = totals__in(&l->dropped, w) ? 0 : totals__in(&l->opened, connecting);
 
 	return fmax(totals__in(&l->calls, w) - totals__in(&l->gets, w),
-		    l->forwards ? 0 : totals__in(&l->syn, w) - totals__in(&l->opened, connecting));
+		    l->forwards ? 0 : totals__in(&l->syn, w) - opened);
 }
 
 /* Returns the calls that are normal in @w. Bursts in the baseline may be stampedes too, so only its mean counts. */
@@ -413,6 +446,9 @@ static const char *may_hide_stampede(const struct link *l, const struct timing *
 	    find_peak(l, BINS_IDENTICAL_MAX, l->observed).reads >= FETCHES_MIN) {
 		if (!l->forwards)
 			return "a server may have fetched one URL several times at once, but the requests differed in their headers, query strings or servers, or overlapped only while their responses arrived";
+		if (usual(l, &l->calls, NS_PER_S) >
+		    CALLS_PER_REQUEST_MAX * usual(l, &l->requests, NS_PER_S))
+			return "a server that makes several calls for each request had several equal reads in flight, and the traffic does not show whether they were those calls or the fetches of a cache";
 		if (has_any_burst(l, t, all_calls))
 			return "a server that calls a service for most requests made a burst of calls, and the traffic does not show whether they were retries or the fetches of a cache";
 	}
@@ -436,18 +472,33 @@ static bool forwards_most(const struct link *l, struct window w)
 	return 2 * totals__in(&l->calls, w) > totals__in(&l->requests, w);
 }
 
-/* Returns whether the client of @edge may take its work from another service, as from a queue. */
-static bool may_be_worker(const struct history *h, const struct history_bins *edge)
+/*
+ * Returns whether the client of @edge may get work that its traffic does not show as requests: from a
+ * queue, or from a workload on the same node, of whose requests few leave that node.
+ */
+static bool may_be_worker(const struct history *h, const struct herd *x,
+			  const struct history_bins *edge)
 {
-	for (const struct history_workload *w = h->workloads;
-	     w && w < h->workloads + h->n_workloads; w++)
-		for (size_t i = 0; i < w->nodes.n; i++)
-			if (is_same_endpoint(h, w->nodes.v[i], edge->client))
-				return false;
+	double calls = 0, own = 0;
+	bool calls_others = false;
+
 	for (const struct history_bins *b = h->bins; b < h->bins + h->n_bins; b++)
-		if (b->client == edge->client && b->proto == IPPROTO_TCP && b->port != edge->port)
-			return true;
-	return false;
+		if (b->client == edge->client && b->proto == IPPROTO_TCP) {
+			calls += bins__sum(b, BINS_DATA_PACKETS) + bins__sum(b, BINS_SYN);
+			calls_others |= b->port != edge->port;
+		}
+	for (size_t k = 0; k < h->n_workloads; k++) {
+		const struct history_nodes *nodes = &h->workloads[k].nodes;
+		struct window span = x->workloads[k].attempts.span;
+
+		for (size_t i = 0; i < nodes->n; i++)
+			if (is_same_endpoint(h, nodes->v[i], edge->client))
+				own += fmax(1, attempts__count(&x->workloads[k].attempts,
+							       &(struct windows){&span, 1})
+							       .sent /
+						       (double)nodes->n);
+	}
+	return own ? 2 * calls < own : calls_others;
 }
 
 static void add_peak(const struct link *l, struct herd *x, const struct peak *p,
@@ -459,12 +510,7 @@ static void add_peak(const struct link *l, struct herd *x, const struct peak *p,
 	text__add(&t, "%s had %lld identical requests to %s in flight at %s",
 		  history__node(l->h, l->edge->client), (long long)p->reads, origin,
 		  as_time(p->bin.start_ns).v);
-	if (window__length(l->baseline) >= HERD_BASELINE_MIN_NS)
-		text__add(&t, "; in the baseline it made %s calls/s to it, for %s requests/s",
-			  as_rate(usual(l, &l->calls, NS_PER_S)).v,
-			  as_rate(usual(l, &l->requests, NS_PER_S)).v);
-	herd__add_evidence(x, sign, (double)p->reads,
-			   (double)find_peak(l, BINS_IDENTICAL_MAX, l->baseline).reads, &t);
+	herd__add_evidence(x, sign, (double)p->reads, (double)usual_reads(l), &t);
 }
 
 /* Returns the same as stampede__find(), for the calls of one client to one service. */
@@ -478,12 +524,13 @@ static const char *check_link(const struct history *h, const struct timing *t, s
 	struct peak p;
 
 	l.requests = totals__of(&l, is_to_cache, BINS_DATA_PACKETS);
-	if (totals__in(&l.requests, l.observed) < FETCHES_MIN && !may_be_worker(h, edge))
+	if (totals__in(&l.requests, l.observed) < FETCHES_MIN && !may_be_worker(h, x, edge))
 		return NULL;
 	l.calls = totals__of(&l, is_to_origin, BINS_DATA_PACKETS);
 	l.gets = totals__of(&l, is_to_origin, BINS_GETS);
 	l.syn = totals__of(&l, is_to_origin, BINS_SYN);
 	l.opened = totals__of(&l, is_to_origin, BINS_OPENED);
+	l.dropped = totals__of(&l, is_to_origin, BINS_DROPPED);
 	l.forwards = forwards_most(&l, totals__in(&l.requests, l.baseline) < BASELINE_REQUESTS_MIN
 					       ? l.observed
 					       : l.baseline);
