@@ -246,11 +246,12 @@ static void the_queue_of_a_paused_server_is_not_a_connection_storm(void **state)
 	assert_true(any_contains(at(s, "findings"), NULL, "the accept queue of n2:80 was full"));
 }
 
-/* Requests have timed out during the pause of n2. The burst comes from n3, which may be their gateway. */
+/* Requests time out during the pause of n2, or in the last round wait for its end. The burst comes from n3, which may be their gateway. */
 static void the_backlog_of_a_gateway_is_no_flood(void **state)
 {
 	(void)state;
-	for (int is_gateway = 0; is_gateway < 2; is_gateway++) {
+	for (int round = 0; round < 3; round++) {
+		const bool is_gateway = round > 0;
 		_cleanup_json_ json_t *s = NULL;
 		struct ev_record e;
 
@@ -262,7 +263,11 @@ static void the_backlog_of_a_gateway_is_no_flood(void **state)
 		ev__armed(&e, "p", 10000);
 		ev__cleared(&e, "p", 15000, 0);
 		for (int ms = 10000; ms < 14000; ms += 50)
-			request(&e, ms, 0, ms, ms, ms + 1000, "unknown", ",\"cause\":\"timeout\"");
+			if (round == 2)
+				request(&e, ms, 0, ms, ms, 16500, "ok", "");
+			else
+				request(&e, ms, 0, ms, ms, ms + 1000, "unknown",
+					",\"cause\":\"timeout\"");
 		bins(&e,
 		     (struct herd_series){"n1", is_gateway ? "n3" : "n2", 8080, 100, 300, steady});
 		bins(&e, (struct herd_series){"n3", "n2", 80, 100, 300, reopen, reopen, close_all});
