@@ -240,7 +240,7 @@ like "nothing was late" '"late_bins":0,"unnamed_flows":0' "$recorder"
 # ---- series.csv ----
 
 columns=$(awk -F, '{ print NF }' "$tmp/run/series.csv" | sort -u)
-is "series.csv: all rows have the same columns" 45 "$columns"
+is "series.csv: all rows have the same columns" 48 "$columns"
 is "series.csv: the SYNs of a service" 12 "$(awk -F, '
 	NR == 1 { for (i = 1; i <= NF; i++) at[$i] = i }
 	$at["client"] == "cli" && $at["server"] == "srv" && $at["port"] == 7000 { n += $at["syn"] }
