@@ -38,7 +38,6 @@
 #define BRIEF_NS (3 * HERD_BIN_NS)
 #define LONG_NS (10 * NS_PER_S)
 #define HANDSHAKE_MAX_NS (3 * NS_PER_S)
-#define END_NS (3 * NS_PER_S)
 #define BINS_MAX 1000000
 #define REDIS_PORT 6379
 #define MEMCACHED_PORT 11211
@@ -330,7 +329,7 @@ static const char *doubt_about(const struct link *l, const struct timing *t, con
 {
 	const struct waiting waiting = find_waiting(l, t, p->bin);
 	const struct window rise = {waiting.since_ns, p->bin.end_ns};
-	const struct window last = {l->observed.end_ns - END_NS, l->observed.end_ns};
+	const struct window last = {l->observed.end_ns - NS_PER_S, l->observed.end_ns};
 	const struct totals others =
 		totals__of(l, spares_other_servers(l) ? is_to_origin_or_pool : is_to_any_server,
 			   BINS_DATA_PACKETS);
