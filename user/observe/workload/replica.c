@@ -10,7 +10,8 @@
  *
  * An audit follows the search, because writes may arrive out of order, as by shard. It reads each
  * write that the search has passed, from the oldest on, and waits at one that is missing. Its load is
- * limited, so at a high write rate or on a slow server it reads a random subset.
+ * limited, so at a high write rate or on a slow server it reads a random subset, and searches those that
+ * it has skipped when the next one is missing.
  *
  * A replica that restarts may have the newest writes before it has fetched the old ones again, so
  * every fifth sample also reads the oldest write. It may also have loaded a snapshot, so after an
@@ -25,7 +26,6 @@
  *
  * A sample also looks for a value whose write got no response. Once read, it must not disappear.
  */
-#include "lib/algo/binary_search.h"
 #include "lib/algo/rng.h"
 #include "lib/cleanup.h"
 #include "lib/compare.h"
@@ -338,6 +338,50 @@ static uint64_t audit_backlog(struct replica_reader *r, size_t instance)
 	return passed - p->audited;
 }
 
+/* Return the audit to before the write at which it waits, so that it reads that again later. */
+static void stop_waiting(struct replica_reader *r)
+{
+	struct position *p = &r->positions[r->audit.instance];
+
+	if (r->audit.missing_ns && p->audited)
+		p->audited--;
+	r->audit.missing_ns = 0;
+}
+
+/*
+ * The last read has not found write @hi of @instance. Move the audit to the start of that range of missing
+ * writes, but not before @lo. It waits there, unless it is waiting for an older write.
+ */
+static void wait_at_range(struct replica_reader *r, size_t instance, uint64_t lo, uint64_t hi)
+{
+	const struct ledger *g = r->load->ledger;
+	struct position *p = &r->positions[instance];
+	struct audit *a = &r->audit;
+	int64_t missing_ns = r->read_ns;
+	struct acked_write first;
+
+	while (lo < hi && !r->failed) {
+		const uint64_t i = lo + (hi - lo) / 2;
+
+		if (has(r, ledger__write(g, instance, i).value)) {
+			lo = i + 1;
+		} else if (!r->failed) {
+			hi = i;
+			missing_ns = r->read_ns;
+		}
+	}
+	first = ledger__write(g, instance, hi);
+	if (a->missing_ns && a->missing.acked_ns <= first.acked_ns) {
+		p->audited = MIN(p->audited, hi + (first.value == a->missing.value));
+		return;
+	}
+	stop_waiting(r);
+	p->audited = hi + 1;
+	a->instance = instance;
+	a->missing = first;
+	a->missing_ns = missing_ns;
+}
+
 /*
  * Look for a range of audited writes of @instance that the replica has lost, at growing distances from
  * the last one, and move the audit back to its start. The next call goes on from @deadline_ns.
@@ -346,7 +390,6 @@ static void rewind_audit(struct replica_reader *r, size_t instance, int64_t dead
 {
 	const struct ledger *g = r->load->ledger;
 	struct position *p = &r->positions[instance];
-	uint64_t first;
 
 	while (p->unchecked && has(r, ledger__write(g, instance, p->unchecked - 1).value)) {
 		const uint64_t step = MIN(p->audited / REWIND_PARTS, p->audited - p->unchecked) + 1;
@@ -355,11 +398,8 @@ static void rewind_audit(struct replica_reader *r, size_t instance, int64_t dead
 		if (clock__now() > deadline_ns)
 			return;
 	}
-	if (!p->unchecked)
-		return;
-	first = LOWER_BOUND(p->unchecked - 1, i, has(r, ledger__write(g, instance, i).value));
-	if (!r->failed)
-		p->audited = MIN(p->audited, first);
+	if (p->unchecked && !r->failed)
+		wait_at_range(r, instance, 0, p->unchecked - 1);
 	p->unchecked = 0;
 }
 
@@ -393,14 +433,13 @@ static uint64_t audit_capacity(const struct replica_reader *r)
 			       (int64_t)AUDIT_BACKLOG_SAMPLES * AUDIT_READS_PER_SAMPLE);
 }
 
-/* Choose the next write for the audit, and pass it. Returns false if none is left. */
-static bool next_to_audit(struct replica_reader *r, size_t *ret_instance, struct acked_write *ret)
+/* Choose the next write for the audit, as an instance and the number of its writes to skip. Returns false if none is left. */
+static bool next_to_audit(struct replica_reader *r, size_t *ret_instance, uint64_t *ret_skip)
 {
 	const struct ledger *g = r->load->ledger;
 	const uint64_t capacity = audit_capacity(r);
 	uint64_t total = 0, backlog = 0, skip;
 	int64_t oldest_ns = INT64_MAX;
-	struct position *p;
 
 	for (size_t i = 0; i < r->load->n_instances; i++) {
 		const uint64_t n = audit_backlog(r, i);
@@ -418,11 +457,7 @@ static bool next_to_audit(struct replica_reader *r, size_t *ret_instance, struct
 	/* A fixed stride could miss a shard whose values have the same period. */
 	skip = total > capacity ? rng__below(&r->audit.rng, 2 * (total - capacity) / capacity + 1)
 				: 0;
-	p = &r->positions[*ret_instance];
-	skip = MIN(skip, backlog - 1);
-	p->audited += skip;
-	r->audit.skipped += skip;
-	*ret = ledger__write(g, *ret_instance, p->audited++);
+	*ret_skip = MIN(skip, backlog - 1);
 	return true;
 }
 
@@ -446,6 +481,8 @@ static void audit(struct replica_reader *r)
 {
 	struct audit *a = &r->audit;
 	const int64_t start = clock__now();
+	size_t instance = 0;
+	uint64_t skip;
 
 	a->credit_ns += (start - a->credited_ns) / AUDIT_TIME_DIVISOR;
 	a->credit_ns = a->credit_ns < AUDIT_BURST_NS ? a->credit_ns : AUDIT_BURST_NS;
@@ -455,25 +492,24 @@ static void audit(struct replica_reader *r)
 	/* A sample that took much longer than its interval would look like a silent replica. */
 	for (int n = 0; n < AUDIT_READS_PER_SAMPLE && a->credit_ns > 0 &&
 			(!n || clock__now() + r->latency_ns - start < SAMPLE_EVERY_NS) &&
-			next_to_audit(r, &a->instance, &a->missing);
+			next_to_audit(r, &instance, &skip);
 	     n++) {
-		struct position *p = &r->positions[a->instance];
-		bool found;
+		struct position *p = &r->positions[instance];
+		const uint64_t i = p->audited + skip;
+		const int64_t value = ledger__write(r->load->ledger, instance, i).value;
+		const bool found = value == p->newest || has(r, value);
 
-		if (a->missing.value == p->newest)
-			continue;
-		found = has(r, a->missing.value);
-		if (r->failed) {
-			p->audited--;
+		if (r->failed)
 			return;
-		}
+		a->skipped += skip;
+		p->audited = i + 1;
+		if (value == p->newest)
+			continue;
 		a->read++;
 		/* A read that an outage has delayed must not use up the audit of the catch-up. */
 		a->credit_ns -= CLAMP(r->latency_ns, 0, SAMPLE_EVERY_NS);
-		if (!found) {
-			a->missing_ns = r->read_ns;
-			return;
-		}
+		if (!found)
+			return wait_at_range(r, instance, i - skip, i);
 	}
 }
 
@@ -491,9 +527,7 @@ static void recheck(struct replica_reader *r, int64_t deadline_ns)
 		r->rechecks--;
 		if (still_has(r, r->arrived) || r->failed)
 			continue;
-		/* The write at which it was waiting is read again later. */
-		if (a->missing_ns && r->positions[a->instance].audited)
-			r->positions[a->instance].audited--;
+		stop_waiting(r);
 		a->missing = r->arrived;
 		a->missing_ns = r->read_ns;
 		return;
