@@ -854,6 +854,28 @@ static void slow_requests_are_no_metastable_failure(void **state)
 	assert_null_at(s, "herd.metastable");
 }
 
+static int prompt_us(int i)
+{
+	(void)i;
+	return 200;
+}
+
+/* The clients wait for a lock that was never released, and poll a store that responds at once. */
+static void an_idle_service_is_no_bottleneck(void **state)
+{
+	_cleanup_json_ json_t *s = NULL;
+	struct ev_record e;
+
+	(void)state;
+	start_with_partition(&e, NULL);
+	bins(&e, (struct herd_series){"n1", "n2", 80, 100, 300, tripled, .first_us = prompt_us,
+				      .bytes = tripled, .data = tripled, .responses = doubled,
+				      .first_bytes = doubled});
+	retried(&e, true, ",\"cause\":\"timeout\"");
+	s = ev__summary(&e);
+	assert_null_at(s, "herd.metastable");
+}
+
 /* The few attempts that get a response before their timeout show that the responses are errors. */
 static void errors_are_no_capacity(void **state)
 {
@@ -1189,6 +1211,7 @@ int main(void)
 		cmocka_unit_test(the_reads_of_a_replica_are_no_flood),
 		cmocka_unit_test(a_metastable_failure),
 		cmocka_unit_test(slow_requests_are_no_metastable_failure),
+		cmocka_unit_test(an_idle_service_is_no_bottleneck),
 		cmocka_unit_test(errors_are_no_capacity),
 		cmocka_unit_test(vanished_load_is_not_metastable),
 		cmocka_unit_test(a_repeating_fault_is_not_a_retry_period),

@@ -9,6 +9,8 @@
  *     all of them; if more succeed, the others may be slow whatever the load
  *   - there are 1.2 times as many attempts as before the fault
  *   - a service sends 1.1 times as many responses as before, so it works and has the capacity
+ *   - it is busy. By Little's law, its responses per second times its time to first byte are the requests
+ *     in progress. A store that clients poll for a lock responds more often too, but is idle
  *   - those responses were not seen to be errors, as the last ones that reached the clients show
  *   - it sends fewer responses than there are attempts, so its queue does not drain; a server that
  *     is merely slow responds to all of them
@@ -35,6 +37,8 @@
 #include <math.h>
 
 #define AMPLIFIED 1.2
+/* A server at its capacity has at least one request in progress, some of it after the first byte. */
+#define IN_PROGRESS_MIN 0.5
 #define FAST_NS (50 * NS_PER_MS) /* on top of twice the service time before the fault */
 
 #define TOO_FEW "too few requests succeeded before the first fault"
@@ -70,10 +74,12 @@ static double recovered_per_s(const struct herd_windows *x, double baseline)
 	return fmin(0.9 * baseline, baseline - 2 * sqrt(fmax(0, baseline) / s));
 }
 
-/* Returns whether @responses, relative to the baseline, are a capacity below the @load. */
-static bool is_capacity(double responses, double load)
+/* Returns whether @responses, relative to the baseline, are a capacity below the @load of a service with the rates @r. */
+static bool is_capacity(const struct service_rates *r, double responses, double load)
 {
-	return load >= AMPLIFIED && responses >= 1.1 && responses <= 0.95 * load;
+	return load >= AMPLIFIED && responses >= 1.1 && responses <= 0.95 * load &&
+	       r->first_byte_ns != HISTORY_NONE &&
+	       r->responses * SECONDS(r->first_byte_ns) >= IN_PROGRESS_MIN;
 }
 
 /* Returns whether nearly all attempts that failed at the end did so without waiting. */
@@ -250,12 +256,14 @@ static bool find_bottleneck(const struct history *h, const struct herd *x, struc
 
 	for (size_t i = 0; i < x->n; i++) {
 		const struct herd_metric *s = &x->v[i];
+		struct service_rates end;
 		double usual, responses;
 
 		if (!s->has_requests || !herd_metric__reaches(h, w, s))
 			continue;
 		usual = service__rates(h, s->bins, w->windows->baseline).responses;
-		responses = service__rates(h, s->bins, w->windows->end).responses;
+		end = service__rates(h, s->bins, w->windows->end);
+		responses = end.responses;
 		/* This excludes health checks and the like. */
 		if (usual < 0.1 * w->served.baseline)
 			continue;
@@ -265,7 +273,7 @@ static bool find_bottleneck(const struct history *h, const struct herd *x, struc
 			set_unknown(w, NOT_OVERLOADED);
 			return false;
 		}
-		if (!is_capacity(responses / usual, w->load.end / w->load.baseline))
+		if (!is_capacity(&end, responses / usual, w->load.end / w->load.baseline))
 			continue;
 		if (sends_errors(h, w, s))
 			reason = SENDS_ERRORS;
@@ -341,7 +349,7 @@ static void check_service(const struct history *h, const struct herd *x, struct 
 		set_unknown(m, TOO_SHORT);
 	} else if (responses - end.of[BINS_RST] < need && before.first_byte_ns != HISTORY_NONE &&
 		   end.first_byte_ns > 2 * before.first_byte_ns &&
-		   is_capacity(responses / usual, attempts / usual)) {
+		   is_capacity(&end, responses / usual, attempts / usual)) {
 		for (const struct herd_metric *w = x->v; w < x->v + x->n; w++)
 			if (herd_metric__reaches(h, w, m) && sends_errors(h, w, m))
 				return set_unknown(m, SENDS_ERRORS);

@@ -518,9 +518,8 @@ static void check_service(const struct history *h, struct herd *x, const struct 
 		text__add(&t, ", and %s requests/s before it", as_rate(usual).v);
 	if (sign == SIGN_RETRIES)
 		text__add(&t, " (only the traffic is known, in which %s look like retries)",
-			  find_own_load(h, x, m, e).all
-				  ? "other calls that follow a failure, such as compensations,"
-				  : "cache misses or new users");
+			  find_own_load(h, x, m, e).all ? "cache misses or compensations"
+							: "cache misses or new users");
 	herd__add_evidence(x, sign, syn, usual, &t);
 }
 
