@@ -330,7 +330,8 @@ static int open_workload(struct workload_set *ws, struct active_workload *aw, in
 		.aux_host = aw->aux ? instance__host(aw->aux) : NULL,
 		.aux_port = aw->aux ? instance__port(aw->aux) : 0,
 		.in_lab = ws->cfg->lab,
-		.seed = ws->cfg->e->seed,
+		/* With the same seed, the Poisson arrivals of two workloads would coincide. */
+		.seed = ws->cfg->e->seed + ((uint64_t)(w - ws->cfg->e->workloads) << 48),
 		.max_run_ns = max_run_ns(ws->cfg->e),
 		.memory_max = footprint__workload(w, aw->n_instances, ws->cfg->heap_bytes),
 		.unresponsive_ns = experiment__unresponsive_ns(ws->cfg->e),
