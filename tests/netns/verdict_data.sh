@@ -64,10 +64,11 @@ duration=9s store batches set 'until [ -s in ]; do sleep 0.1; done; while sleep 
 duration=9s store refills set \
 	'until [ -s in ]; do sleep 0.1; done; while sleep 0.1; do n=$(wc -l < in); tail -n +$((n > 15 && n < 35 ? 12 : 1)) in > next; mv next out; done' \
 	"$add, $list"
-# It does not respond for a while, and then lacks the writes from the 5th to the 30th until it has 70.
+# It does not respond for a while, and then lacks the writes from the 5th to the 30th until it has 70. Its reads
+# are so slow that the audit skips most writes.
 duration=16s store snapshot set \
 	'while sleep 0.1; do n=$(wc -l < in); if [ $n -gt 25 -a $n -lt 70 ]; then sed 5,30d in; else cat in; fi > next; mv next out; done' \
-	"${add/grep/'n=$(wc -l < ${dir}/in); [ $n -lt 20 -o $n -gt 35 ] || exit 9; grep'}, $list"
+	"${add/grep/'sleep 0.2; n=$(wc -l < ${dir}/in); [ $n -lt 20 -o $n -gt 35 ] || exit 9; grep'}, $list"
 store trickles set \
 	'until [ -s in ]; do sleep 0.1; done; n=0; while sleep 0.7; do n=$((n + 1)); head -n -1 in | head -$n > next; mv next out; done' \
 	"$add, $list" 'settle: 3s'
@@ -200,7 +201,9 @@ holds down "but not after an outage" '.reads.sampling > 25'
 holds unsampled "they can be turned off" '.reads.sampling == 0 and .bounds["reads.max_staleness_s"] == "at least"'
 check "unguarded: a guard that needs them then aborts the run" grep -q 'guards can no longer be evaluated' "$tmp/unguarded.out"
 holds refills "old writes that are missing for 4 s are stale" '.reads.max_staleness_s > 4'
-holds snapshot "so are those that a restart has dropped" '.reads.max_staleness_s > 11'
+# Concurrent writes may reach the file out of order, so its 5th line need not be the value 5.
+check "snapshot: so are those that a restart has dropped, from the first on" \
+	jq -se 'any(.type == "replica" and .t_ns > 7e9 and (.lacks // 99) < 10)' "$tmp/snapshot/events.jsonl"
 holds balanced "the servers behind a target are compared" '.verdict != "pass" and .writes.lost == 0 and .writes.diverged != false'
 holds emptied "an empty one is not left out" '.verdict != "pass"'
 holds view "a list may lag behind the pops" '.checks[0].verdict == "pass"'
