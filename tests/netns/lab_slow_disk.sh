@@ -84,6 +84,18 @@ END
 "$CHAOS" run --out "$tmp/unused" "$tmp/unused.yaml" >"$tmp/out" 2>&1
 like "a full disk that nothing uses proves nothing" "^unknown .*never created a file" "$(jq -r '[.verdict, .verdict_reasons[]] | join(" ")' "$tmp/unused/summary.json")"
 
+cat >"$tmp/seen.yaml" <<'END'
+apiVersion: netchaos.dev/v1alpha1
+kind: Experiment
+spec:
+  duration: 1s
+  lab: {nodes: {db: {sh: true, run: touch disk/data; sleep 100, disk: 1mb}}}
+  invariants: [{name: stored, endpoints: [db], command: "test -e ${dir}/disk/data -a -e seen.yaml -a -d /proc/self/fd", timeout: 30s}]
+END
+(cd "$tmp" && "$CHAOS" run --out seen seen.yaml >out 2>&1)
+is "an invariant sees the disk, and keeps its working directory" pass "$(jq -r '.invariants[0].verdict' "$tmp/seen/summary.json")" ||
+	diag "$(cat "$tmp/out")"
+
 sed 's/disk: {latency: 1s}/disk: {state: errors, latency: 1s}/' "$tmp/x.yaml" >"$tmp/both.yaml"
 like "a state and a latency are two faults" "both.yaml:[0-9]+:[0-9]+: .state. cannot be combined with .latency." \
 	"$("$CHAOS" check "$tmp/both.yaml" 2>&1)"

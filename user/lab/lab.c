@@ -14,6 +14,7 @@
 #include "lib/array.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
+#include "lib/log.h"
 #include "lib/os/environment.h"
 #include "lib/os/resolver.h"
 #include "lib/os/wait.h"
@@ -348,6 +349,21 @@ static void define_host_names(const struct lab *lab)
 		resolver__add_hosts(lab->nodes->v[i].netns, hosts.v);
 }
 
+/* The commands of workloads, probes and invariants see the processes and the disks of the nodes. */
+static void bind_workers(const struct lab *lab)
+{
+	bool has_disks = false;
+
+	for (size_t i = 0; i < lab->e->n_nodes; i++)
+		has_disks |= lab->e->nodes[i].disk_bytes > 0;
+	if (has_disks && geteuid() && (lab->e->n_workloads || lab->e->n_probes))
+		log_warn(
+			"without root, only servers and actions see the files in ${dir}/" LAB_DISK);
+	for (size_t i = 0; i < lab->e->n_nodes; i++)
+		worker__bind_pidns(lab->nodes->v[i].netns, lab->pidns.fd,
+				   has_disks && !geteuid() ? lab->pidns.init_pidfd : 0);
+}
+
 static int setup(struct lab *lab, struct error *err)
 {
 	int r = lab_nodes__expand_all(lab->nodes, err);
@@ -373,8 +389,7 @@ static int setup(struct lab *lab, struct error *err)
 	r = pidns__create(&lab->pidns, err);
 	if (r)
 		return r;
-	for (size_t i = 0; i < lab->e->n_nodes; i++)
-		worker__bind_pidns(lab->nodes->v[i].netns, lab->pidns.fd);
+	bind_workers(lab);
 	if (secret__any())
 		lab->redactor = lab_files__remove_after_exit(lab->nodes, lab->pidns.init_pidfd);
 	if (lab->redactor < 0)

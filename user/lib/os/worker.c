@@ -17,6 +17,7 @@
 #include <netinet/in.h>
 #include <netinet/tcp.h>
 #include <pthread.h>
+#include <sched.h>
 #include <signal.h>
 #include <stdarg.h>
 #include <string.h>
@@ -52,13 +53,13 @@ bool halt__wait_until(const struct halt *h, int64_t ns)
 /* --- pid namespaces --------------------------------------------------------------------------- */
 
 static struct pidns_binding {
-	int netns_fd, pidns_fd;
+	int netns_fd, pidns_fd, mounts_pidfd;
 } * bindings;
 static size_t n_bindings;
 
-void worker__bind_pidns(int netns_fd, int pidns_fd)
+void worker__bind_pidns(int netns_fd, int pidns_fd, int mounts_pidfd)
 {
-	*ARRAY_ADD(bindings, n_bindings) = (struct pidns_binding){netns_fd, pidns_fd};
+	*ARRAY_ADD(bindings, n_bindings) = (struct pidns_binding){netns_fd, pidns_fd, mounts_pidfd};
 }
 
 void worker__unbind_pidns(int pidns_fd)
@@ -73,16 +74,27 @@ void worker__unbind_pidns(int pidns_fd)
 		free(TAKE_PTR(bindings));
 }
 
-/* Returns the value for fork_options.pidns_fd. */
-static int pidns_of(const struct worker_job *job)
+/* Returns all zeros if @job has none. */
+static struct pidns_binding binding_of(const struct worker_job *job)
 {
 	for (size_t i = 0; job->runs_commands && i < n_bindings; i++)
 		if (netns__same(bindings[i].netns_fd, job->netns_fd))
-			return bindings[i].pidns_fd;
-	return 0;
+			return bindings[i];
+	return (struct pidns_binding){0};
 }
 
 /* --- the worker's side ------------------------------------------------------------------------ */
+
+static void enter_mounts(int pidfd)
+{
+	_cleanup_free_ char *cwd = getcwd(NULL, 0);
+	const uint64_t caps = privilege__effective();
+
+	if (privilege__restore() || setns(pidfd, CLONE_NEWNS) || (cwd && chdir(cwd)) ||
+	    privilege__lower(caps))
+		worker__fail("entering the mount namespace of the lab: %m");
+	close(pidfd);
+}
 
 static int enter(const struct worker_job *job, struct error *err)
 {
@@ -237,10 +249,10 @@ static void reset(struct worker *w)
  */
 static pid_t spawn(const struct worker *w, const struct worker_job *job, int status_w)
 {
-	const int keep[] = {job->netns_fd, job->keep_fds[0], job->keep_fds[1], w->halt.fd,
-			    status_w};
-	const int pidns_fd = pidns_of(job);
-	const pid_t parent = pidns_fd ? 0 : getpid();
+	const struct pidns_binding b = binding_of(job);
+	const int keep[] = {job->netns_fd, job->keep_fds[0], job->keep_fds[1],
+			    w->halt.fd,	   status_w,	     b.mounts_pidfd};
+	const pid_t parent = b.pidns_fd ? 0 : getpid();
 	pid_t pid = process__fork(&(struct fork_options){
 		.flags = FORK_BLOCK_SIGNALS | FORK_NEW_SESSION | FORK_LOG | FORK_CLOSE_FDS |
 			 FORK_UNMAP_BPF,
@@ -249,12 +261,14 @@ static pid_t spawn(const struct worker *w, const struct worker_job *job, int sta
 		.stdio = FORK_STDIO_STDERR_ONLY,
 		.keep_fds = keep,
 		.n_keep_fds = ARRAY_SIZE(keep),
-		.pidns_fd = pidns_fd,
+		.pidns_fd = b.pidns_fd,
 	});
 
 	if (pid)
 		return pid;
-	if (pidns_fd)
+	if (b.mounts_pidfd > 0)
+		enter_mounts(b.mounts_pidfd);
+	if (b.pidns_fd)
 		process__mount_proc();
 	worker_main(job, status_w, parent);
 }

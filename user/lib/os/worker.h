@@ -67,10 +67,11 @@ int worker__start(struct worker *w, const struct worker_job *job, struct error *
 /*
  * From now on, a worker that runs commands in the network namespace @netns_fd lives in the pid
  * namespace @pidns_fd, with its /proc, so that the pids that servers write to files are valid for
- * the commands. The descriptors are borrowed until worker__unbind_pidns(). Join such workers before
+ * the commands. If @mounts_pidfd is above 0, it also has the mounts of that process, which needs root.
+ * The descriptors are borrowed until worker__unbind_pidns(). Join such workers before
  * you wait for the init of @pidns_fd, which cannot exit until they are reaped.
  */
-void worker__bind_pidns(int netns_fd, int pidns_fd);
+void worker__bind_pidns(int netns_fd, int pidns_fd, int mounts_pidfd);
 void worker__unbind_pidns(int pidns_fd);
 /* Log an error and exit. Call it only in a worker. */
 [[noreturn]] void worker__fail(const char *fmt, ...) __attribute__((format(printf, 1, 2)));
