@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# timeout: 360
+# timeout: 420
 #
 # Health probes before, during and after a fault: HTTP, a command, and a query to a real Prometheus. A guard aborts a
 # run when a probe fails.
@@ -132,6 +132,39 @@ END2
 is "a failed scrape leaves no result if the query selects a series of that target" "null pass" \
 	"$(jq -r '[.invariants[] | "\(.verdict)"] | join(" ")' "$tmp/down/summary.json")" || diag "$(cat "$tmp/out")"
 like "and the reason names it" 'cannot scrape web:8080' "$(cat "$tmp/down/summary.json")"
+
+# Like VictoriaMetrics, this server evaluates queries in the past, and stamps the result with the present.
+cat >"$tmp/offset.py" <<'END2'
+import json, os, time
+from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+
+class Handler(BaseHTTPRequestHandler):
+    def do_GET(self):
+        then = time.time() - 12
+        changed = os.path.exists('changed') and os.path.getmtime('changed') < then
+        value = {'duplicates': int(changed), 'pending': int(not changed)}.get(self.path.split('=')[1])
+        value = then if self.path.split('=')[1].startswith('min%28timestamp') else value
+        result = [] if value is None else [{'metric': {}, 'value': [time.time(), str(value)]}]
+        self.send_response(200)
+        self.end_headers()
+        self.wfile.write(json.dumps({'status': 'success', 'data': {'resultType': 'vector', 'result': result}}, separators=',:').encode())
+
+ThreadingHTTPServer(('', 9090), Handler).serve_forever()
+END2
+cat >"$tmp/offset.yaml" <<'END2'
+apiVersion: netchaos.dev/v1alpha1
+kind: Experiment
+spec:
+  duration: 3s
+  lab: {nodes: {mon: {files: {s.py: {file: offset.py}}, run: python3 s.py, ready: {tcp: 9090, within: 60s}}}}
+  faults: [{at: 0s, to: mon, command: "touch ${dir}/changed"}]
+  invariants:
+    - {name: end, promql: {url: "http://mon:9090", query: duplicates}, expect: 0, timeout: 30s}
+    - {name: drained, promql: {url: "http://mon:9090", query: pending}, expect: 0, within: 3s, timeout: 30s}
+END2
+"$CHAOS" run "$tmp/offset.yaml" --out "$tmp/offset" >"$tmp/out" 2>&1
+is "results from the past neither pass nor fail an invariant" "end=fail drained=null" \
+	"$(jq -r '[.invariants[] | "\(.name)=\(.verdict)"] | join(" ")' "$tmp/offset/summary.json")" || diag "$(cat "$tmp/out")"
 
 # The hash is that of the password "secret".
 cat >"$tmp/auth.yaml" <<'END2'

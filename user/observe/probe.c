@@ -238,7 +238,8 @@ static bool has_settled(struct probe *p, const struct sample *s)
 	p->previous = *s;
 	if (health_probe__awaits_data(p->role))
 		return false;
-	if (s->send_ns < c->earliest_ns || (s->role == PROBE_ERROR && s->send_ns <= c->due_ns))
+	if (s->send_ns < c->earliest_ns ||
+	    (s->role == PROBE_ERROR && s->send_ns - (violated ? s->age_ns : 0) <= c->due_ns))
 		return false;
 	if (s->role == PROBE_ERROR && !violated)
 		return s->recv_ns - p->first_ns >= c->unresponsive_ns;

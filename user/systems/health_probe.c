@@ -406,32 +406,38 @@ static void evaluate(struct health_probe *probe, struct sample *s)
 		     (int)strcspn(target, "\""), target);
 }
 
-/* This is max(time() - timestamp(up)). An age does not depend on the clock of the server. */
-#define SCRAPE_AGE_QUERY "max%28time%28%29-timestamp%28up%29%29"
+/*
+ * This is min(timestamp(up)) or vector(time()). The age is its distance from the timestamp of the response, and so
+ * does not depend on the clock of the server. time() is not the present: VictoriaMetrics evaluates 30 s in the past.
+ */
+#define SCRAPE_TIME_QUERY "min%28timestamp%28up%29%29%20or%20vector%28time%28%29%29"
 #define SCRAPE_AGE_MAX_S 86400
 
 /*
  * Returns the age in ns of the oldest of the latest scrapes of Prometheus, or -EIO. A server without
- * targets gets its samples in another way, of which nothing is known, so the age is then 0.
+ * targets gets its samples in another way, of which nothing is known, so the age is then that of its evaluation.
  */
 static int64_t scrape_age(struct health_probe *probe)
 {
 	const struct custom_exchange *own = probe->role.config->exchange;
 	_cleanup_free_ char *url = xasprintf("%.*s%s", (int)(promql__query(own) - own->text),
-					     own->text, SCRAPE_AGE_QUERY);
+					     own->text, SCRAPE_TIME_QUERY);
 	_cleanup_(cleanup_text) struct text response = {0};
-	const char *value, *age;
+	const char *now, *scraped;
 
 	if (!ask_prometheus(probe, url, &response))
 		return -EIO;
 	/* A series has the member "value": [TIME, "NUMBER"]. */
-	value = strstr(response.v, "\"value\"");
-	if (!value)
+	now = strstr(response.v, "\"value\"");
+	if (!now)
 		return 0;
-	age = strchr(value + strlen("\"value\""), '"');
-	if (!age)
+	now = strchr(now, '[');
+	scraped = now ? strchr(now, '"') : NULL;
+	if (!scraped)
 		return -EIO;
-	return (int64_t)(fmin(fmax(strtod(age + 1, NULL), 0), SCRAPE_AGE_MAX_S) * NS_PER_S);
+	return (int64_t)(fmin(fmax(strtod(now + 1, NULL) - strtod(scraped + 1, NULL), 0),
+			      SCRAPE_AGE_MAX_S) *
+			 NS_PER_S);
 }
 
 /* Returns 1 if Prometheus has scraped each of its targets since @since_ns, 0 if not, or -EIO. */

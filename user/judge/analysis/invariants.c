@@ -285,7 +285,7 @@ static void judge_heal(const struct history *h, const struct timing *t, struct i
 		if (x->send_ns < w.start_ns || (x->error && !is_wrong(x)))
 			continue;
 		/* Data from before the heal may also be from before the fault. */
-		if (!x->error && x->send_ns - x->age_ns < w.start_ns)
+		if (x->send_ns - x->age_ns < w.start_ns)
 			continue;
 		if (!x->error) {
 			if (!held && x->t_ns - since_ns > true_ns)
@@ -303,12 +303,12 @@ static void judge_heal(const struct history *h, const struct timing *t, struct i
 					   : w.start_ns;
 		if (*at + 1 == e.n && is_final(h, t, x))
 			since_ns = w.start_ns;
-		if (x->send_ns - since_ns > within_ns)
+		if (x->send_ns - x->age_ns - since_ns > within_ns)
 			add_violation(inv, x);
 		if (since_ns == w.start_ns)
 			true_ns = HISTORY_NONE;
 		held = NULL;
-		false_ns = x->send_ns - since_ns;
+		false_ns = MAX(x->send_ns - x->age_ns - since_ns, 0);
 		inv->false_ns = MAX(inv->false_ns, false_ns);
 	}
 	check_relapses(h, t, inv, (struct evaluations){e.v + first, *at - first}, w.start_ns);
