@@ -4,7 +4,8 @@
  * are known nevertheless: the server that the client sends to, unless its driver follows
  * redirections; and that no response crosses a partition.
  *
- * Only servers connect components. A client that reaches both sides does not join them.
+ * Only servers connect components. A client that reaches both sides does not join them. Nor does
+ * a relay, such as a load balancer, but a request may cross the partition through it.
  */
 #include "judge/analysis/connectivity.h"
 #include "judge/analysis/intervals.h"
@@ -209,6 +210,14 @@ static int only_reachable(const struct connectivity *c, const bool *apart,
 	return found;
 }
 
+static bool reaches_server(const struct connectivity *c, const bool *apart, size_t node)
+{
+	for (size_t k = 0; k < c->h->nodes.n; k++)
+		if (c->is_server[k] && !are_apart(c->h, apart, node, k))
+			return true;
+	return false;
+}
+
 static struct components find_components(const struct connectivity *c, const char *active)
 {
 	const struct history *h = c->h;
@@ -216,6 +225,7 @@ static struct components find_components(const struct connectivity *c, const cha
 	_cleanup_free_ bool *apart = xcalloc(n * n + 1, sizeof(*apart));
 	struct components g = {.of = xcalloc(n + 1, sizeof(*g.of)),
 			       .size = xcalloc(n + 1, sizeof(*g.size)),
+			       .bridged = xcalloc(n + 1, sizeof(*g.bridged)),
 			       .apart = {-1, -1},
 			       .active = xstrdup(active)};
 
@@ -230,6 +240,10 @@ static struct components find_components(const struct connectivity *c, const cha
 			g.size[g.of[i]]++;
 		else
 			g.of[i] = only_reachable(c, apart, &g, i);
+	for (size_t i = 0; i < n; i++)
+		if (c->is_relay[i] && g.of[i] < 0 && reaches_server(c, apart, i))
+			for (size_t k = 0; k < n; k++)
+				g.bridged[k] |= !are_apart(h, apart, i, k);
 	return g;
 }
 
@@ -285,6 +299,23 @@ static void find_periods(struct connectivity *c)
 	}
 }
 
+static void find_relays(struct connectivity *c)
+{
+	const struct history *h = c->h;
+	_cleanup_free_ bool *accepts = xcalloc(h->nodes.n + 1, sizeof(*accepts));
+
+	c->is_relay = xcalloc(h->nodes.n + 1, sizeof(*c->is_relay));
+	for (size_t i = 0; i < h->n_bins; i++)
+		if (h->bins[i].server >= 0 && h->bins[i].server != h->bins[i].client)
+			accepts[h->bins[i].server] = true;
+	for (size_t i = 0; i < h->n_bins; i++) {
+		const int client = h->bins[i].client, server = h->bins[i].server;
+
+		if (client >= 0 && server >= 0 && c->is_server[server] && !c->is_server[client])
+			c->is_relay[client] = accepts[client];
+	}
+}
+
 void connectivity__compute(const struct history *h, const struct history_nodes *servers,
 			   struct connectivity *ret)
 {
@@ -297,8 +328,10 @@ void connectivity__compute(const struct history *h, const struct history_nodes *
 				servers->v[k] == (int)i || servers->v[k] == h->endpoint_of[i];
 		ret->n_servers += ret->is_server[i];
 	}
-	if (ret->n_servers)
-		find_periods(ret);
+	if (!ret->n_servers)
+		return;
+	find_relays(ret);
+	find_periods(ret);
 }
 
 void connectivity__free(struct connectivity *c)
@@ -306,12 +339,14 @@ void connectivity__free(struct connectivity *c)
 	for (size_t i = 0; i < c->n; i++) {
 		free(c->v[i].of);
 		free(c->v[i].size);
+		free(c->v[i].bridged);
 		free(c->v[i].active);
 	}
 	free(c->v);
 	free(c->of_period);
 	free(c->periods.v);
 	free(c->is_server);
+	free(c->is_relay);
 }
 
 /* Returns the index of the window of @ws that contains all of @w, or -1. */
@@ -347,6 +382,8 @@ int connectivity__component(const struct connectivity *c, const struct history_o
 			return -1;
 	/* A partition of the servers' own ports does not stop a proxy or a client. */
 	if (g->filtered && (server < 0 || !c->is_server[server]))
+		return -1;
+	if (server < 0 && g->bridged[o->node])
 		return -1;
 	return g->of[server >= 0 ? server : o->node];
 }

@@ -14,6 +14,7 @@ struct components {
 	int *of;
 	size_t *size;  /* by that first server: the number of servers */
 	int apart[2];  /* two servers that cannot reach each other directly, or -1 */
+	bool *bridged; /* by node: it reaches a relay that is not confined to one component */
 	bool filtered; /* a partition cuts only the packets that its `match` selects */
 	char *active;  /* by fault: '1' or '0' */
 };
@@ -21,6 +22,7 @@ struct components {
 struct connectivity {
 	const struct history *h;
 	bool *is_server; /* by node */
+	bool *is_relay; /* by node: it is no server, but accepts requests and sends some to a server */
 	size_t n_servers;
 	struct windows periods; /* in each of them, the same partitions are active */
 	size_t *of_period;	/* an index into @v */
@@ -39,6 +41,12 @@ void connectivity__free(struct connectivity *c);
  */
 int connectivity__component(const struct connectivity *c, const struct history_op *o,
 			    const struct components **ret);
+
+/* Returns whether a server @node cannot forward a request out of its component of @g. */
+static inline bool components__confine(const struct components *g, int node)
+{
+	return !g->filtered && !g->bridged[node];
+}
 
 /* Returns whether @f names the node @a, and may have cut it off from @b. */
 bool connectivity__cuts_off(const struct history *h, const struct history_fault *f, int a, int b);

@@ -996,7 +996,7 @@ static void describe_claimant(const struct metric_at *at, struct text *t)
 	if (at->a->split.v[r].doubt == DOUBT_FORWARDED)
 		return text__add(
 			t,
-			"an old leader of %s acknowledged writes while it could reach its successor, and may have forwarded them, as followers do; partition it from the other nodes to find out",
+			"an old leader of %s acknowledged writes while it could reach its successor, and may have forwarded them, as followers do; partition it from all other nodes, without `match`, to find out",
 			h->resources[r].name);
 	if (at->a->split.v[r].doubt == DOUBT_LATE_WRITE)
 		return text__add(

@@ -833,6 +833,82 @@ static void an_old_leader_may_forward_before_it_steps_down(void **state)
 	}
 }
 
+static void add_calls(struct ev_record *e, const char *client, const char *server)
+{
+	ev__line(
+		e,
+		"{\"t_ns\":30000000000,\"type\":\"bins\",\"client\":\"%s\",\"server\":\"%s\",\"proto\":\"tcp\",\"port\":80,\"start_ns\":0,\"bin_ns\":100000000,\"n\":1,\"syn\":[1]}",
+		client, server);
+}
+
+/* Followers forward, and no write is lost. The node lb is on neither side. */
+static void a_write_may_get_past_the_partition(void **state)
+{
+	static const struct {
+		struct ev_run run;
+		bool lb_accepts;
+		int level;
+	} cases[] = {
+		{{}, false, 3},
+		{{}, true, 1},
+		{{.faults = CUT_OF("cut", "\"filtered\":true,")}, false, 1},
+		{{.workloads =
+			  "{\"name\":\"set\",\"system\":\"etcd\",\"check\":\"set\",\"nodes\":[\"n1\",\"n2\"],\"clients\":2,\"routes\":true}"},
+		 true,
+		 1},
+	};
+
+	(void)state;
+	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+		_cleanup_finished_ struct finished_record m;
+		struct ev_run run = cases[i].run;
+		struct ev_record e;
+
+		run.more_nodes = ",\"lb\"";
+		ev__run(&e, run);
+		add_overlap(&e, 20000);
+		add_calls(&e, "lb", "n2");
+		if (cases[i].lb_accepts)
+			add_calls(&e, "n1", "lb");
+		ev__add(&e, "n2", 1, 5000, 5010, "ok");
+		ev__add(&e, "n2", 2, 14000, 14010, "ok");
+		ev__add(&e, "n1", 3, 15000, 15010, "ok");
+		ev__final(&e, "n1", 1, 30100, true, "[1,3]");
+		ev__final(&e, "n2", 1, 30100, true, "[1,3]");
+		ev__phase(&e, 30000, "final");
+		ev__end(&e, 31000, "complete", 0);
+		ev__analyze(&e, &m);
+		assert_int_equal(m.a.split.level, cases[i].level);
+		assert_int_equal(m.a.split.v[0].level_at_least, cases[i].level == 1);
+	}
+}
+
+/* The clients use n3, which reaches both leaders. Only its epoch shows which one it forwards to. */
+static void a_follower_without_epoch_may_forward_to_both(void **state)
+{
+	(void)state;
+	for (int epoch = -1; epoch <= 2; epoch += 3) {
+		_cleanup_finished_ struct finished_record m;
+		struct ev_record e;
+
+		ev__run(&e,
+			(struct ev_run){
+				.resources = THREE_ROLES,
+				.faults =
+					"{\"name\":\"cut\",\"parts\":[\"partition\"],\"windows\":[[10000000000,20000000000]],\"edges\":[[\"n1\",\"n2\"],[\"n2\",\"n1\"]],\"mechanism\":\"tcx\"}"});
+		add_overlap(&e, 20000);
+		ev__roles(&e, "n3", 0, 30000, 0, epoch);
+		ev__add(&e, "n3", 1, 14000, 14010, "ok");
+		ev__final(&e, "n1", 1, 30100, true, "[1,1]");
+		ev__final(&e, "n2", 1, 30100, true, "[1,1]");
+		ev__phase(&e, 30000, "final");
+		ev__end(&e, 31000, "complete", 0);
+		ev__analyze(&e, &m);
+		assert_int_equal(m.a.split.level, 1);
+		assert_int_equal(m.a.split.v[0].level_at_least, epoch < 0);
+	}
+}
+
 /* Both claim until 20.5 s, and n1 acknowledges a write only after that. */
 static void a_write_may_outlast_the_overlap(void **state)
 {
@@ -1433,6 +1509,8 @@ int main(void)
 		cmocka_unit_test(a_sentinel_never_claims),
 		cmocka_unit_test(every_level),
 		cmocka_unit_test(an_old_leader_may_forward_before_it_steps_down),
+		cmocka_unit_test(a_write_may_get_past_the_partition),
+		cmocka_unit_test(a_follower_without_epoch_may_forward_to_both),
 		cmocka_unit_test(a_write_may_outlast_the_overlap),
 		cmocka_unit_test(a_late_write_needs_no_overlap),
 		cmocka_unit_test(an_old_leader_does_not_prove_that_followers_forward),

@@ -17,7 +17,8 @@
  * later. If it was lost, it may also begin earlier, and complete a second or more into the overlap.
  * A claimant served it if the client sent it to that node or to a follower
  * in its epoch, or if partitions left it no other claimant to reach (connectivity.h). If followers
- * forward writes, an old leader may do so too while it can reach its successor. Such a write neither
+ * forward writes, an old leader may do so too while it can reach its successor, be it through a relay or
+ * past the `match` of a partition. Such a write neither
  * proves L3 nor rules it out. The same holds for a write that an old leader accepts after its
  * successor has, unless it may have forwarded it, whether or not the samples show an overlap.
  * L5 allows one second because the old leader needs a heartbeat interval to learn of the new one. An
@@ -169,8 +170,13 @@ static bool reaches_one_claimant(const struct claimants *p, size_t k, const stru
 	const int component = connectivity__component(c, o, &g);
 	size_t n = 0;
 
-	for (size_t i = 0; i < p->n && component >= 0; i++)
-		n += p->v[i].overlap == k && g->of[p->v[i].node] == component;
+	for (size_t i = 0; i < p->n && component >= 0; i++) {
+		if (p->v[i].overlap != k || g->of[p->v[i].node] != component)
+			continue;
+		if (!components__confine(g, p->v[i].node))
+			return false;
+		n++;
+	}
 	return n == 1;
 }
 
@@ -198,7 +204,7 @@ struct served {
 	int64_t unattributed; /* acknowledged writes whose claimant is not known */
 	/*
 	 * One of them could be harmful without being lost: no check reads it, or it came through a
-	 * proxy or after the heal.
+	 * proxy, through a follower that reports no epoch, or after the heal.
 	 */
 	bool maybe_harmful;
 	bool maybe_after_heal; /* one of them was acknowledged after the heal */
@@ -563,6 +569,17 @@ static bool is_sent_to_follower(const struct history *h, size_t resource,
 	       !role.claim;
 }
 
+/* Returns whether nothing shows to which leader the server of @o forwards. */
+static bool is_sent_to_follower_without_epoch(const struct split_builder *g,
+					      const struct history_op *o)
+{
+	struct history_role role;
+
+	return roles__during(g->h, g->resource,
+			     workload__server(g->h, (size_t)o->workload, o->node), o, &role) &&
+	       !role.claim && role.epoch == HISTORY_NONE;
+}
+
 /* Returns whether no fault and no election kept a follower from forwarding @o. */
 static bool had_stable_leader(const struct split_builder *g, const struct history_op *o)
 {
@@ -665,7 +682,7 @@ static bool may_reach(const struct connectivity *c, const struct history_op *o, 
 	const struct components *g;
 	const int component = connectivity__component(c, o, &g);
 
-	return component < 0 || g->of[node] == component;
+	return component < 0 || g->of[node] == component || !components__confine(g, node);
 }
 
 /* Returns whether a pause has hidden @old, and its node had not been seen to step down when @o ended. */
@@ -831,8 +848,9 @@ static void find_served(struct split_builder *g, const struct clock_view *view,
 			unattributed += o->kind != OP_READ;
 			g->served.maybe_harmful |=
 				o->kind == OP_REQUEST ||
-				(o->kind != OP_READ &&
-				 (!is_sent_to_member(g, o) || is_after_heal(healed, o, error)));
+				(o->kind != OP_READ && (!is_sent_to_member(g, o) ||
+							is_sent_to_follower_without_epoch(g, o) ||
+							is_after_heal(healed, o, error)));
 		} else if (o->kind == OP_READ) {
 			claimant->stale |= !follows_latest(h, p, claimant, o);
 		} else if (o->kind == OP_REQUEST &&
