@@ -876,6 +876,33 @@ static void an_idle_service_is_no_bottleneck(void **state)
 	assert_null_at(s, "herd.metastable");
 }
 
+static int after_heal(int i)
+{
+	return i < 200 ? 0 : 2;
+}
+
+/* All responses go to a batch job that has started at the heal. */
+static void the_load_of_other_clients_is_no_metastable_failure(void **state)
+{
+	_cleanup_json_ json_t *s = NULL;
+	struct ev_record e;
+
+	(void)state;
+	start_with_partition(&e, NULL);
+	bins(&e, (struct herd_series){"n1", "n2", 80, 100, 300, tripled, .first_us = queueing_us,
+				      .bytes = tripled, .data = tripled, .responses = stopped,
+				      .first_bytes = stopped});
+	bins(&e, (struct herd_series){"n3", "n2", 80, 100, 300, after_heal, .first_us = queueing_us,
+				      .bytes = after_heal, .data = after_heal,
+				      .responses = after_heal, .first_bytes = after_heal});
+	retried(&e, true, ",\"cause\":\"timeout\"");
+	s = ev__summary(&e);
+	assert_null_at(s, "herd.metastable");
+	assert_non_null(
+		strstr(json_string_value(json_object_get(at(s, "unknown"), "herd.metastable")),
+		       "other clients"));
+}
+
 /* The few attempts that get a response before their timeout show that the responses are errors. */
 static void errors_are_no_capacity(void **state)
 {
@@ -1212,6 +1239,7 @@ int main(void)
 		cmocka_unit_test(a_metastable_failure),
 		cmocka_unit_test(slow_requests_are_no_metastable_failure),
 		cmocka_unit_test(an_idle_service_is_no_bottleneck),
+		cmocka_unit_test(the_load_of_other_clients_is_no_metastable_failure),
 		cmocka_unit_test(errors_are_no_capacity),
 		cmocka_unit_test(vanished_load_is_not_metastable),
 		cmocka_unit_test(a_repeating_fault_is_not_a_retry_period),

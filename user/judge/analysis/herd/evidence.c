@@ -47,6 +47,48 @@ enum service_reach herd_metric__reaches(const struct history *h, const struct he
 	return w->reach && s->service ? w->reach[h->bins[s->bins.first].server + 1] : REACH_NONE;
 }
 
+static bool runs_on(const struct history *h, int workload, int node)
+{
+	const struct history_nodes *nodes = &h->workloads[workload].nodes;
+
+	for (size_t i = 0; i < nodes->n; i++)
+		if (h->endpoint_of[nodes->v[i]] == h->endpoint_of[node])
+			return true;
+	return !nodes->n;
+}
+
+/* Returns whether @client uses a service other than @m that @workload reaches, as the worker of a queue does. */
+static bool may_get_work_from(const struct history *h, const struct herd_metric *workload,
+			      const struct herd_metric *m, int client)
+{
+	for (const struct history_bins *b = h->bins; b < h->bins + h->n_bins; b++)
+		if (b->client == client && workload->reach[b->server + 1] &&
+		    !bins__same_service(b, &h->bins[m->bins.first]))
+			return true;
+	return false;
+}
+
+double herd_metric__independent_requests(const struct history *h, const struct herd *x,
+					 const struct herd_metric *m, struct window w)
+{
+	double per_s = 0;
+
+	for (size_t i = m->bins.first; i < m->bins.last; i++) {
+		const int client = h->bins[i].client;
+		const double requests =
+			service__rates(h, (struct service_bins){i, i + 1}, w).requests;
+		bool driven = client == HISTORY_OTHER;
+
+		for (const struct herd_metric *k = x->v; k < x->v + x->n && requests && !driven;
+		     k++)
+			driven = k->reach &&
+				 (k->reach[client + 1] || runs_on(h, k->workload, client) ||
+				  may_get_work_from(h, k, m, client));
+		per_s += driven ? 0 : requests;
+	}
+	return per_s;
+}
+
 enum herd_health herd_metric__health(const struct history *h, const struct herd *x,
 				     const struct herd_metric *m, const struct episode *e,
 				     const struct windows *in)

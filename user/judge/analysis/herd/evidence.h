@@ -17,6 +17,9 @@ const char *herd_metric__name(const struct history *h, const struct herd_metric 
 /* Returns whether the requests of the workload of @w may arrive at the service of @s. */
 enum service_reach herd_metric__reaches(const struct history *h, const struct herd_metric *w,
 					const struct herd_metric *s);
+/* Returns the requests per second to the service of @m in @w, from the nodes whose load no workload can raise. */
+double herd_metric__independent_requests(const struct history *h, const struct herd *x,
+					 const struct herd_metric *m, struct window w);
 
 enum herd_health { HEALTH_UNKNOWN, HEALTH_SERVED, HEALTH_FAILING };
 

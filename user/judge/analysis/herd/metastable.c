@@ -11,6 +11,7 @@
  *   - a service sends 1.1 times as many responses as before, so it works and has the capacity
  *   - it is busy. By Little's law, its responses per second times its time to first byte are the requests
  *     in progress. A store that clients poll for a lock responds more often too, but is idle
+ *   - the additional load is not that of other clients, such as a batch job that has started since
  *   - those responses were not seen to be errors, as the last ones that reached the clients show
  *   - it sends fewer responses than there are attempts, so its queue does not drain; a server that
  *     is merely slow responds to all of them
@@ -37,6 +38,8 @@
 #include <math.h>
 
 #define AMPLIFIED 1.2
+/* Other clients may add this part of the usual load. */
+#define OTHERS_MAX 0.2
 /* A server at its capacity has at least one request in progress, some of it after the first byte. */
 #define IN_PROGRESS_MIN 0.5
 #define FAST_NS (50 * NS_PER_MS) /* on top of twice the service time before the fault */
@@ -51,6 +54,8 @@
 	"the service did not recover and works at its capacity, but it may be too slow for the timeout even without the additional attempts"
 #define RELAPSED \
 	"the service works at its capacity, but it had served its usual load after the heal, so it may also have become slow since"
+#define OTHER_LOAD \
+	"the service did not recover and works at its capacity, but other clients have added to its load"
 #define SENDS_ERRORS \
 	"the service did not recover, but its last responses were errors, which say nothing about its capacity"
 #define LAST_RESPONSES 10
@@ -227,6 +232,22 @@ static bool sends_errors(const struct history *h, const struct herd_metric *w,
 	return 2 * errors > seen;
 }
 
+/* Returns the requests per second at the end of @w from the nodes that sent @s none in the baseline. */
+static double from_new_clients(const struct history *h, const struct herd_metric *s,
+			       const struct herd_windows *w)
+{
+	struct window baseline = w->baseline, end = w->end;
+	double per_s = 0;
+
+	for (int client = HISTORY_OTHER; client < (int)h->nodes.n; client++)
+		if (!service__client_rates(h, s->bins, client, &(struct windows){&baseline, 1})
+			     .requests)
+			per_s += service__client_rates(h, s->bins, client,
+						       &(struct windows){&end, 1})
+					 .requests;
+	return per_s;
+}
+
 /* Returns whether @s, which had @usual requests per second, has served that load of @w for a second after the heal. */
 static bool had_recovered(const struct history *h, const struct herd *x,
 			  const struct herd_metric *w, const struct herd_metric *s, double usual)
@@ -277,6 +298,10 @@ static bool find_bottleneck(const struct history *h, const struct herd *x, struc
 			continue;
 		if (sends_errors(h, w, s))
 			reason = SENDS_ERRORS;
+		else if (herd_metric__independent_requests(h, x, s, w->windows->end) >
+			 herd_metric__independent_requests(h, x, s, w->windows->baseline) +
+				 OTHERS_MAX * usual)
+			reason = OTHER_LOAD;
 		else if (may_be_slow(h, x, s, w->windows, h->workloads[w->workload].timeout_ns))
 			reason = MAY_BE_SLOW;
 		else if (had_recovered(h, x, w, s, usual))
@@ -353,6 +378,9 @@ static void check_service(const struct history *h, const struct herd *x, struct 
 		for (const struct herd_metric *w = x->v; w < x->v + x->n; w++)
 			if (herd_metric__reaches(h, w, m) && sends_errors(h, w, m))
 				return set_unknown(m, SENDS_ERRORS);
+		if (from_new_clients(h, m, &x->run) >
+		    OTHERS_MAX * before.requests + (usual - before.requests))
+			return set_unknown(m, OTHER_LOAD);
 		if (may_be_slow(h, x, m, &x->run, 0))
 			return set_unknown(m, MAY_BE_SLOW);
 		m->metastable = 1;

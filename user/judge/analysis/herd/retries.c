@@ -231,49 +231,6 @@ static double backlog_per_s(const struct history *h, int workload, const struct 
 	return n ? n * NS_PER_S / (double)windows__length(in) : 0;
 }
 
-static bool runs_on(const struct history *h, int workload, int node)
-{
-	const struct history_nodes *nodes = &h->workloads[workload].nodes;
-
-	for (size_t i = 0; i < nodes->n; i++)
-		if (h->endpoint_of[nodes->v[i]] == h->endpoint_of[node])
-			return true;
-	return !nodes->n;
-}
-
-/* Returns whether @client uses a service other than @m that @workload reaches, as the worker of a queue does. */
-static bool may_get_work_from(const struct history *h, const struct herd_metric *workload,
-			      const struct herd_metric *m, int client)
-{
-	for (const struct history_bins *b = h->bins; b < h->bins + h->n_bins; b++)
-		if (b->client == client && workload->reach[b->server + 1] &&
-		    !bins__same_service(b, &h->bins[m->bins.first]))
-			return true;
-	return false;
-}
-
-/* Returns the requests per second in @w from the nodes whose load no workload can raise. */
-static double independent_requests(const struct history *h, const struct herd *x,
-				   const struct herd_metric *m, struct window w)
-{
-	double per_s = 0;
-
-	for (size_t i = m->bins.first; i < m->bins.last; i++) {
-		const int client = h->bins[i].client;
-		const double requests =
-			service__rates(h, (struct service_bins){i, i + 1}, w).requests;
-		bool driven = client == HISTORY_OTHER;
-
-		for (const struct herd_metric *k = x->v; k < x->v + x->n && requests && !driven;
-		     k++)
-			driven = k->reach &&
-				 (k->reach[client + 1] || runs_on(h, k->workload, client) ||
-				  may_get_work_from(h, k, m, client));
-		per_s += driven ? 0 : requests;
-	}
-	return per_s;
-}
-
 static struct own_load find_own_load(const struct history *h, const struct herd *x,
 				     const struct herd_metric *m, const struct episode *e)
 {
@@ -317,7 +274,8 @@ static double expected_requests(const struct history *h, const struct herd *x,
 	/* A later fault must not decide whether the end of the run is long after this heal. */
 	struct window end = {x->run.end.end_ns - HERD_HEAL_NS, x->run.end.end_ns};
 	const struct window heal = episodes__heal(e->active.v[e->active.n - 1], end.end_ns);
-	const double independent = fmin(base, independent_requests(h, x, m, e->baseline));
+	const double independent =
+		fmin(base, herd_metric__independent_requests(h, x, m, e->baseline));
 
 	/* Load that is still served long after the heal rose for a reason of its own. */
 	if (x->metastable != 1 && end.start_ns >= heal.end_ns) {
