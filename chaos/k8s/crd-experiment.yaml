@@ -4217,7 +4217,7 @@ spec:
                             description: Fraction of operations that are reads.
                           sample_replicas:
                             type: boolean
-                            description: "With set: measure staleness and convergence by reads in addition to `rate`, about one for each write and server, and 20/s or more while a server lags. The status 429, or intermittent 503s, pause them for longer each time. With false, both are only bounds. Default: true."
+                            description: "With set: measure staleness and convergence by reads in addition to `rate`, about one for each write and server, and 20/s or more while a server lags. The status 429, or intermittent 503s, pause them for longer each time. With false, both are only bounds. Use false for a store with read repair, or these reads make it converge. Default: true."
                           timeout:
                             pattern: "^ *(0|[0-9]+(\\.[0-9]+)?(ns|us|ms|s|m|h)) *$"
                             minimum: 0

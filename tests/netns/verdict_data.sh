@@ -32,7 +32,7 @@ store()
   allow: [availability, requests]
   lab: {nodes: {a: {sh: true, run: 'touch in out; $3'}}}
   systems: [{name: files, workload: {$2: {$4}}}]
-  observe: {workloads: [{name: w, system: files, check: $2, endpoints: [a], rate: 5/s, reads: 0, timeout: 10s, ${options:-}}]}
+  observe: {workloads: [{name: w, system: files, check: $2, endpoints: [a], rate: 5/s, reads: ${reads:-0}, timeout: 10s, ${options:-}}]}
 END
 }
 
@@ -91,6 +91,23 @@ store view queue 'sleep 1000' 'push: {sh: true, command: "echo ${value} >> ${dir
     list: {sh: true, value: "^m?([0-9]+)$", ok: ^end,
       command: "cd ${dir}; if [ -s in -a ! -s out ]; then tee out < in; else ls; fi; echo end"}'
 store garbage set 'ln -f in out; sleep 1000' "${add/echo ok/'[ ${value} = 3 ] && echo NaN || echo ok'}, $list"
+# Its list always has a line that is no value, and gets another during the run.
+for extra in header:true invalid:'[ -s ${dir}/in ] && echo undefined'; do
+	store "${extra%%:*}" set 'ln -f in out; sleep 1000' \
+		"$add, list: {sh: true, command: 'echo id; ${extra#*:}; cat \${dir}/out', value: '^(.+)\$'}"
+done
+reads=0.5 duration=10s store status set 'ln -f in out; sleep 1000' "${add%%read:*}"'read: {sh: true, ok: "^[0-9]", none: ^no,
+    command: "case ${value} in *[02468]) echo ${value} ;; *) echo no; exit 1 ;; esac"}, '"$list"
+# Each server has only its own writes, until a read fetches one from the other.
+start repair <<END
+  duration: 2s
+  settle: 6s
+  lab: {nodes: {a: {run: sleep 1000, files: {in: ''}}, b: {run: sleep 1000, files: {in: ''}}}}
+  systems: [{name: files, workload: {set: {add: {sh: true, command: 'echo \${value} >> \${dir}/in'},
+    read: {sh: true, command: 'cat \${dir}/../?/in | grep -m1 -x \${value} | tee -a \${dir}/in', ok: '^[0-9]'},
+    list: {sh: true, command: 'sort -u \${dir}/in; echo end', value: '^([0-9]+)\$', ok: ^end}}}}]
+  observe: {workloads: [{name: w, system: files, check: set, endpoints: [a, b], rate: 3/s, reads: 0, timeout: 10s, sample_replicas: false}]}
+END
 for accounts in same:'130 70' differ:'60 140' error:'Error without leader'; do
 	start "bank-${accounts%:*}" <<END
   duration: 2s
@@ -213,6 +230,10 @@ holds masked "a lost write does not hide a later lag" '.writes.lost == 1 and (.r
 holds masked "the loss says until when it was awaited" 'any(.findings[]; test("still missing at .* `settle`"))'
 holds rollback "the system gets time to react to the last heal" '.verdict == "fail" and .writes.lost == 2'
 holds garbage "output that matches no pattern may be wrong" '.requests.wrong == 1 and .bounds["requests.wrong"] == "at most"'
+holds header "a line that was there before the run is no value" '.writes.unexpected == 0 and .bounds["writes.unexpected"] == null'
+holds invalid "a new one may be corrupt" '.verdict == "unknown" and .bounds["writes.unexpected"] == "at least"'
+holds status "a read that failed although \`none\` matched may be stale" '.bounds["reads.stale"] == "at least"'
+holds repair "the final reads do not repair replicas" '.verdict == "fail" and .writes.diverged'
 holds bank-same "the order of balances does not matter" '.writes.diverged == false'
 holds bank-differ "an equal total does not hide other balances" '.verdict == "fail" and .writes.diverged'
 holds bank-error "an error message is no total of 0" '.writes.diverged == null and .checks[0].verdict != "fail"'

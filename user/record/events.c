@@ -341,6 +341,8 @@ static const struct field_spec final[] = {
 	 .help = "The values that it has more than once, as inclusive ranges."},
 	{"sequence", ARRAY(INT(-1, HISTORY_N_MAX)), SINCE(2),
 	 .help = "Of registers: the value of each key, or -1. Of an ordered queue: the values that this read has popped, in order, even if it failed."},
+	{"invalid", COUNT, SINCE(2),
+	 .help = "Of a set: how many more elements than before the run were no integers from 0 to 10^15."},
 	{"hidden", STRING, SINCE(2),
 	 .help = "Why the server may have more values than it showed, as at the end of a log."},
 	{"hidden_after", ARRAY(RANGE(HISTORY_N_MAX)), SINCE(2),

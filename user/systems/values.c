@@ -90,6 +90,16 @@ int values__add(struct values *s, int64_t value)
 	return set_bit(s->duplicates, value);
 }
 
+int values__add_text(struct values *s, const char *text, size_t len)
+{
+	int64_t value;
+
+	if (value__parse(text, len, &value))
+		return values__add(s, value);
+	s->invalid++;
+	return 0;
+}
+
 static void free_chunks(struct values *s)
 {
 	for (size_t i = 0; i < s->n_chunks; i++)
@@ -187,8 +197,10 @@ int64_t values__max(const struct values *s)
 
 int values__drop_below(struct values *s, int64_t value)
 {
-	struct values kept = {
-		.hidden = s->hidden, .may_lag = s->may_lag, .idle_timeout_ns = s->idle_timeout_ns};
+	struct values kept = {.invalid = s->invalid,
+			      .hidden = s->hidden,
+			      .may_lag = s->may_lag,
+			      .idle_timeout_ns = s->idle_timeout_ns};
 	int r;
 
 	if (next(s, 0) < 0 || next(s, 0) >= value)

@@ -18,6 +18,7 @@ struct values {
 	struct values_chunk **chunks; /* sorted; see values.c */
 	size_t n_chunks, cap;
 	size_t n;		   /* number of distinct values */
+	size_t invalid;		   /* the elements of the list that are no values */
 	struct values *duplicates; /* those that were added more than once, or NULL */
 	const char *hidden;	   /* why the server may have more values than these, or NULL */
 	bool may_lag; /* the server has values that it may show later, as when its replicas have them */
@@ -42,6 +43,8 @@ int64_t values__deadline(const struct values *s, size_t before, int64_t deadline
 /* The same after any progress of a list that is known to end, even without a new value. */
 int64_t values__extend(const struct values *s, int64_t deadline_ns, int64_t now);
 int values__add(struct values *s, int64_t value); /* -EMSGSIZE above VALUES_CHUNKS_MAX */
+/* The same for @text, which counts as invalid if value__parse() rejects it. */
+int values__add_text(struct values *s, const char *text, size_t len);
 /* Write all values to the file @fd, or add all values from it. Returns 0 or a negative errno. */
 int values__write(const struct values *s, int fd);
 int values__read(struct values *s, int fd);

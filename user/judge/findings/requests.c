@@ -641,7 +641,7 @@ static void sampling_load(struct finding *f)
 	if (finding__count(f, "reads.sampling"))
 		finding__add(
 			f,
-			"To measure staleness, chaos sent %s in addition to the %s; `sample_replicas: false` removes that load",
+			"To measure staleness, chaos sent %s in addition to the %s; `sample_replicas: false` removes that load, and any read repair that it causes",
 			as_plural(finding__count(f, "reads.sampling"), "read", "reads").v,
 			as_plural(finding__count(f, "requests.due"), "request", "requests").v);
 }

@@ -84,6 +84,7 @@ struct read_report {
 	_Atomic size_t listed;	    /* the values, including those of earlier runs */
 	_Atomic size_t most_listed; /* by any read so far */
 	_Atomic size_t duplicates;  /* of those, the ones that it has more than once */
+	_Atomic size_t invalid;	    /* as in struct values */
 	_Atomic uint64_t digest;
 	char why[sizeof(((struct response *)0)->error)];
 };
@@ -94,6 +95,7 @@ struct final_reader {
 	int64_t deadline_ns;
 	int attempt;   /* 0: before the start; it is not recorded */
 	bool confirms; /* an earlier read is final if this one fails, so a failure is not recorded */
+	bool agreed;   /* the replicas did not differ in the previous attempt */
 	bool of_replica; /* it reads the server of `read_from` */
 	bool unlocked;	 /* it reads a queue that another host may be using at the same time */
 	int64_t from_ns; /* run time at which it began, if @unlocked */
@@ -166,6 +168,8 @@ static void record(const struct final_reader *rd, const char *why, bool no_repli
 		add_ranges(&ranges, "duplicates", rd->values.duplicates);
 	if (rd->values.n_sequence && (l->object == OBJECT_QUEUE ? l->cfg.w.ordered : !why))
 		json_object_set_new_nocheck(o, "sequence", sequence_json(&rd->values));
+	if (!why && l->object == OBJECT_SET && rd->values.invalid > l->old_invalid)
+		fields__int(o, "invalid", (int64_t)(rd->values.invalid - l->old_invalid));
 	if (!why && rd->values.hidden)
 		fields__string(o, "hidden", rd->values.hidden);
 	if (!why && rd->values.hidden_after)
@@ -311,7 +315,8 @@ static void check_pagination(struct final_reader *rd, struct store *s, struct re
 	const struct custom_exchange *read;
 	int64_t missing;
 
-	if (!l->cfg.custom || l->object != OBJECT_SET)
+	/* With read repair, these reads would make replicas converge that otherwise never do. */
+	if (!l->cfg.custom || l->object != OBJECT_SET || !(rd->agreed || may_be_partial(rd)))
 		return;
 	read = custom__find(l->cfg.custom, "set", "read");
 	missing = ledger__missing(l->ledger, &rd->values);
@@ -370,6 +375,7 @@ static struct response read_store(struct final_reader *rd)
 	rd->report->listed = rd->values.n;
 	rd->report->most_listed = MAX(rd->report->most_listed, rd->values.n);
 	rd->report->duplicates = count_duplicates(&rd->values);
+	rd->report->invalid = rd->values.invalid;
 	values__drop_below(&rd->values, l->base);
 	if (rd->attempt && resp.outcome == OUTCOME_OK)
 		check_old_values(rd, &resp);
@@ -560,6 +566,7 @@ static void start_all(const struct load *l, struct final_reader *readers, int at
 			.popped_fd = popped_fd,
 			.deadline_ns = clock__now() + timeout_ns,
 			.confirms = readers[i].confirms,
+			.agreed = readers[i].agreed,
 			.report = readers[i].report,
 			.values = {.idle_timeout_ns = IDLE_TIMEOUT_NS},
 		};
@@ -910,8 +917,10 @@ static enum next_read settling__update(struct settling *s, int64_t ns, int64_t s
 	}
 	why = waits_for(s, ns, settle_ns);
 	confirms = !why && needs_confirmation(s, ns);
-	for (size_t i = 0; i < count_readers(s->load); i++)
+	for (size_t i = 0; i < count_readers(s->load); i++) {
 		s->readers[i].confirms = confirms;
+		s->readers[i].agreed = !s->state.differ;
+	}
 	if (why) {
 		show_progress(s, why, settle_ns >= 0 ? settle_ns : SETTLE_MAX_NS);
 		return READ_LATER;
@@ -1083,9 +1092,10 @@ int load__initial_read(struct load *l, int64_t until_ns, const _Atomic int *stop
 	l->common->next_value = l->base;
 	if (l->cfg.in_lab && l->base)
 		l->old_values = fewest_listed(readers, l->n_instances);
-	for (size_t i = 0; i < l->n_instances; i++)
-		if (readers[i].report->duplicates > l->old_duplicates)
-			l->old_duplicates = readers[i].report->duplicates;
+	for (size_t i = 0; i < l->n_instances; i++) {
+		l->old_duplicates = MAX(l->old_duplicates, readers[i].report->duplicates);
+		l->old_invalid = MAX(l->old_invalid, readers[i].report->invalid);
+	}
 	l->prepared = !r && !unresponsive;
 	/* Several machines could not agree on where the values of this run begin. */
 	if (!r && l->base && l->cfg.shared_run_id)

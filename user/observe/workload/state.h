@@ -124,9 +124,10 @@ struct load {
 	/* an instance whose clients exited with unrecorded operations, or NULL */
 	const char *unrecorded;
 
-	int64_t base;			/* lower values are from an earlier run */
-	size_t old_values;		/* how many of those must remain */
-	size_t old_duplicates;		/* how many of them were duplicated before the run */
+	int64_t base;	       /* lower values are from an earlier run */
+	size_t old_values;     /* how many of those must remain */
+	size_t old_invalid;    /* the other elements that a list had then, such as a header */
+	size_t old_duplicates; /* how many of them were duplicated before the run */
 	_Atomic int64_t *first_offsets; /* see struct store_spec */
 	bool base_unknown;		/* no server has listed the values from before the run */
 	bool prepared;			/* every server has responded to the initial read */

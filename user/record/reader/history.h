@@ -374,6 +374,7 @@ struct history_final {
 	int64_t *
 		sequence; /* of registers: by key, -1 for none; of a queue: what it popped, in order */
 	size_t n_sequence;
+	bool has_invalid;   /* it has elements that are no values */
 	const char *hidden; /* why the server may have more values than it showed, or NULL */
 	struct history_range *hidden_after; /* each hidden value was stored after one of these */
 	size_t n_hidden_after;

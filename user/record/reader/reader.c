@@ -982,6 +982,7 @@ static void parse_final(struct event_parser *ep, struct history *h, const json_t
 	sequence = event__json(ep, o, "sequence");
 	for (size_t i = 0; i < json_array_size(sequence); i++)
 		*ARRAY_ADD(f->sequence, f->n_sequence) = int_at(sequence, i);
+	f->has_invalid = event__has(ep, o, "invalid");
 	f->hidden = event__string(ep, o, "hidden");
 	f->hidden_after = parse_ranges(event__json(ep, o, "hidden_after"), &f->n_hidden_after);
 	f->checksum = event__int(ep, o, "checksum");

@@ -1105,7 +1105,7 @@ static const struct option_def workload_options[] = {
 	FIELD("reads", FRACTION, workload, reads, .help = "Fraction of operations that are reads."),
 	FIELD("sample_replicas", CUSTOM, workload, no_sampling, .parse = read_negated,
 	      .value_type = OPTION_BOOL, .def = "true",
-	      .help = "With set: measure staleness and convergence by reads in addition to `rate`, about one for each write and server, and 20/s or more while a server lags. The status 429, or intermittent 503s, pause them for longer each time. With false, both are only bounds."),
+	      .help = "With set: measure staleness and convergence by reads in addition to `rate`, about one for each write and server, and 20/s or more while a server lags. The status 429, or intermittent 503s, pause them for longer each time. With false, both are only bounds. Use false for a store with read repair, or these reads make it converge."),
 	FIELD("timeout", DURATION, workload, timeout_ns, .lo = NS_PER_MS, .hi = 600 * NS_PER_S,
 	      .def = "1s",
 	      .help = "Timeout per attempt. With command: how long it may continue after the end of the run, by default 30s."),

@@ -89,6 +89,8 @@ static void parse_value(const char *line, const struct pattern_span m[2],
 	if (!parse_integer(line + m[1].from, m[1].to - m[1].from, &v) &&
 	    !(match->is_token && parse_token(line + m[1].from, m[1].to - m[1].from, &v))) {
 		match->bad_value = match->bad_value || !match->has_value;
+		if (match->all)
+			match->all->invalid++;
 		return;
 	}
 	if (!match->has_value || (match->wanted && v == *match->wanted))

@@ -116,6 +116,10 @@ static void custom_execute(void *store, const struct request *rq, struct respons
 	if (resp->cause == CAUSE_CONFLICT &&
 	    (rq->action == ACTION_RENEW || rq->action == ACTION_RELEASE))
 		resp->cause = CAUSE_ERROR_RESPONSE;
+	/* `none` has matched the output of a command that failed, so the read may have been stale. */
+	if (resp->outcome != OUTCOME_OK && rq->action == ACTION_FIND && match.status == 1 &&
+	    match.decided && match.by == CUSTOM_NONE)
+		resp->cause = CAUSE_WRONG_RESPONSE;
 	/* In a check, a body that matches no pattern is an unknown outcome, and no wrong response. */
 	if (resp->outcome != OUTCOME_OK && x->via == VIA_HTTP &&
 	    (unchecked || match.status / 100 != 2))

@@ -102,14 +102,11 @@ int consul__keys(const json_t *list, const char *prefix, struct values *ret)
 		return -EPROTO;
 	json_array_foreach(list, i, item) {
 		const char *key = json_string_value(item);
-		int64_t value;
-		int r = 0;
+		int r;
 
 		if (!key || strncmp(key, prefix, n) != 0)
 			return -EPROTO;
-		/* Skip keys that are not ours. */
-		if (value__parse(key + n, strlen(key + n), &value))
-			r = values__add(ret, value);
+		r = values__add_text(ret, key + n, strlen(key + n));
 		if (r)
 			return r;
 	}

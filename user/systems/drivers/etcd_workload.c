@@ -136,13 +136,10 @@ static int add_key(const char *key64, size_t len, size_t prefix_len, struct valu
 {
 	char key[KEY_MAX + 32];
 	ssize_t n = base64__decode(key, sizeof(key), key64, len);
-	int64_t value;
 
 	if (n < 0 || (size_t)n < prefix_len)
 		return -EPROTO;
-	if (!value__parse(key + prefix_len, (size_t)n - prefix_len, &value))
-		return 0; /* not our key */
-	return values__add(ret, value);
+	return values__add_text(ret, key + prefix_len, (size_t)n - prefix_len);
 }
 
 int etcd__page(const json_t *o, size_t prefix_len, struct values *ret, bool *ret_more,

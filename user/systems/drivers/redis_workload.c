@@ -233,16 +233,13 @@ int redis__page(const redisReply *r, char *cursor, size_t size, struct values *r
 		return -EPROTO;
 	for (size_t i = 0; i < members->elements; i++) {
 		const redisReply *m = members->element[i];
-		int64_t value;
 		int e;
 
 		if (!m)
 			continue; /* add_member() has consumed it */
 		if (!reply__is_text(m))
 			return -EPROTO;
-		if (!value__parse(m->str, m->len, &value))
-			continue;
-		e = values__add(ret, value);
+		e = values__add_text(ret, m->str, m->len);
 		if (e)
 			return e;
 	}
@@ -252,9 +249,7 @@ int redis__page(const redisReply *r, char *cursor, size_t size, struct values *r
 
 static bool add_member(void *values, const char *text, size_t len)
 {
-	int64_t value;
-
-	return !value__parse(text, len, &value) || !values__add(values, value);
+	return !values__add_text(values, text, len);
 }
 
 /* Read one part of a set, in pages. */

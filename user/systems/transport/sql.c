@@ -118,8 +118,11 @@ void sql__add_row(const char *text, struct sql_result *res, struct response *res
 		return response__errno(resp, -EMSGSIZE, true);
 	if (res->rows)
 		text__add(res->rows, "%s\n", text ?: "");
-	if (!text || !value__parse(text + minus, strlen(text + minus), &v))
+	if (!text || !value__parse(text + minus, strlen(text + minus), &v)) {
+		if (res->all)
+			res->all->invalid++;
 		return;
+	}
 	resp->found = true;
 	resp->value = minus ? -v : v;
 	if (res->all && values__add(res->all, v))

@@ -605,6 +605,7 @@ void finals__compute(const struct history *h, size_t workload, const struct clai
 		}
 		first = first ?: f;
 		ret->only_total &= f->checksum == HISTORY_NONE;
+		ret->has_invalid |= f->has_invalid;
 		add_hidden(h, f, ret);
 		add_replica(ret, f, first);
 		ret->overlapped |= is_overlapped(h, f);

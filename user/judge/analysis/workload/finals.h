@@ -38,6 +38,7 @@ struct finals {
 	bool unresponsive;  /* a replica did not respond, so it may have anything */
 	bool loading;	    /* a server with writes gave no data, and they may yet appear */
 	bool changing;	    /* replicas were still changing when the run stopped waiting */
+	bool has_invalid;   /* one has elements that are no values */
 	bool overlapped;    /* another host may have hidden messages from a read of a queue */
 	bool unsettled;	    /* a difference between the replicas may be due to that, or mere lag */
 	const char *hidden; /* why all reads may lack the end of a log, or NULL */

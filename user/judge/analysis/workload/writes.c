@@ -425,6 +425,7 @@ void writes__compute(const struct history *h, const struct timing *t, const stru
 	count_ops(h, ret);
 	for (size_t i = 0; i < h->n_workloads; i++) {
 		analyze_workload(h, t, claims, i, ret);
+		ret->has_invalid |= ret->workloads[i].finals.has_invalid;
 		/* HTTP workloads and locks have no final state. */
 		if (!ret->workloads[i].finals.attempted && !h->workloads[i].is_set)
 			continue;

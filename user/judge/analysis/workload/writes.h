@@ -47,6 +47,7 @@ struct writes {
 	int64_t *missing_by_side; /* the same, with those whose loss is not proved */
 	int64_t reads, reads_ok;
 	int64_t reads_set, reads_stale; /* successful reads of sets, and the stale ones of them */
+	bool has_invalid;		/* a final read has elements that are no values */
 	bool reads_unmatched; /* the response to one matched no pattern, so it may have been stale */
 	int64_t requests, requests_ok; /* HTTP requests */
 	bool *op_lost, *op_stale;      /* by operation; only if that is proved */
