@@ -232,9 +232,9 @@ static bool sends_errors(const struct history *h, const struct herd_metric *w,
 	return 2 * errors > seen;
 }
 
-/* Returns the requests per second at the end of @w from the nodes that sent @s none in the baseline. */
-static double from_new_clients(const struct history *h, const struct herd_metric *s,
-			       const struct herd_windows *w)
+/* Returns whether nodes that sent @s nothing in the baseline add to its load at the end, other than for workloads. */
+static bool has_new_clients(const struct history *h, const struct herd *x,
+			    const struct herd_metric *s, const struct herd_windows *w)
 {
 	struct window baseline = w->baseline, end = w->end;
 	double per_s = 0;
@@ -245,7 +245,8 @@ static double from_new_clients(const struct history *h, const struct herd_metric
 			per_s += service__client_rates(h, s->bins, client,
 						       &(struct windows){&end, 1})
 					 .requests;
-	return per_s;
+	return per_s > OTHERS_MAX * service__rates(h, s->bins, baseline).requests +
+			       fmax(0, scheduled_change(h, x, s, w));
 }
 
 /* Returns whether @s, which had @usual requests per second, has served that load of @w for a second after the heal. */
@@ -298,9 +299,10 @@ static bool find_bottleneck(const struct history *h, const struct herd *x, struc
 			continue;
 		if (sends_errors(h, w, s))
 			reason = SENDS_ERRORS;
-		else if (herd_metric__independent_requests(h, x, s, w->windows->end) >
-			 herd_metric__independent_requests(h, x, s, w->windows->baseline) +
-				 OTHERS_MAX * usual)
+		else if (has_new_clients(h, x, s, w->windows) ||
+			 herd_metric__independent_requests(h, x, s, w->windows->end) >
+				 herd_metric__independent_requests(h, x, s, w->windows->baseline) +
+					 OTHERS_MAX * usual)
 			reason = OTHER_LOAD;
 		else if (may_be_slow(h, x, s, w->windows, h->workloads[w->workload].timeout_ns))
 			reason = MAY_BE_SLOW;
@@ -378,8 +380,7 @@ static void check_service(const struct history *h, const struct herd *x, struct 
 		for (const struct herd_metric *w = x->v; w < x->v + x->n; w++)
 			if (herd_metric__reaches(h, w, m) && sends_errors(h, w, m))
 				return set_unknown(m, SENDS_ERRORS);
-		if (from_new_clients(h, m, &x->run) >
-		    OTHERS_MAX * before.requests + (usual - before.requests))
+		if (has_new_clients(h, x, m, &x->run))
 			return set_unknown(m, OTHER_LOAD);
 		if (may_be_slow(h, x, m, &x->run, 0))
 			return set_unknown(m, MAY_BE_SLOW);
