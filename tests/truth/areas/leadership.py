@@ -7,6 +7,7 @@ import random
 from collections import Counter, namedtuple
 
 import chaos
+from areas.data import absences, acked
 from compare import ANY, NEVER, UNKNOWN, at_least, at_most, between, defect, finding, limits, metric, near, one_of, prop
 from scenario import FOREVER, add_episode, add_fault, add_nodes, add_workload, edges, emptied, family, isolate, nodes, uniform
 from truth import fact, fault_windows
@@ -603,7 +604,11 @@ def level(t, certain):
             served = [a for a in served if a.server in leaders and
                       (not hides_server(t, a) or reachable(t, a.node, a.sent, a.ended) & leaders == {a.server})]
         writes = [a for a in served if a.op == 'add']
-        found = max(found, 2 if any(a.op == 'read' and not a.found for a in served) else 1)
+        stale = [(a.server, acked(t).get((a.workload, a.value), 0)) for a in served if a.op == 'read' and not a.found]
+        # The reads that measure staleness may have met any write that a leader lacked.
+        stale += [(node, ack) for node, ack, since, until in absences(t) if not certain and node in leaders and since < end and start < until]
+        latest = max((c for c in claims(t) if c.node in leaders and c.start - margin < start + 0.001), key=lambda c: c.start).node
+        found = max(found, 2 if any(node != latest or ack >= start for node, ack in stale) else 1)
         if len({a.server for a in writes}) > 1:
             found = max(found, 4 if lost_data(t, start, end)[not certain] else 3)
         if any(len({a.server for a in writes if heal + GRACE - margin < a.sent and a.ended < following}) > 1

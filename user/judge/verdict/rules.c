@@ -36,7 +36,7 @@ static const struct {
 	{.rule = "A run that observed nothing passes, and reports that nothing was judged."},
 	{.heading = "Defaults", .lists_defaults = true},
 	/* test: defaults_fail_a_run_without_expectations */
-	{.rule = "No acknowledged write to a set is lost or duplicated, no value that was read disappears, and the replicas are equal at the end. The set contains no value that was never written, or whose write definitely failed."},
+	{.rule = "No acknowledged write to a set is lost or duplicated, no value that was read is missing at the end, and the replicas are equal at the end. The set contains no value that was never written, or whose write definitely failed."},
 	/* test: a_violated_check */
 	{.rule = "No check finds a violation."},
 	/* test: lost_messages_are_counted */
@@ -134,7 +134,7 @@ static const struct {
 	/* test: one_sample_is_proof */
 	{.rule = "A single sample proves a claim at that point in time."},
 	/* test: every_level */
-	{.rule = "Two nodes that certainly claim at the same time are a split brain of level L1. Stale reads from a leader, or from the side of the old one, make it L2, and writes on both sides L3. L3 is L4 if writes from that time were lost or the replicas diverged, and L5 if both sides still accept writes more than a second after the heal."},
+	{.rule = "Two nodes that certainly claim at the same time are a split brain of level L1. Stale reads from the old leader or its side make it L2, as do those of the new one that miss a write of that time, and writes on both sides L3. L3 is L4 if writes from that time were lost or the replicas diverged, and L5 if both sides still accept writes more than a second after the heal."},
 	{.heading = "Client histories"},
 	/* test: silent_before_the_start */
 	{.rule = "Run time starts when every server that is probed or used has responded once, or after 5 s. The findings name those that did not. A workload with `check: lock`, or with `check: none` on another system than http, has no read for that, so its servers get that time after the start. The servers of a command are not awaited."},

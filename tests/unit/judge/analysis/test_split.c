@@ -730,6 +730,26 @@ static void every_level(void **state)
 	ev__final(&e, "n2", 1, 30100, true, "[1,1]");
 	assert_int_equal(level(&e), 2);
 
+	/* The same if only a read that measures staleness has seen it */
+	both_claim(&e, 18000);
+	ev__add(&e, "n2", 1, 13000, 13010, "ok");
+	ev__line(
+		&e,
+		"{\"t_ns\":14010000000,\"type\":\"replica\",\"workload\":\"set\",\"node\":\"n1\",\"has_until_ns\":13010000000,\"lacks_from_ns\":13010000000,\"lacks\":1,\"lacked_ns\":14000000000}");
+	ev__final(&e, "n1", 1, 30100, true, "[1,1]");
+	ev__final(&e, "n2", 1, 30100, true, "[1,1]");
+	assert_int_equal(level(&e), 2);
+
+	/* The new leader would lack a write from before the overlap even without that */
+	for (int ms = 11000; ms <= 13000; ms += 2000) {
+		both_claim(&e, 18000);
+		ev__add(&e, "n1", 1, ms, ms + 10, "ok");
+		ev__read(&e, "n2", 1, 14000, 14010, "ok", false);
+		ev__final(&e, "n1", 1, 30100, true, "[1,1]");
+		ev__final(&e, "n2", 1, 30100, true, "[1,1]");
+		assert_int_equal(level(&e), ms < 12000 ? 1 : 2);
+	}
+
 	/* L1: a follower on the new side may lag anyway */
 	both_claim(&e, 18000);
 	ev__add(&e, "n2", 1, 13000, 13010, "ok");

@@ -5,7 +5,8 @@
  *
  *   L0  none of the following
  *   L1  two nodes certainly claimed the same resource at the same time
- *   L2  during that overlap, a claimant or the side of an older claimant served a stale read
+ *   L2  during that overlap, an older claimant or its side served a stale read, or the latest
+ *       claimant missed a write of that overlap
  *   L3  during that overlap, two claimants (or their sides) each acknowledged a write
  *   L4  L3, and writes were lost that were acknowledged during the overlap or a fault that it
  *       meets, or the replicas still differed in the final reads
@@ -512,17 +513,19 @@ static bool is_certain_write(const struct history *h, const struct history_op *o
 	       (strcmp(method, "POST") != 0 && o->status != ACCEPTED && o->status / 100 != 3);
 }
 
-/* A follower of the latest claimant may lag behind it, just as it would without an overlap. */
-static bool follows_latest(const struct history *h, const struct claimants *p,
-			   const struct claimant *c, const struct history_op *o)
+/*
+ * Returns whether @overlap is why @o, which the side of @c served, missed a write of @acked_ns. Without it, a follower
+ * of the latest claimant would lag as well, and that claimant would lack the last writes of its predecessor.
+ */
+static bool is_stale_by_overlap(const struct history *h, const struct claimants *p,
+				const struct claimant *c, const struct history_op *o,
+				int64_t acked_ns, struct window overlap)
 {
-	const int server = workload__server(h, (size_t)o->workload, o->node);
-
 	for (const struct claimant *x = p->v; x < p->v + p->n; x++)
-		if (x->overlap == c->overlap &&
-		    (x->node == server || (x != c && x->since_ns >= c->since_ns)))
-			return false;
-	return true;
+		if (x->overlap == c->overlap && x != c && x->since_ns >= c->since_ns)
+			return true;
+	return c->node == workload__server(h, (size_t)o->workload, o->node) &&
+	       acked_ns >= overlap.start_ns;
 }
 
 /* Returns whether @c has a successor, to which it may have forwarded @o although it still claimed. */
@@ -764,6 +767,28 @@ static bool may_be_own_write(const struct split_builder *g, size_t i, const stru
 	       (o->kind == OP_REQUEST && o->return_ns <= overlap.end_ns + HEAL_GRACE_NS);
 }
 
+/* The reads that measure staleness are served like those of the clients. Their clock is known only on a single host. */
+static void add_stale_samples(const struct split_builder *g, const struct windows *must,
+			      struct claimants *p)
+{
+	const struct history *h = g->h;
+
+	for (size_t i = 0; i < h->n_replica_samples && h->n_hosts <= 1; i++) {
+		const struct history_replica_sample *s = &h->replica_samples[i];
+		const struct history_op o = {.workload = s->workload, .node = s->node};
+		struct claimant key = {.overlap = windows__after(must, s->lacked_ns),
+				       .node = workload__server(h, (size_t)s->workload, s->node)};
+		struct claimant *c = bsearch(&key, p->v, p->n, sizeof(*p->v), by_overlap_node);
+
+		if (c && s->lacks_from_ns != HISTORY_NONE &&
+		    s->lacked_ns >= must->v[key.overlap].start_ns &&
+		    s->t_ns <= must->v[key.overlap].end_ns && is_for_resource(h, &o, g->resource) &&
+		    !g->c->independent[s->workload])
+			c->stale |= is_stale_by_overlap(h, p, c, &o, s->lacks_from_ns,
+							must->v[key.overlap]);
+	}
+}
+
 /* Adds what was served during the overlaps @must of @view. */
 static void find_served(struct split_builder *g, const struct clock_view *view,
 			const struct windows *must, const struct windows *healed,
@@ -852,7 +877,9 @@ static void find_served(struct split_builder *g, const struct clock_view *view,
 							is_sent_to_follower_without_epoch(g, o) ||
 							is_after_heal(healed, o, error)));
 		} else if (o->kind == OP_READ) {
-			claimant->stale |= !follows_latest(h, p, claimant, o);
+			claimant->stale |= is_stale_by_overlap(h, p, claimant, o,
+							       o->invoke_ns - g->w->staleness_ns[i],
+							       must->v[k]);
 		} else if (o->kind == OP_REQUEST &&
 			   (any_role[o->workload] || !is_certain_write(h, o))) {
 			claimant->maybe_acked = true;
@@ -861,6 +888,7 @@ static void find_served(struct split_builder *g, const struct clock_view *view,
 			claimant->acked_after_heal |= is_after_heal(healed, o, error);
 		}
 	}
+	add_stale_samples(g, must, p);
 	add_claimants(p, &g->served);
 	conflicting = conflicting_acks(p);
 	unattributed += conflicting;
