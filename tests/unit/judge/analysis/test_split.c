@@ -903,6 +903,31 @@ static void a_write_may_get_past_the_partition(void **state)
 	}
 }
 
+/* The status of n1 hangs from the heal on, so it may have gone on accepting writes as the leader. */
+static void a_sampling_gap_may_hide_l5(void **state)
+{
+	_cleanup_finished_ struct finished_record m;
+	struct ev_record e;
+
+	(void)state;
+	start(&e);
+	ev__armed(&e, "cut", 10000);
+	ev__cleared(&e, "cut", 20000, 5);
+	ev__roles(&e, "n1", 0, 20000, 1, 1);
+	ev__roles(&e, "n1", 25000, 30000, 0, 2);
+	ev__roles(&e, "n2", 0, 12000, 0, 1);
+	ev__roles(&e, "n2", 12000, 30000, 1, 2);
+	ev__add(&e, "n1", 1, 14000, 14010, "ok");
+	ev__add(&e, "n2", 2, 14000, 14010, "ok");
+	ev__final(&e, "n1", 1, 30100, true, "[1,2]");
+	ev__final(&e, "n2", 1, 30100, true, "[1,2]");
+	ev__phase(&e, 30000, "final");
+	ev__end(&e, 31000, "complete", 0);
+	ev__analyze(&e, &m);
+	assert_int_equal(m.a.split.level, 3);
+	assert_true(m.a.split.level_at_least);
+}
+
 /* The clients use n3, which reaches both leaders. Only its epoch shows which one it forwards to. */
 static void a_follower_without_epoch_may_forward_to_both(void **state)
 {
@@ -1531,6 +1556,7 @@ int main(void)
 		cmocka_unit_test(an_old_leader_may_forward_before_it_steps_down),
 		cmocka_unit_test(a_write_may_get_past_the_partition),
 		cmocka_unit_test(a_follower_without_epoch_may_forward_to_both),
+		cmocka_unit_test(a_sampling_gap_may_hide_l5),
 		cmocka_unit_test(a_write_may_outlast_the_overlap),
 		cmocka_unit_test(a_late_write_needs_no_overlap),
 		cmocka_unit_test(an_old_leader_does_not_prove_that_followers_forward),

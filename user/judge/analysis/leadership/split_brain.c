@@ -1306,6 +1306,13 @@ static bool ends_in_gap(const struct claims *c, const struct timing *t)
 	return false;
 }
 
+/* Returns whether a sampling gap may hide more than a second of the overlap in which writes would be L5. */
+static bool may_have_outlived(const struct split_resource *s)
+{
+	return time__is_finite(s->outlived) &&
+	       time__high(s->outlived) > MAX(time__low(s->outlived), HEAL_GRACE_NS) + NS_PER_S;
+}
+
 static enum split_doubt find_doubt(const struct split_builder *g)
 {
 	if (g->c->n > 1 && has_late_write(g))
@@ -1353,7 +1360,8 @@ static void analyze_resource(const struct history *h, const struct timing *t,
 	s->doubt = s->level < 3 ? find_doubt(&g) : DOUBT_NONE;
 	s->level_at_least = s->doubt || (s->level < 3 && g.served.maybe_harmful) ||
 			    ((s->level == 3 || s->level == 4) &&
-			     (g.served.maybe_after_heal || overlapped_ns > HEAL_GRACE_NS)) ||
+			     (g.served.maybe_after_heal || overlapped_ns > HEAL_GRACE_NS ||
+			      may_have_outlived(s))) ||
 			    ((s->level == 3 || (s->level < 3 && s->unattributed)) &&
 			     lost_data(&g, &s->must, false));
 }

@@ -16,7 +16,7 @@
  * bound. Nor do those of a replica that lacks a lost write, since they show few of the later ones.
  * Nor do those of a target at which a client misses a write that they have found: it is several
  * servers, and they may reach only one. Only the final reads bound the convergence of a slow replica that allowed
- * only a few reads of the writes that it had to catch up on.
+ * only a few reads of the writes that it had to catch up on, and its staleness has no upper bound.
  * By SSH, a sample learns of the writes of other machines with a delay, and cannot see a shorter lag.
  * So a value is exact only if it exceeds this delay, and the delay is at most SILENCE_NS.
  * For other objects, only the final reads show when the replicas converged.
@@ -410,13 +410,17 @@ static bool is_undersampled(const struct observation *v, size_t n, struct window
 	return skipped && reads < AUDIT_READS_MIN;
 }
 
-/* @v has the @n observations of one replica. @settled: what it lacks at the end will not arrive. */
-static void replica_convergence(const struct history *h, const struct observation *v, size_t n,
+/*
+ * @v has the @n observations of one replica. @settled: what it lacks at the end will not arrive. Returns false if
+ * it has caught up on more writes than its samples could check.
+ */
+static bool replica_convergence(const struct history *h, const struct observation *v, size_t n,
 				const struct heals *heals, bool settled, struct estimate *e)
 {
 	/* From each observation on: the oldest write that the replica lacks at any later time before @end. */
 	_cleanup_free_ int64_t *oldest = xcalloc(n + 1, sizeof(*oldest));
 	size_t after = 0, has = 0, end = SIZE_MAX;
+	bool checked = true;
 
 	for (size_t i = 0; i < n; i++)
 		raise_to(&e->relay_ns, v[i].relay_ns);
@@ -448,12 +452,14 @@ static void replica_convergence(const struct history *h, const struct observatio
 			while (proof < n && (v[proof].source != SEEN_BY_FINAL_READ ||
 					     v[proof].has_until_ns < heal))
 				proof++;
+		checked &= proof == has;
 		add_convergence(e, heal, lagged, proof < n ? v[proof].t_ns : HISTORY_NEVER);
 		if (proof < n && v[proof].source == SEEN_BY_FINAL_READ)
 			raise_to(&e->by_final_ns, v[proof].t_ns - heal);
 		if (n && after == n && v[n - 1].source == SEEN_BY_FINAL_READ && settled)
 			e->lower = HISTORY_NEVER;
 	}
+	return checked;
 }
 
 /* Raises the upper bound by those of timing.overlapped_heals after which the replica was seen to lag and to converge. */
@@ -622,8 +628,9 @@ static void analyze_set(const struct history *h, const struct writes *w, int wor
 		/* A server that is gone at the end still counts for the heals before its last sample. */
 		if (!x->is_replica[node])
 			heals.n = LOWER_BOUND(heals.n, k, heals.v[k] < all.v[i + n - 1].t_ns);
-		replica_convergence(h, all.v + i, n, &heals, x->last[node] && !x->unsettled,
-				    &e->convergence);
+		if (!replica_convergence(h, all.v + i, n, &heals, x->last[node] && !x->unsettled,
+					 &e->convergence))
+			e->staleness.upper = HISTORY_T_MAX;
 		add_overlapped_heals(all.v + i, n, e->overlapped_heals, &e->convergence);
 	}
 }
