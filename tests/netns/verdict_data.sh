@@ -90,6 +90,7 @@ store view queue 'sleep 1000' 'push: {sh: true, command: "echo ${value} >> ${dir
     pop: {sh: true, ok: "^m([0-9]+)", none: ^no, command: "cd ${dir}; for m in m*; do rm $m 2>&- && echo $m && exit; done; echo no"},
     list: {sh: true, value: "^m?([0-9]+)$", ok: ^end,
       command: "cd ${dir}; if [ -s in -a ! -s out ]; then tee out < in; else ls; fi; echo end"}'
+store corrupt queue 'sleep 1000' 'push: {command: echo ok, ok: ok}, pop: {command: echo -1, ok: "^(.+)", none: ^no}'
 store garbage set 'ln -f in out; sleep 1000' "${add/echo ok/'[ ${value} = 3 ] && echo NaN || echo ok'}, $list"
 # Its list always has a line that is no value, and gets another during the run.
 for extra in header:true invalid:'[ -s ${dir}/in ] && echo undefined'; do
@@ -229,6 +230,7 @@ holds recent "so is a write that was visible at first" '.reads.max_staleness_s >
 holds masked "a lost write does not hide a later lag" '.writes.lost == 1 and (.reads.max_staleness_s | . > 4 and . < 13)'
 holds masked "the loss says until when it was awaited" 'any(.findings[]; test("still missing at .* `settle`"))'
 holds rollback "the system gets time to react to the last heal" '.verdict == "fail" and .writes.lost == 2'
+holds corrupt "a message that is no value is a wrong response" '.verdict != "pass" and .requests.wrong > 0'
 holds garbage "output that matches no pattern may be wrong" '.requests.wrong == 1 and .bounds["requests.wrong"] == "at most"'
 holds header "a line that was there before the run is no value" '.writes.unexpected == 0 and .bounds["writes.unexpected"] == null'
 holds invalid "a new one may be corrupt" '.verdict == "unknown" and .bounds["writes.unexpected"] == "at least"'

@@ -1538,7 +1538,7 @@ const struct metric metric_table[] = {
 	 .at_most = OF(requests.wrong_at_most),
 	 .help = "Responses with a success status whose body did not match `ok`, even if a retry succeeded. "
 		 "For a custom system with a check, or without HTTP, that may be an error message, which gives an upper bound and no default. "
-		 "Non-numeric reads of a custom system and command results with the cause `wrong_response` also count. "
+		 "Non-numeric reads and pops of Redis or a custom system, and command results with the cause `wrong_response` also count. "
 		 "It is only a bound if a fault may have modified the responses.",
 	 .needs = NEEDS_REQUESTS,
 	 .worse = WORSE_HIGHER,

@@ -147,8 +147,9 @@ static void custom_execute(void *store, const struct request *rq, struct respons
 		resp->token = NO_VALUE;
 	} else if (!none && match.bad_value && (match.sums || !match.has_value)) {
 		response__fail(resp, OUTCOME_UNKNOWN,
-			       rq->action == ACTION_READ ? CAUSE_INVALID_VALUE
-							 : CAUSE_WRONG_RESPONSE,
+			       rq->action == ACTION_READ || rq->action == ACTION_POP
+				       ? CAUSE_INVALID_VALUE
+				       : CAUSE_WRONG_RESPONSE,
 			       "its value is not a number: %.80s", match.line);
 	} else if (!none && fabs(match.fraction) > ROUNDING_ERROR) {
 		/* The accounts were opened with whole balances. */

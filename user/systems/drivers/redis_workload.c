@@ -342,9 +342,12 @@ static bool parse_reply(enum action action, const redisReply *r, struct response
 {
 	if (action == ACTION_WRITE)
 		return reply__is_text(r);
-	if (action == ACTION_READ || action == ACTION_POP)
-		return r->type == REDIS_REPLY_NIL ||
-		       (reply__is_text(r) && value__parse(r->str, r->len, &resp->value));
+	if (action == ACTION_READ || action == ACTION_POP) {
+		if (reply__is_text(r) && !value__parse(r->str, r->len, &resp->value))
+			response__fail(resp, OUTCOME_UNKNOWN, CAUSE_INVALID_VALUE,
+				       "its value is not a number: %.80s", r->str);
+		return r->type == REDIS_REPLY_NIL || reply__is_text(r);
+	}
 	if (r->type != REDIS_REPLY_INTEGER || r->integer < 0 || r->integer > VALUE_MAX)
 		return false;
 	resp->found = r->integer;

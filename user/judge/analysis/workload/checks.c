@@ -1762,7 +1762,7 @@ static void check_workload(const struct history *h, size_t w, const struct claim
 
 	if (checker == CHECKER_COUNT)
 		return;
-	if (untested != too_long && c.by_patterns && any_invalid_value(&c))
+	if (untested != too_long && any_invalid_value(&c))
 		untested =
 			"a read returned a value that no client can have written; it counts in `requests.wrong`";
 	else if (checker == CHECKER_BANK && count_if_all_failed(&c, VERB_TRANSFER) >= 0)
