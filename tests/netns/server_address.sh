@@ -37,7 +37,7 @@ reaches_server()
 	[ $# != 0 ] || set -- "${controller[@]}"
 	rm -rf "$d/run"
 	out=$("$@" "$CHAOS" run "$d/run.yaml" --out "$d/run" 2>&1)
-	# After a stall at the end of the run, some requests are not sent.
+	# After a long stall at the end of the run, some requests are not sent.
 	check "$name" jq -e '.requests | .sent > 0 and .failed == .not_sent' "$d/run/summary.json" || diag "$out"
 }
 

@@ -583,7 +583,7 @@ void load__suspend(struct load *l, size_t index, bool remote)
 void load__join(struct load *l, size_t index)
 {
 	struct load_worker *p = &l->instances[index];
-	const int64_t until_ns = clock__now() + POOL_RETRY_NS + l->cfg.w.timeout_ns + STOP_NS;
+	const int64_t until_ns = clock__now() + POOL_DRAIN_NS + l->cfg.w.timeout_ns + STOP_NS;
 
 	/* Requests to an address that is gone would hold up the new clients, and the whole run. */
 	if (p->suspended_ns > p->resumed_ns)

@@ -15,7 +15,9 @@
 /* A worker that wakes up later than this was stalled. */
 #define STALL_NS (50 * NS_PER_MS)
 #define RECORDED_STALL_NS (200 * NS_PER_MS)
-/* After the stop, a backlog is recorded for at most this long; load__join() waits longer. */
+/* It takes the place of POOL_DRAIN_NS for waiting operations if the service is failing. */
+#define SHORT_DRAIN_NS (100 * NS_PER_MS)
+/* After the drain, a backlog is recorded for at most this long; load__join() waits longer. */
 #define BACKLOG_NS (3 * NS_PER_S)
 /* The worker wakes up at least this often, so that it notices a stall. */
 #define HEARTBEAT_NS (100 * NS_PER_MS)
@@ -131,14 +133,19 @@ void client_pool__attempted(struct client_pool *p, struct operation *op)
 }
 
 /*
- * A request must not fail only because the run ends during its backoff. But a service that fails
+ * A request must not fail only because the run ends during its backoff, or its wait for a client. But a service that fails
  * nearly all attempts may recover once the load has stopped, and would seem to have done so under it.
  */
+static bool may_drain(const struct client_pool *p)
+{
+	return __builtin_popcount(p->failures) <= 12;
+}
+
 bool client_pool__may_retry(const struct client_pool *p, int64_t due_ns)
 {
 	const int64_t stop_ns = p->stop_ns != INT64_MAX ? p->stop_ns : clock__now();
 
-	return due_ns <= stop_ns + POOL_RETRY_NS && __builtin_popcount(p->failures) <= 12;
+	return due_ns <= stop_ns + POOL_DRAIN_NS && may_drain(p);
 }
 
 /* ---- assigning operations ---- */
@@ -207,8 +214,9 @@ static size_t find_client(const struct client_pool *p, size_t schedule, int64_t 
 static int64_t expiry(const struct client_pool *p, int64_t due)
 {
 	const int64_t at = due + p->load->cfg.w.timeout_ns;
+	const int64_t drain_ns = may_drain(p) ? POOL_DRAIN_NS : SHORT_DRAIN_NS;
 
-	return at - POOL_DRAIN_NS > p->stop_ns ? p->stop_ns + POOL_DRAIN_NS : at;
+	return at - drain_ns > p->stop_ns ? p->stop_ns + drain_ns : at;
 }
 
 /*
@@ -318,5 +326,5 @@ void client_pool__stop(struct client_pool *p)
 bool client_pool__is_drained(const struct client_pool *p)
 {
 	return p->stop_ns != INT64_MAX && (!is_open_model(p) || heap__next(&p->due) > p->stop_ns ||
-					   clock__now() > p->stop_ns + BACKLOG_NS);
+					   clock__now() > p->stop_ns + POOL_DRAIN_NS + BACKLOG_NS);
 }

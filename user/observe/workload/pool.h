@@ -13,11 +13,8 @@
 #include "observe/workload/state.h"
 #include "observe/workload/operation.h"
 
-/* At the end, an operation that is already due waits at most this long for a client. */
-#define POOL_DRAIN_NS (100 * NS_PER_MS)
-
-/* At the end, a retry is still sent if it is due within this time; see client_pool__may_retry(). */
-#define POOL_RETRY_NS (3 * NS_PER_S)
+/* After the stop, retries and the operations that wait for a client are still sent for this long. */
+#define POOL_DRAIN_NS (3 * NS_PER_S)
 
 /* A slot is the number of a client within its instance. */
 struct client_pool {

@@ -491,6 +491,28 @@ static void test_open_loop(void **state)
 	free(seen);
 }
 
+/* The stop does not cut short the wait for a client, while few attempts have failed. */
+static void test_backlog_at_stop(void **state)
+{
+	struct web w = {.behaviour = WEB_SILENT};
+	size_t i, unsent = 0;
+	json_t *all, *o;
+
+	(void)state;
+	client.cfg.w.mode = LOAD_OPEN;
+	client.cfg.w.rate_per_s = 20;
+	client.cfg.w.timeout_ns = 500 * MS;
+	all = run_against(&w, 1);
+	json_array_foreach(all, i, o) {
+		if (!json_is_null(json_object_get(o, "invoke_ns")))
+			continue;
+		assert_true(num(o, "return_ns") - num(o, "intended_ns") >= 500 * MS);
+		unsent++;
+	}
+	assert_true(unsent > 0);
+	json_decref(all);
+}
+
 /* The server never responds, so each request needs a client of its own, until the limit. */
 static void test_clients_are_added(void **state)
 {
@@ -534,6 +556,7 @@ int main(void)
 		with_client(test_retries),
 		with_client(test_budget),
 		with_client(test_open_loop),
+		with_client(test_backlog_at_stop),
 		with_client(test_clients_are_added),
 	};
 
