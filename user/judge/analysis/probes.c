@@ -130,6 +130,21 @@ struct window probes__stall(const struct history *h, const struct history_probe 
 	return (struct window){0, 0};
 }
 
+/* Returns whether a fault ended after the @last request of @p, and the next would have come after the end. */
+static bool misses_heal(const struct history *h, const struct history_probe *p,
+			const struct history_probe_result *last)
+{
+	const int64_t end_ns = MIN(p->until_ns, timing__end(h));
+
+	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++) {
+		const size_t k = windows__after(&f->actual, last->send_ns);
+
+		if (k < f->actual.n && f->actual.v[k].end_ns < end_ns - NS_PER_S)
+			return !p->successes && last->send_ns + p->every_ns >= end_ns;
+	}
+	return false;
+}
+
 /* Counts the results of one node, starting at index @i. Returns the index after them. */
 static size_t count_node(const struct history *h, const struct history_probe *p, size_t i,
 			 bool ended, struct probe_totals *t)
@@ -211,6 +226,7 @@ struct probe_totals probes__totals(const struct history *h, size_t probe)
 			const struct history_probe_result *first = &h->probe_results[i];
 
 			i = count_node(h, p, i, ended, &t);
+			t.missed_heal |= misses_heal(h, p, &h->probe_results[i - 1]);
 			missed_faults &=
 				!p->successes &&
 				probes__missed_fault(h, p, first,
@@ -219,7 +235,7 @@ struct probe_totals probes__totals(const struct history *h, size_t probe)
 			i++;
 		}
 	t.missed_faults = t.samples && missed_faults;
-	t.pending |= t.missed_faults;
+	t.pending |= t.missed_faults || t.missed_heal;
 	return t;
 }
 

@@ -15,13 +15,14 @@ struct probe_totals {
 	int64_t due; /* the most requests that were due during such failures, if at least `failures` */
 	struct window stall; /* probes__stall() */
 	bool failed;
-	bool conclusive;	 /* it has failed, and not merely for lack of a response */
-	bool pending;		 /* some node has neither passed nor failed */
-	bool missed_faults;	 /* it has no result during a fault that it was to observe */
-	bool ends_failing;	 /* the last result at some node is a failure */
-	bool unavailable;	 /* it got a status 5xx, 408 or 429, or no result, during a fault */
-	const char *error;	 /* of the last failure */
-	int error_node;		 /* where that was */
+	bool conclusive;    /* it has failed, and not merely for lack of a response */
+	bool pending;	    /* some node has neither passed nor failed */
+	bool missed_faults; /* it has no result during a fault that it was to observe */
+	bool missed_heal;   /* its interval is so long that no request followed the last heal */
+	bool ends_failing;  /* the last result at some node is a failure */
+	bool unavailable;   /* it got a status 5xx, 408 or 429, or no result, during a fault */
+	const char *error;  /* of the last failure */
+	int error_node;	    /* where that was */
 	const char *no_response; /* the error of the last failure that was no response */
 };
 

@@ -604,6 +604,8 @@ static void describe_pending_probe(const struct metric_at *at, struct text *t)
 			  as_time(totals.stall.end_ns).v);
 	else if (totals.missed_faults)
 		text__add(t, ": it has no result during a fault; use a shorter `every`");
+	else if (totals.missed_heal)
+		text__add(t, ": it has no result after the last heal; use a shorter `every`");
 	else if (totals.ends_failing)
 		text__add(
 			t,

@@ -33,6 +33,34 @@ static const struct {
 	{"++g", PROBE("3", "2"), NULL, 0, 0},
 };
 
+/* The heal is at 20 s. The request after the one at 15 s is due at 30 s, when the run ends. */
+static void test_no_request_after_heal(void **state)
+{
+	(void)state;
+	for (int every_s = 7; every_s <= 15; every_s += 8) {
+		_cleanup_(cleanup_history) struct history *h = NULL;
+		struct ev_record e;
+		char probe[256];
+
+		snprintf(
+			probe, sizeof(probe),
+			",\"probes\":[{\"name\":\"p\",\"nodes\":[\"n1\"],\"failures\":1,\"successes\":0,\"until_ns\":30000000000,\"every_ns\":%d000000000}]",
+			every_s);
+		ev__run(&e, (struct ev_run){.more = probe});
+		ev__armed(&e, "cut", 10000);
+		ev__cleared(&e, "cut", 20000, 5);
+		for (int s = 0; s < 30; s += every_s)
+			ev__line(
+				&e,
+				"{\"t_ns\":%lld,\"type\":\"probe\",\"probe\":\"p\",\"node\":\"n1\",\"good\":true}",
+				s * 1000000000LL);
+		ev__phase(&e, 30000, "final");
+		ev__end(&e, 30000, "complete", 0);
+		h = ev__history(&e);
+		assert_int_equal(probes__totals(h, 0).pending, every_s == 15);
+	}
+}
+
 static void test_verdicts(void **state)
 {
 	(void)state;
@@ -119,6 +147,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_verdicts),
+		cmocka_unit_test(test_no_request_after_heal),
 		cmocka_unit_test(failures_of_two_pulses_are_not_consecutive),
 		cmocka_unit_test(a_long_timeout_is_due_to_the_fault),
 	};
