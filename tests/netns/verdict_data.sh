@@ -91,6 +91,7 @@ store view queue 'sleep 1000' 'push: {sh: true, command: "echo ${value} >> ${dir
     list: {sh: true, value: "^m?([0-9]+)$", ok: ^end,
       command: "cd ${dir}; if [ -s in -a ! -s out ]; then tee out < in; else ls; fi; echo end"}'
 store corrupt queue 'sleep 1000' 'push: {command: echo ok, ok: ok}, pop: {command: echo -1, ok: "^(.+)", none: ^no}'
+reads=0.5 store desync set 'ln -f in out; sleep 1000' "${add%%read:*}"'read: {command: "echo ${value}0", ok: "^([0-9]+)"}, '"$list"
 store garbage set 'ln -f in out; sleep 1000' "${add/echo ok/'[ ${value} = 3 ] && echo NaN || echo ok'}, $list"
 # Its list always has a line that is no value, and gets another during the run.
 for extra in header:true invalid:'[ -s ${dir}/in ] && echo undefined'; do
@@ -231,6 +232,7 @@ holds masked "a lost write does not hide a later lag" '.writes.lost == 1 and (.r
 holds masked "the loss says until when it was awaited" 'any(.findings[]; test("still missing at .* `settle`"))'
 holds rollback "the system gets time to react to the last heal" '.verdict == "fail" and .writes.lost == 2'
 holds corrupt "a message that is no value is a wrong response" '.verdict != "pass" and .requests.wrong > 0'
+holds desync "another element is no stale read" '.verdict != "pass" and .reads.ok == 0 and .requests.failed > 0'
 holds garbage "output that matches no pattern may be wrong" '.requests.wrong == 1 and .bounds["requests.wrong"] == "at most"'
 holds header "a line that was there before the run is no value" '.writes.unexpected == 0 and .bounds["writes.unexpected"] == null'
 holds invalid "a new one may be corrupt" '.verdict == "unknown" and .bounds["writes.unexpected"] == "at least"'

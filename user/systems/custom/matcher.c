@@ -70,7 +70,7 @@ static void add_value(const char *text, size_t len, struct match_result *match)
 	/* Replicas that apply transfers in another order have other rounding errors. */
 	cents = (uint64_t)llroundl(balance * 100);
 	match->checksum += (uint32_t)(cents * cents * (cents + 1));
-	match->n_summed++;
+	match->n_values++;
 	match->fraction += (double)modfl(balance, &whole);
 	match->value += (int64_t)whole + llround(match->fraction);
 	match->fraction -= round(match->fraction);
@@ -96,6 +96,7 @@ static void parse_value(const char *line, const struct pattern_span m[2],
 	if (!match->has_value || (match->wanted && v == *match->wanted))
 		match->value = v;
 	match->has_value = true;
+	match->n_values++;
 	if (match->all && !match->error)
 		match->error = values__add(match->all, v);
 }

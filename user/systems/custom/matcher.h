@@ -27,8 +27,8 @@ struct match_result {
 	const int64_t *wanted; /* set by the caller: if any of the values is this, it is @value */
 	struct values *all;    /* collects all values; NULL = only the first one is needed */
 	bool sums;	       /* @value is the sum of all values, which may be negative */
-	bool is_token; /* set by the caller: @value may be above VALUE_MAX, as a time in ns is */
-	size_t n_summed;
+	bool is_token;	 /* set by the caller: @value may be above VALUE_MAX, as a time in ns is */
+	size_t n_values; /* that were parsed, or added up */
 	uint32_t checksum; /* of those values, in any order */
 	double fraction;   /* what the sum has beyond @value, from -0.5 to 0.5 */
 	int error;	   /* -EMSGSIZE from adding to @all, or -ETIME from a pattern */

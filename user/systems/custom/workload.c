@@ -11,6 +11,7 @@
 #include "systems/custom/exchange.h"
 #include "systems/system.h"
 
+#include <inttypes.h>
 #include <math.h>
 #include <string.h>
 
@@ -95,6 +96,16 @@ static void fail_as_error_text(const struct match_result *match, struct response
 		       "no value, and no `none` that matches: %.80s", match->line);
 }
 
+/*
+ * Returns whether a read of one element has got another, as when the responses on a connection are out of step. A count
+ * of 0 or 1 is no element.
+ */
+static bool is_other_element(const struct custom_exchange *x, const struct match_result *match)
+{
+	return !x->no_value && match->n_values == 1 && match->value > 1 &&
+	       match->value != *match->wanted && custom_exchange__uses(x, "${value}");
+}
+
 /* A sum of balances in floating point is off by less than this. */
 #define ROUNDING_ERROR 1e-6
 
@@ -136,6 +147,9 @@ static void custom_execute(void *store, const struct request *rq, struct respons
 			resp->cause = CAUSE_CONFLICT;
 	} else if (reads && is_error_text(x, &match)) {
 		fail_as_error_text(&match, resp);
+	} else if (rq->action == ACTION_FIND && !none && is_other_element(x, &match)) {
+		response__fail(resp, OUTCOME_UNKNOWN, CAUSE_WRONG_RESPONSE,
+			       "asked for %" PRId64 ", but got: %.80s", rq->value, match.line);
 	} else if (rq->object == OBJECT_SET &&
 		   (none || x->no_value || match.has_value || !match.bad_value)) {
 		/* An optional group of `ok` that is empty names no other element. */
@@ -158,7 +172,7 @@ static void custom_execute(void *store, const struct request *rq, struct respons
 	} else if (!none && match.has_value) {
 		resp->value = resp->token = match.value;
 		resp->found = true;
-		resp->checksum = match.n_summed > 1 ? match.checksum ?: 1 : 0;
+		resp->checksum = match.sums && match.n_values > 1 ? match.checksum ?: 1 : 0;
 	} else if (rq->action == ACTION_ACQUIRE) {
 		response__fail(resp, OUTCOME_UNKNOWN, CAUSE_WRONG_RESPONSE,
 			       "no fencing token: %.80s", match.line);
