@@ -60,10 +60,7 @@ static size_t on_header(const char *line, size_t item_size, size_t n, void *arg)
 	uint64_t status;
 	char text[8];
 
-	if (n > strlen("HTTP/") && !strncmp(line, "HTTP/", strlen("HTTP/")))
-		lc->in_headers = true;
-	else if (n && (*line == '\r' || *line == '\n'))
-		lc->in_headers = false;
+	lc->in_headers = http__is_in_headers(lc->in_headers, line, n);
 	if (header_value(line, n, "grpc-status", text, sizeof(text)) &&
 	    units__unsigned(text, GRPC_STATUSES - 1, &status))
 		lc->grpc_status = (int)status;
@@ -295,7 +292,6 @@ static void classify(struct http_loop *lp, struct loop_client *lc, CURLcode code
 		r = -ECONNRESET;
 	if (r == -ECONNRESET && has_whole_response(lc))
 		r = 0;
-	/* libcurl takes a connection that is closed in the middle of the headers for an empty body. */
 	if (!r && lc->in_headers)
 		r = -ECONNRESET;
 	if (code == CURLE_COULDNT_RESOLVE_HOST)

@@ -34,6 +34,13 @@ static size_t on_body(const char *data, size_t item_size, size_t n, void *arg)
 	return h->drains ? n * item_size : 0; /* 0 aborts the transfer. */
 }
 
+bool http__is_in_headers(bool was, const char *line, size_t n)
+{
+	if (n > strlen("HTTP/") && !strncmp(line, "HTTP/", strlen("HTTP/")))
+		return true;
+	return was && !(n && (*line == '\r' || *line == '\n'));
+}
+
 /*
  * Record that part of the request was sent. If a reused connection turns out to be dead, libcurl
  * resends the request, and its own statistics cover only the second attempt.
@@ -42,9 +49,11 @@ static int on_debug(CURL *easy, curl_infotype type, char *data, size_t size, voi
 {
 	struct http *h = arg;
 
-	(void)easy, (void)data, (void)size;
+	(void)easy;
 	if (type == CURLINFO_HEADER_OUT || type == CURLINFO_DATA_OUT)
 		h->sent = true;
+	if (type == CURLINFO_HEADER_IN)
+		h->in_headers = http__is_in_headers(h->in_headers, data, size);
 	return 0;
 }
 
@@ -386,7 +395,7 @@ static void set_request(struct http *h, const struct http_request *rq)
 	h->len = 0;
 	h->body[0] = '\0';
 	h->status = 0;
-	h->sent = h->truncated = h->crossed_close = false;
+	h->sent = h->in_headers = h->truncated = h->crossed_close = false;
 	h->unresolved[0] = '\0';
 	curl_easy_reset(c); /* This keeps the connection cache. */
 	curl_easy_setopt(c, CURLOPT_URL, rq->url);
@@ -464,6 +473,8 @@ static int send_once(struct http *h, const struct http_request *rq, int64_t dead
 		keep_unresolved_host(h);
 	if (code == CURLE_OK && rq->options && http__fell_back(c, rq->options))
 		return -EPROTONOSUPPORT;
+	if (code == CURLE_OK && h->in_headers)
+		return -ECONNRESET;
 	/* libcurl would keep an HTTP/2 connection, which may be in retransmission backoff. */
 	if (code == CURLE_OPERATION_TIMEDOUT && rq->options && rq->options->http2) {
 		end_stream(h);

@@ -29,6 +29,7 @@ struct http {
 	size_t len, cap, max;
 	long status;
 	bool sent; /* at least a part of the last request was sent, perhaps on a dead connection */
+	bool in_headers;      /* the empty line that ends the headers has not arrived */
 	bool truncated;	      /* the response exceeded the limit, and body holds its start */
 	char unresolved[128]; /* the host of the last request if it does not resolve, or "" */
 	/*
@@ -157,5 +158,11 @@ bool http__is_closed(int fd);
  * after an idle second counts too. Browsers and client libraries send a GET again in these cases.
  */
 bool http__crossed_close(int fd, const char *url, const struct http_activity *activity);
+
+/*
+ * Returns whether a response is within its headers after the header @line of @n bytes, given whether it @was before.
+ * libcurl takes a connection that is closed there for an empty body.
+ */
+bool http__is_in_headers(bool was, const char *line, size_t n);
 
 #endif

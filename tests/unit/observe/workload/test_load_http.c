@@ -5,6 +5,7 @@
 #include "unit/observe/live.h"
 #include "start.h"
 #include "web.h"
+#include "systems/transport/http.h"
 
 #define OK_RESPONSE "HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok"
 #define MS NS_PER_MS
@@ -491,6 +492,23 @@ static void test_open_loop(void **state)
 	free(seen);
 }
 
+/* Probes and custom systems use another client than the workload. */
+static void test_cut_headers_in_transport(void **state)
+{
+	struct web w = {.behaviour = WEB_NO_KEEPALIVE,
+			.response = "HTTP/1.1 200 OK\r\nServer: x\r\n"};
+	struct http h;
+
+	(void)state;
+	web__start(&w);
+	set_url(&w, "/");
+	http__init(&h, 100);
+	assert_int_equal(http__request(&h, client.url, NULL, clock__now() + 60 * NS_PER_S),
+			 -ECONNRESET);
+	http__reset(&h);
+	web__end(&w);
+}
+
 /* The stop does not cut short the wait for a client, while few attempts have failed. */
 static void test_backlog_at_stop(void **state)
 {
@@ -556,6 +574,7 @@ int main(void)
 		with_client(test_retries),
 		with_client(test_budget),
 		with_client(test_open_loop),
+		with_client(test_cut_headers_in_transport),
 		with_client(test_backlog_at_stop),
 		with_client(test_clients_are_added),
 	};
