@@ -310,8 +310,10 @@ def percentile(t, name, samples):
     low = sorted(seconds for seconds, _ in samples)[rank]
     high = sorted(math.inf if no_response(o) else seconds for seconds, o in samples)[rank]
     value = near(1000 * low, 1e-3)
-    if longest_stall(t) and high <= 1.011 * low:
-        return one_of(value, at_least(value), at_most(value))
+    if longest_stall(t):
+        # A lower bound may leave out the time for which the clients were stalled.
+        bound = at_least(between(1000 * (low - longest_stall(t)) - 1e-3, 1000 * low + 1e-3))
+        return one_of(value, bound, at_most(value)) if high <= 1.011 * low else bound
     return value if high <= 1.009 * low else at_least(value) if high > 1.011 * low else one_of(value, at_least(value))
 
 

@@ -456,6 +456,38 @@ static void check_commands(const struct history *h, const struct timing *t, stru
 	}
 }
 
+static bool has_sent_in(const struct history *h, int workload, const struct windows *w)
+{
+	for (size_t i = 0; i < h->n_ops; i++) {
+		const struct history_op o = history__op(h, i);
+
+		if (o.workload == workload && o.invoke_ns != HISTORY_NONE &&
+		    windows__overlap(w, (struct window){o.invoke_ns, o.invoke_ns + 1}))
+			return true;
+	}
+	return false;
+}
+
+/* Other traffic may have hit a fault, but it has not tested a workload whose clients could not run. */
+static void check_stalls(const struct history *h, struct evidence_gaps *d)
+{
+	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++)
+		for (size_t i = 0; i < h->n_stalls && windows__length(&f->actual) >= NS_PER_S;
+		     i++) {
+			const struct history_stall *s = &h->stalls[i];
+
+			if (s->during.start_ns > f->actual.v[0].start_ns ||
+			    s->during.end_ns < f->actual.v[f->actual.n - 1].end_ns ||
+			    has_sent_in(h, s->workload, &f->actual))
+				continue;
+			add_reason(
+				d->workloads, "",
+				"the clients of workload `%s` could not run during fault `%s`, as on an overloaded host",
+				h->workloads[s->workload].name, f->name);
+			break;
+		}
+}
+
 /* Returns the first error of a role probe of @resource, or "". */
 static const char *first_role_error(const struct history *h, size_t resource)
 {
@@ -491,6 +523,7 @@ static void find_evidence_gaps(const struct analysis *a, struct evidence_gaps *d
 	check_faults(h, d);
 	check_impairments(h, d);
 	check_workloads(h, d);
+	check_stalls(h, d);
 	check_commands(h, &a->timing, d);
 	for (size_t r = 0; r < h->n_resources; r++)
 		if (!a->claims[r].sampled)

@@ -846,9 +846,33 @@ static void a_cut_explains_the_timeouts_of_slow_errors(void **state)
 	assert_number(s, "requests.baseline_error_rate", 29.0 / 329);
 }
 
+/* The clients cannot run from before the cut until after it, so it has tested nothing. */
+static void a_stall_may_cover_the_fault(void **state)
+{
+	_cleanup_json_ json_t *s = NULL;
+	struct ev_record e;
+
+	(void)state;
+	ev__cut(&e);
+	acks(&e, "n2", 0, 0, 9000, 20);
+	ev__line(
+		&e,
+		"{\"t_ns\":21000000000,\"type\":\"stall\",\"workload\":\"set\",\"from_ns\":9000000000}");
+	for (long long due = 9000; due < 21000; due += 50)
+		ev__line(
+			&e,
+			"{\"t_ns\":21000000000,\"type\":\"op\",\"workload\":\"set\",\"client\":0,\"node\":\"n2\",\"op\":\"add\",\"value\":%lld,\"intended_ns\":%lld,\"invoke_ns\":null,\"outcome\":\"fail\",\"cause\":\"stalled\"}",
+			due, due * NS_PER_MS);
+	acks(&e, "n2", 30000, 21000, 40000, 20);
+	s = ev__until(&e, 40000, "final");
+	assert_true(ev__has_finding(s, "could not run during fault"));
+	assert_true(json_number_value(at(s, "latency.intended_ms.p99")) < 1000);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(a_stall_may_cover_the_fault),
 		cmocka_unit_test(an_early_action_does_not_hide_a_stall),
 		cmocka_unit_test(recovery),
 		cmocka_unit_test(the_last_requests_give_no_error_rate),

@@ -185,6 +185,7 @@ struct percentile latencies__quantile(const struct latencies *d, double q)
 	/* The margin keeps a product such as 0.07 * 100 from being rounded up to the next rank. */
 	const size_t rank = (size_t)fmax(1, ceil(q * (double)(a->n + b->n) - 1e-7));
 	size_t k;
+	bool at_least, at_most;
 	int64_t ns;
 
 	if (!a->n && !b->n)
@@ -195,7 +196,11 @@ struct percentile latencies__quantile(const struct latencies *d, double q)
 	if (k && durations__at(b, k - 1) > ns)
 		ns = durations__at(b, k - 1);
 	/* If the censored requests had taken forever, the result would be this; 1 % is no change. */
-	return (struct percentile){ns,
-				   d->lacks_slowest || durations__at(a, rank - 1) - ns > ns / 100,
-				   may_be_lower(d, rank, ns)};
+	at_least = d->lacks_slowest || durations__at(a, rank - 1) - ns > ns / 100;
+	at_most = may_be_lower(d, rank, ns);
+	/* The lower bound must not charge a stall of the clients to the service. */
+	if (at_least && at_most)
+		return (struct percentile){ns > d->stall_ns ? ns - d->stall_ns : 0,
+					   .at_least = true};
+	return (struct percentile){ns, at_least, at_most};
 }
