@@ -73,7 +73,7 @@ static void metastable(struct finding *f)
 	if (m->overload.has_own_queue)
 		finding__add(
 			f,
-			" (a server that has gradually become slower than the timeout looks the same; a run without retries tells them apart)");
+			" (a server that has become slower than the timeout looks the same; a run without retries tells them apart)");
 }
 
 static void synchrony(struct finding *f)

@@ -204,7 +204,8 @@ static bool mentions_error(const char *line, size_t len)
 {
 	_cleanup_free_ char *text = xstrndup(line, len);
 
-	return mentions(text, "error") || mentions(text, "exception");
+	return mentions(text, "error") || mentions(text, "exception") ||
+	       mentions(text, "gateway") || mentions(text, "unavailable");
 }
 
 static void extract_all(const struct matcher *matcher, const char *text, size_t len,
