@@ -90,7 +90,7 @@ store view queue 'sleep 1000' 'push: {sh: true, command: "echo ${value} >> ${dir
     pop: {sh: true, ok: "^m([0-9]+)", none: ^no, command: "cd ${dir}; for m in m*; do rm $m 2>&- && echo $m && exit; done; echo no"},
     list: {sh: true, value: "^m?([0-9]+)$", ok: ^end,
       command: "cd ${dir}; if [ -s in -a ! -s out ]; then tee out < in; else ls; fi; echo end"}'
-store corrupt queue 'sleep 1000' 'push: {command: echo ok, ok: ok}, pop: {command: echo -1, ok: "^(.+)", none: ^no}'
+store corrupt queue 'sleep 1000' 'push: {command: "echo ok ${value}", ok: ok}, pop: {command: echo -1, ok: "^(.+)", none: ^no}'
 reads=0.5 store desync set 'ln -f in out; sleep 1000' "${add%%read:*}"'read: {command: "echo ${value}0", ok: "^([0-9]+)"}, '"$list"
 store garbage set 'ln -f in out; sleep 1000' "${add/echo ok/'[ ${value} = 3 ] && echo NaN || echo ok'}, $list"
 # Its list always has a line that is no value, and gets another during the run.
