@@ -231,7 +231,7 @@ holds recent "so is a write that was visible at first" '.reads.max_staleness_s >
 holds masked "a lost write does not hide a later lag" '.writes.lost == 1 and (.reads.max_staleness_s | . > 4 and . < 13)'
 holds masked "the loss says until when it was awaited" 'any(.findings[]; test("still missing at .* `settle`"))'
 holds rollback "the system gets time to react to the last heal" '.verdict == "fail" and .writes.lost == 2'
-holds corrupt "a message that is no value is a wrong response" '.verdict != "pass" and .requests.wrong > 0'
+holds corrupt "a message that is no value is a wrong response" '.requests.wrong > 0 and .bounds["requests.wrong"] == null'
 holds desync "another element is no stale read" '.verdict != "pass" and .reads.ok == 0 and .requests.failed > 0'
 holds garbage "output that matches no pattern may be wrong" '.requests.wrong == 1 and .bounds["requests.wrong"] == "at most"'
 holds header "a line that was there before the run is no value" '.writes.unexpected == 0 and .bounds["writes.unexpected"] == null'
